@@ -17,6 +17,8 @@ import java.util.UUID;
  * behind the gap, the disk or somebody has changed what was safe: that is damage, and opening is refused unless the operator
  * accepts it.
  *
+ * <p>Zeros at the end were written ahead of frames that never came, see {@link Segment}: they are cut without a word.
+ *
  * <p>Each file is synced before its records are handed out: a killed process may have left them in the operating
  * system's memory, and the store must never have on disk what the log has not.
  */
@@ -142,6 +144,7 @@ final class LogRecovery {
       }
     }
     if (syncedTo < 0) {
+      cutBytes = reader.isZeroFrom(badAt) ? 0 : reader.fileSize() - badAt;
       cutTail(segment, badAt, file);
       return;
     }
@@ -153,7 +156,7 @@ final class LogRecovery {
   }
 
   private void cutTail(int segment, long badAt, Disk.File file) throws IOException {
-    cutBytes = file.size() - badAt;
+
     boolean keep = badAt >= SegmentHeader.BYTES;
     if (keep) {
       file.truncate(badAt);

@@ -74,22 +74,6 @@ public final class NodeLog implements AutoCloseable {
 
   private record Waiter(long position, SafeCallback then) {}
 
-  /** A file that was not created by this process has nothing that is not synced: recovery did that. */
-  private static final class Segment {
-    final long start;
-    final Path path;
-    /** Open while the segment is written to or has something to sync. */
-    Disk.@Nullable File file;
-    volatile boolean nameSynced;
-
-    Segment(long start, Path path, Disk.@Nullable File file, boolean nameSynced) {
-      this.start = start;
-      this.path = path;
-      this.file = file;
-      this.nameSynced = nameSynced;
-    }
-  }
-
   /** What opening returned. */
   public record Opened(NodeLog log, LogReport report) {}
 
@@ -142,11 +126,11 @@ public final class NodeLog implements AutoCloseable {
     try {
       refuseAfterFailure();
       try {
-        Disk.File file = segmentFile();
+        Segment segment = lastSegment();
         ByteBuffer frame = records.frame(salt, end, synced.get());
         long before = end;
         long after = before + frame.remaining();
-        file.write(SegmentHeader.BYTES + before - segments.getLast().start, frame);
+        segment.write(before, frame, segmentBytes);
         end = after;
         appends++;
         if (before == synced.get()) {
@@ -165,17 +149,17 @@ public final class NodeLog implements AutoCloseable {
   }
 
   /** The last segment, without leftovers behind its last frame; a new one when it is full. */
-  private Disk.File segmentFile() throws IOException, LogException {
+  private Segment lastSegment() throws IOException {
     Segment last = segments.peekLast();
     if (tailDirty && last != null) {
-      open(last).truncate(SegmentHeader.BYTES + end - last.start);
+      last.cut(end);
     }
     tailDirty = false;
     if (last == null || end - last.start >= segmentBytes) {
       last = newSegment();
       segments.add(last);
     }
-    return open(last);
+    return last;
   }
 
   private void syncName(Segment segment) throws IOException {
@@ -188,13 +172,6 @@ public final class NodeLog implements AutoCloseable {
   private static LogException broken(IOException e) {
     return new LogException(LogException.Kind.BROKEN, "the log could not be synced to the disk (" + reason(e)
         + "); it is closed for writes until this node is restarted", e);
-  }
-
-  private static Disk.File open(Segment segment) {
-    if (segment.file == null) {
-      throw new IllegalStateException("the last segment of the log is closed");
-    }
-    return segment.file;
   }
 
   private Segment newSegment() throws IOException {
@@ -219,7 +196,7 @@ public final class NodeLog implements AutoCloseable {
       return;
     }
     try {
-      open(last).truncate(SegmentHeader.BYTES + end - last.start);
+      last.cut(end);
       tailDirty = false;
     } catch (IOException e) {
       LOG.warn("The log cannot cut off a failed write; it tries again before the next one: {}", e.toString());

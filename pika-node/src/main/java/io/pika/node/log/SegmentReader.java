@@ -84,6 +84,17 @@ final class SegmentReader {
     return highest;
   }
 
+  /** Whether there is nothing but zeros from a place to the end. */
+  boolean isZeroFrom(long offset) throws IOException {
+    for (long at = offset; at < fileSize; at++) {
+      int place = load(at, 1);
+      if (window.get(place) != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private long positionOf(long offset) {
     return startPosition + offset - SegmentHeader.BYTES;
   }

@@ -103,10 +103,21 @@ public final class CrashDisk implements Disk {
     return content;
   }
 
+  /** What is written over zeros is torn as what is appended. */
+  private static boolean isZeroFrom(byte[] bytes, int from) {
+    return Arrays.equals(bytes, from, bytes.length, new byte[bytes.length], from, bytes.length);
+  }
+
   private static byte[] survivors(Content content, RandomGenerator random) {
     int same = Arrays.mismatch(content.synced, content.bytes);
     if (same < 0) {
       return content.bytes;
+    }
+    if (same < content.synced.length && same < content.bytes.length && isZeroFrom(content.synced, same)) {
+      Content appended = wholly(content.bytes);
+      appended.synced = Arrays.copyOf(content.synced, same);
+      byte[] left = survivors(appended, random);
+      return Arrays.copyOf(left, Math.max(left.length, content.synced.length));
     }
     if (same < content.synced.length) {
       return random.nextBoolean() ? content.bytes : content.synced;

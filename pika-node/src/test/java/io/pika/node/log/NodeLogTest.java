@@ -431,4 +431,60 @@ class NodeLogTest {
         (end, record) -> recovered.add(record.index()));
     assertThat(recovered).isEqualTo(upTo(3));
   }
+
+  private static final LogOptions WITH_ZEROS = new LogOptions(FsyncMode.ALWAYS,
+      3L * Segment.STEP_BYTES + 1000, false);
+
+  private static RecordBuffer record(long index, int valueBytes) {
+    byte[] value = new byte[valueBytes];
+    Arrays.fill(value, (byte) 'v');
+    RecordBuffer records = new RecordBuffer();
+    records.begin(1, 2, 3, index, 4);
+    records.put(new byte[]{1}, value);
+    records.end(5);
+    return records;
+  }
+
+  @Test
+  void zerosAheadOfTheLastFrameAreNoTornTail() throws Exception {
+    NodeLog log = open(disk, WITH_ZEROS, 0);
+    log.append(record(1, Segment.STEP_BYTES));
+    long end = write(log, 2, 9);
+    assertThat(disk.content(disk.paths().getLast())).hasSize(2 * Segment.STEP_BYTES);
+    NodeLog.Opened again = NodeLog.open(disk, DIR, STORE, WITH_ZEROS, 0, (_, _) -> {});
+    assertThat(again.report()).isEqualTo(new LogReport(9, 0, List.of()));
+    assertThat(again.log().endPosition()).isEqualTo(end);
+  }
+
+  @Test
+  void whatWasSyncedOverZerosSurvivesPowerLossesAndFullDisks() throws Exception {
+    for (int seed = 0; seed < 20; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      CrashDisk now = new CrashDisk();
+      NodeLog log = open(now, WITH_ZEROS, 0);
+      int written = 0;
+      int synced = 0;
+      for (int step = 0; step < 80; step++) {
+        now.room(random.nextInt(8) == 0 ? random.nextInt(100_000) : Long.MAX_VALUE);
+        try {
+          log.append(record(written + 1, random.nextInt(random.nextInt(10) == 0 ? 300_000 : 40_000)));
+          written++;
+        } catch (LogException full) {
+          assertThat(full.kind()).isEqualTo(LogException.Kind.RETRY);
+        }
+        if (random.nextInt(4) == 0) {
+          log.sync();
+          synced = written;
+        }
+        if (random.nextInt(12) == 0) {
+          now = now.afterPowerLoss(random);
+          log = open(now, WITH_ZEROS, 0);
+          assertThat(recovered.size()).as("seed %d", seed).isBetween(synced, written);
+          written = recovered.size();
+        }
+      }
+      open(now, WITH_ZEROS, 0);
+      assertThat(recovered).as("seed %d", seed).isEqualTo(upTo(written));
+    }
+  }
 }
