@@ -37,6 +37,10 @@ final class MemberBounds {
 
   /** As strtod reads it, which Redis does not check here: to the first zero byte, behind blanks, and nothing is 0. */
   private static double number(byte[] bytes, int from) {
+    double plain = Numbers.parsePlain(bytes, from);
+    if (!Double.isNaN(plain)) {
+      return plain;
+    }
     int end = from;
     while (end < bytes.length && bytes[end] != 0) {
       end++;

@@ -11,12 +11,15 @@ import org.jspecify.annotations.Nullable;
 final class FrameWriter {
   /** Up to here copying a body is cheaper than another entry in the gathering write. */
   private static final int COPIED_BYTES = 2048;
+  private static final int LEAST_BYTES = 1 << 10;
   private static final int GATHERED_BYTES = 64 << 10;
   private static final int MAX_HEADER = PeerFrame.LENGTH_BYTES + PeerFrame.REQUEST_HEADER;
 
   private final ChannelHandlerContext context;
   private final PeerStats stats;
   private @Nullable ByteBuf gathered;
+  /** The next buffer is as long as the last one got: one that grows is copied each time. */
+  private int usualBytes = LEAST_BYTES;
 
   FrameWriter(ChannelHandlerContext context, PeerStats stats) {
     this.context = context;
@@ -66,7 +69,7 @@ final class FrameWriter {
       buffer = null;
     }
     if (buffer == null) {
-      buffer = context.alloc().ioBuffer(1024, GATHERED_BYTES);
+      buffer = context.alloc().ioBuffer(usualBytes, GATHERED_BYTES);
       gathered = buffer;
     }
     return buffer;
@@ -76,6 +79,7 @@ final class FrameWriter {
     ByteBuf buffer = gathered;
     gathered = null;
     if (buffer != null) {
+      usualBytes = Math.max(LEAST_BYTES, buffer.readableBytes());
       context.write(buffer, context.voidPromise());
     }
   }

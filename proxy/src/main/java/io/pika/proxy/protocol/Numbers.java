@@ -7,6 +7,7 @@ import java.util.Locale;
 public final class Numbers {
   /** Most bytes of a whole number: sign and 19 digits. */
   static final int LONGEST = 20;
+  private static final int EXACT_DIGITS = 15;
 
   /** Counters are mostly small: their texts are made once. */
   private static final byte[][] SMALL = new byte[1024][];
@@ -83,6 +84,10 @@ public final class Numbers {
    * @return NaN if it is not one, or is "nan", or is out of range
    */
   public static double parseDouble(byte[] text) {
+    double plain = parsePlain(text, 0);
+    if (!Double.isNaN(plain)) {
+      return plain;
+    }
     String number = new String(text, StandardCharsets.ISO_8859_1);
     double value = parseUnbounded(number);
     boolean tooBig = Double.isInfinite(value) && !number.toLowerCase(Locale.ROOT).contains("inf");
@@ -107,6 +112,30 @@ public final class Numbers {
     }
     boolean exponent = !hexadecimal || unsigned.indexOf('p') > 0 || unsigned.indexOf('P') > 0;
     return sign * Double.parseDouble(exponent ? unsigned : unsigned + "p0");
+  }
+
+  /**
+   * What most scores are: up to 15 digits with at most one point among them. The digits and the power of ten are both exact as doubles, so
+   * their quotient is rounded as strtod does it (Clinger, PLDI 1990).
+   *
+   * @return NaN if the text from that place on is anything else
+   */
+  public static double parsePlain(byte[] text, int from) {
+    long value = 0;
+    long scale = 0;
+    int digits = 0;
+    for (int i = from; i < text.length; i++) {
+      if (text[i] >= '0' && text[i] <= '9' && digits < EXACT_DIGITS) {
+        value = value * 10 + text[i] - '0';
+        scale *= 10;
+        digits++;
+      } else if (text[i] == '.' && scale == 0) {
+        scale = 1;
+      } else {
+        return Double.NaN;
+      }
+    }
+    return digits == 0 ? Double.NaN : (double) value / Math.max(1, scale);
   }
 
   /** Digits with at most one point among them, then perhaps an exponent. */

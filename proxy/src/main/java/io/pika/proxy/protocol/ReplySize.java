@@ -10,7 +10,15 @@ public final class ReplySize {
 
   private ReplySize() {}
 
+  /** A hot path: what nearly all replies are is asked first, in a method that is short enough to be inlined. */
   public static long of(Reply reply) {
+    if (reply instanceof Reply.Bulk bulk) {
+      return SMALL + bulk.bytes().length;
+    }
+    return reply instanceof Reply.Simple || reply instanceof Reply.Int ? SMALL : ofAny(reply);
+  }
+
+  private static long ofAny(Reply reply) {
     return switch (reply) {
       case Reply.Bulk(byte[] bytes) -> SMALL + bytes.length;
       case Reply.Raw raw -> SMALL + raw.bytes().readableBytes();

@@ -57,7 +57,8 @@ final class Lanes {
   }
 
   Stripe of(int table, int slot) {
-    return stripes[(table * 31 + slot) * 0x9e3779b9 >>> 22];
+    // Those of one table lie side by side: each request looks at one.
+    return stripes[(table * 0x9e3779b9 >>> 22) + slot & STRIPES - 1];
   }
 
   List<Stripe> busy() {
