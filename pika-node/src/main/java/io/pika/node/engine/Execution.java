@@ -1,5 +1,6 @@
 package io.pika.node.engine;
 
+import io.pika.node.store.Prefetch;
 import io.pika.node.engine.Ran.Stop;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Announcement;
@@ -140,12 +141,13 @@ final class Execution {
     if (tasks.size() < LEAST_PREFETCHED && !store.isDiskSlow() || !refused.isEmpty()) {
       return null;
     }
-    int keys = 0;
-    for (SlotTask task : tasks) {
-      keys += KeyLookup.of(task).count();
-    }
     try {
-      return batch.prefetch(keys, expected -> tasks.forEach(task -> KeyLookup.of(task).tell(task, expected)));
+      Prefetch prefetch = batch.prefetch(tasks.size());
+      KeyLookup.Keys keys = prefetch::add;
+      for (SlotTask task : tasks) {
+        KeyLookup.tell(task, keys);
+      }
+      return prefetch.run();
     } catch (TableGoneException | StoreException e) {
       // The commands of that slot will find out, and answer it.
       return null;

@@ -139,7 +139,7 @@ public final class SlotExecutor {
     Map<Slot, Verdict> refused = new HashMap<>();
     int from = 0;
     while (from < tasks.size()) {
-      Ran ran = runSome(tasks.subList(from, tasks.size()), refused, home);
+      Ran ran = runSome(part(tasks, from, tasks.size()), refused, home);
       from += ran.taken();
       if (ran.stopped() != Ran.Stop.NO) {
         return new Ran(from, ran.stopped(), ran.away());
@@ -158,7 +158,7 @@ public final class SlotExecutor {
     if (isLong(tasks.getFirst()) || room.mustBeAwaited(tasks)) {
       return 0;
     }
-    List<SlotTask> piece = tasks.subList(0, bounded(tasks));
+    List<SlotTask> piece = part(tasks, 0, bounded(tasks));
     Reply.Err noWrites = room.refusal(piece);
     int[] stripes = stripes(piece);
     return gates.lock(stripes) == Gates.OPEN
@@ -169,7 +169,7 @@ public final class SlotExecutor {
   /** The first tasks: as many as run together, or what of them is sent away. */
   private Ran runSome(List<SlotTask> tasks, Map<Slot, Verdict> refused, Home home) {
     SlotTask first = tasks.getFirst();
-    List<SlotTask> piece = tasks.subList(0, isLong(first) ? 1 : bounded(tasks));
+    List<SlotTask> piece = part(tasks, 0, isLong(first) ? 1 : bounded(tasks));
     if (refused.isEmpty() && room.mustBeAwaited(piece)) {
       return room.await(piece, home);
     }
@@ -197,6 +197,11 @@ public final class SlotExecutor {
         return Ran.away(waiting);
       }
     }
+  }
+
+  /** Mostly it is all of them, and they are gone through many times: not by a view of a view. */
+  private static List<SlotTask> part(List<SlotTask> tasks, int from, int to) {
+    return to - from == tasks.size() ? tasks : tasks.subList(from, to);
   }
 
   /** How many of the first tasks are not too much together, and not long. */

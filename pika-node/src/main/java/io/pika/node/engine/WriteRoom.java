@@ -33,7 +33,8 @@ final class WriteRoom {
 
   /** Null: they can, or do not write. Never blocks. */
   Reply.@Nullable Err refusal(List<SlotTask> tasks) {
-    return mayWrite(tasks) ? refusal() : null;
+    Reply.Err refusal = refusal();
+    return refusal != null && mayWrite(tasks) ? refusal : null;
   }
 
   /** Why nothing can be changed now; null: it can. Never blocks. */

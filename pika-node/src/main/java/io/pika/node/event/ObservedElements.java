@@ -33,6 +33,12 @@ final class ObservedElements implements Elements {
   }
 
   @Override
+  public void add(byte[] name, byte[] value) {
+    elements.add(name, value);
+    changed.run();
+  }
+
+  @Override
   public void delete(byte[] name) {
     elements.delete(name);
     changed.run();

@@ -33,11 +33,31 @@ public final class RecordBuffer {
   private static final int NONE = -1;
 
   /** Made when the first record comes: most batches only read. */
-  private ByteBuffer bytes = ByteBuffer.allocate(Frame.HEADER_BYTES).position(Frame.HEADER_BYTES);
+  private ByteBuffer bytes = withoutRoom();
   private long expected = FIRST_BYTES;
   private int recordAt = NONE;
   private int newestBytes;
   private final CRC32C checksum = new CRC32C();
+  private final SpareBuffers spares;
+
+  /** One that shares its memory with no other. */
+  public RecordBuffer() {
+    this(new SpareBuffers());
+  }
+
+  public RecordBuffer(SpareBuffers spares) {
+    this.spares = spares;
+  }
+
+  private static ByteBuffer withoutRoom() {
+    return ByteBuffer.allocate(Frame.HEADER_BYTES).position(Frame.HEADER_BYTES);
+  }
+
+  /** The log has the records: it is empty again, and its memory is another one's. */
+  public void release() {
+    spares.give(bytes);
+    bytes = withoutRoom();
+  }
 
   /** About so many bytes will come, if any do. */
   public void expect(long recordBytes) {
@@ -144,7 +164,7 @@ public final class RecordBuffer {
       throw new IllegalArgumentException("the effects of a batch are larger than " + MAX_BYTES + " bytes");
     }
     long spare = Math.max(expected, needed + Math.min(needed / 2, MOST_SPARE));
-    ByteBuffer grown = ByteBuffer.allocate((int) Math.min(MAX_BYTES, spare));
+    ByteBuffer grown = spares.take((int) Math.min(MAX_BYTES, spare));
     bytes = grown.put(bytes.flip());
   }
 }

@@ -35,8 +35,9 @@ final class Comparer implements AutoCloseable {
   /** What has not changed since it was compared is compared again after this time. */
   private static final long UNCHANGED_NANOS = TimeUnit.DAYS.toNanos(1);
   private static final long ANSWER_SECONDS = 60;
-  /** In memory of a slot: without an order nothing is flushed for this. */
+  /** In memory of a slot: without an order nothing is flushed at once for this. */
   private static final long MOST_COPIED_BYTES = 1 << 20;
+  private static final int FLUSH_SECONDS = 45;
   private static final long NO_ORDER = 0;
 
   private final int self;
@@ -187,11 +188,12 @@ final class Comparer implements AutoCloseable {
       return shipments.acknowledged(node, slot) >= 0 ? true : null;
     }
     try {
-      if (images.bytesToCopy(slot.table(), slot.slot()) > MOST_COPIED_BYTES) {
-        if (order == NO_ORDER) {
+      if (hasMuchInMemory(slot)) {
+        if (order != NO_ORDER) {
+          images.flush();
+        } else if (!awaitFlush(slot)) {
           return null;
         }
-        images.flush();
       }
       Comparison asked = new Comparison(slot,
           each -> images.takeIfCheap(each.table(), each.slot(), SlotCounter.MOST_COPIED_BYTES));
@@ -201,6 +203,22 @@ final class Comparer implements AutoCloseable {
       LOG.debug("table {} slot {} is not compared: {}", slot.table(), slot.slot(), e.getMessage());
       return null;
     }
+  }
+
+  private boolean hasMuchInMemory(Slot slot) {
+    return images.bytesToCopy(slot.table(), slot.slot()) > MOST_COPIED_BYTES;
+  }
+
+  /** By the store's flusher, which lets clients go first. False: it has much all the same, or there are other things to do. */
+  private boolean awaitFlush(Slot slot) throws InterruptedException {
+    images.flushSoon(slot.table(), slot.slot());
+    for (int i = 0; i < FLUSH_SECONDS && orders.isEmpty() && !isStopped(); i++) {
+      pause(TimeUnit.SECONDS.toMillis(1));
+      if (!hasMuchInMemory(slot)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private @Nullable Boolean await(Comparison asked, int node) throws InterruptedException {

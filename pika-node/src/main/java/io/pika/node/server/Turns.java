@@ -16,7 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
  */
 final class Turns {
   /** More commands than this hold many slots for long, and gain nothing: an append costs as much as some commands. */
-  private static final int MOST_TOGETHER = 64;
+  private static final int MOST_TOGETHER = 128;
   private static final long MOST_BYTES = 256 << 10;
 
   private final SlotExecutor executor;

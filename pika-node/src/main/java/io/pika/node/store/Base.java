@@ -322,6 +322,10 @@ final class Base implements AutoCloseable {
     }
   }
 
+  long fileBytes() {
+    return number("rocksdb.total-sst-files-size") + number("rocksdb.total-blob-file-size");
+  }
+
   /** Of the newest write. */
   long newestWrite() {
     return db.getLatestSequenceNumber();

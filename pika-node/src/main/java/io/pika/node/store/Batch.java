@@ -1,11 +1,11 @@
 package io.pika.node.store;
 
+import io.pika.node.log.SpareBuffers;
 import io.pika.node.log.LogException;
 import io.pika.node.log.RecordBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +23,11 @@ public final class Batch {
 
   private final Store store;
   private final long nowMs;
-  private final RecordBuffer records = new RecordBuffer();
+  private final RecordBuffer records;
   private final SlotViews views = new SlotViews();
   private final ArrayList<Undo> undos = new ArrayList<>();
   private final WorkMeter meter;
+  private @Nullable Prefetch prefetch;
   /** What is to be told when all is safe. */
   private final List<Announcement> announcements = new ArrayList<>();
 
@@ -50,7 +51,7 @@ public final class Batch {
     void run();
   }
 
-  private record UndoEntry(Layer layer, byte[] key, byte @Nullable [] before) implements Undo {
+  private record UndoEntry(Layer layer, HashedKey key, byte @Nullable [] before) implements Undo {
     @Override
     public void run() {
       layer.restore(key, before);
@@ -71,7 +72,8 @@ public final class Batch {
     }
   }
 
-  Batch(Store store, InstantSource clock) {
+  Batch(Store store, InstantSource clock, SpareBuffers spares) {
+    this.records = new RecordBuffer(spares);
     this.store = store;
     this.nowMs = clock.millis();
     this.meter = new WorkMeter(clock);
@@ -98,30 +100,17 @@ public final class Batch {
     records.expect(Math.min(requestBytes, MOST_EXPECTED));
   }
 
-  /** Commands are about to ask for these keys: they get them sooner when this is known before. */
-  public interface Expected {
-    /**
-     * A slot whose lock is held, and a key of it.
-     *
-     * @param isRead its value is, and not only written over
-     * @param elements names of those that are looked up if it is a collection
-     */
-    void key(int table, int slot, byte[] key, boolean isRead, List<byte[]> elements);
+  /** Begins to tell what commands are about to look up: they get it sooner then. @param keys about how many */
+  public Prefetch prefetch(int keys) {
+    views.expect(keys);
+    prefetch = new Prefetch(store, this, keys);
+    return prefetch;
   }
 
-  /**
-   * Tells what is about to be looked up.
-   *
-   * @param most how many keys the teller tells at most
-   * @return keys that are on the disk only, if it takes long to read them; null: there are none, or few
-   */
-  public @Nullable ColdKeys prefetch(int most, Consumer<Expected> teller) {
-    Prefetch prefetch = new Prefetch(store, most);
-    teller.accept(
-        (table, slot, key, isRead, elements) -> prefetch.add(view(table, slot).state(), Layout.meta(key),
-            isRead,
-            elements));
-    return prefetch.run();
+  /** Under which a user's key has its entry. */
+  HashedKey metaKey(byte[] key) {
+    HashedKey known = prefetch == null ? null : prefetch.take(key);
+    return known == null ? HashedKey.of(Layout.meta(key)) : known;
   }
 
   /** Runs something that is not counted. */
@@ -138,7 +127,7 @@ public final class Batch {
     return view(table, slot);
   }
 
-  private SlotView view(int table, int slot) {
+  SlotView view(int table, int slot) {
     SlotView known = views.find(table, slot);
     if (known != null) {
       return known;
@@ -278,22 +267,35 @@ public final class Batch {
     return running().expireDue(limit);
   }
 
-  void put(SlotState slot, byte[] key, byte[] value) {
-    meter.step(value);
-    record(slot).put(key, value);
-    Layer layer = slot.writable();
+  void put(SlotState slot, HashedKey key, byte[] value) {
+    Layer layer = recordPut(slot, key, value);
     undos.add(new UndoEntry(layer, key, layer.put(key, value)));
+  }
+
+  /** The same of a key that the slot does not have: see {@link Layer#add}. */
+  void add(SlotState slot, HashedKey key, byte[] value) {
+    assert !slot.has(key.bytes(), store.base()) : "a key is added that is there";
+    Layer layer = recordPut(slot, key, value);
+    undos.add(new UndoEntry(layer, key, layer.add(key, value)));
+  }
+
+  private Layer recordPut(SlotState slot, HashedKey key, byte[] value) {
+    meter.step(value);
+    record(slot).put(key.bytes(), value);
+    return slot.writable();
   }
 
   void delete(SlotState slot, byte[] key) {
     meter.step();
     record(slot).delete(key);
     Layer layer = slot.writable();
-    undos.add(new UndoEntry(layer, key, layer.put(key, Layer.DELETED)));
+    HashedKey hashed = HashedKey.of(key);
+    undos.add(new UndoEntry(layer, hashed, layer.put(hashed, Layer.DELETED)));
   }
 
   void deleteRange(SlotState slot, byte[] from, byte[] to) {
     record(slot).deleteRange(from, to);
+    slot.isAwaited = true;
     Layer layer = slot.writable();
     undos.add(new UndoRange(layer, layer.deleteRange(from, to)));
   }
@@ -375,6 +377,7 @@ public final class Batch {
         }
       }
       appended(store.log().append(records));
+      records.release();
     }
     return seen();
   }

@@ -90,7 +90,7 @@ public final class ColdKeys {
     SlotState slot = each.slot;
     if (store.locks().tryLock(slot, PATIENCE_NANOS)) {
       try {
-        if (slot.rotations == each.rotations && !slot.isInLayers(each.key)) {
+        if (slot.rotations == each.rotations && !slot.isInLayers(HashedKey.of(each.key))) {
           store.reads().put(each.moment, each.hash, each.key, found, each.whole);
         }
       } finally {

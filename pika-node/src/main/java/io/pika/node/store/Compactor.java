@@ -43,10 +43,12 @@ final class Compactor {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition work = lock.newCondition();
-  /** Guarded by the lock, as the two below. */
+  /** Guarded by the lock, as the three below. */
   private List<Range> offered = new ArrayList<>();
   private List<Range> wanted = new ArrayList<>();
   private @Nullable CompactRangeOptions running;
+  /** The thread is at what was wanted. */
+  private boolean isAsked;
   private volatile boolean stopped;
 
   /** Those that are not worth it yet; of the thread. */
@@ -59,8 +61,9 @@ final class Compactor {
     this.worthBytes = worthBytes;
   }
 
-  void start() {
-    thread = Thread.ofPlatform().name("store-compactor").daemon().start(this::run);
+  /** @param flush brings to RocksDB what was deleted until now, for who wants a compaction */
+  void start(Runnable flush) {
+    thread = Thread.ofPlatform().name("store-compactor").daemon().start(() -> run(flush));
   }
 
   /** These ranges are deleted in RocksDB. Does nothing but take note. */
@@ -95,16 +98,16 @@ final class Compactor {
   boolean isBusy() {
     lock.lock();
     try {
-      return running != null || !wanted.isEmpty();
+      return running != null || isAsked || !wanted.isEmpty();
     } finally {
       lock.unlock();
     }
   }
 
-  private void run() {
+  private void run(Runnable flush) {
     while (!stopped) {
       try {
-        List<Range> next = awaitWork();
+        List<Range> next = awaitWork(flush);
         if (!next.isEmpty()) {
           awaitOlderSnapshots();
         }
@@ -121,24 +124,32 @@ final class Compactor {
   }
 
   /** What is to be compacted now; may be nothing. */
-  private List<Range> awaitWork() throws InterruptedException {
-    List<Range> deleted;
+  private List<Range> awaitWork(Runnable flush) throws InterruptedException {
+    List<Range> asked;
+    List<Range> deleted = List.of();
     lock.lock();
     try {
+      isAsked = false;
       while (!stopped && offered.isEmpty() && wanted.isEmpty()) {
         work.await();
       }
-      if (!wanted.isEmpty()) {
-        List<Range> now = wanted;
-        wanted = new ArrayList<>();
-        return now;
+      asked = wanted;
+      wanted = new ArrayList<>();
+      isAsked = !asked.isEmpty();
+      if (!isAsked) {
+        deleted = offered;
+        offered = new ArrayList<>();
       }
-      deleted = offered;
-      offered = new ArrayList<>();
     } finally {
       lock.unlock();
     }
-    return worthIt(deleted);
+    if (asked.isEmpty()) {
+      return worthIt(deleted);
+    }
+    if (!stopped) {
+      flush.run();
+    }
+    return asked;
   }
 
   /** What a snapshot still sees would only be written anew: those from before now are waited for, within reason. */

@@ -65,6 +65,11 @@ final class DirtySlots {
     return slots.isEmpty() ? end.getAsLong() : oldest;
   }
 
+  /** Whether one of them is, see {@link SlotState#isAwaited}. */
+  synchronized boolean isAwaited() {
+    return slots.stream().anyMatch(slot -> slot.isAwaited);
+  }
+
   /** Since when the first one is here; {@link #NONE}: there is none. By {@link System#nanoTime}. */
   synchronized long sinceNanos() {
     SlotState first = slots.peekFirst();

@@ -21,6 +21,12 @@ public interface Elements {
 
   void put(byte[] name, byte[] value);
 
+  /**
+   * The same as to put, of an element that is certainly not there. If it is deleted soon, RocksDB never hears of it and walks need not step
+   * over it. Of one that is there, the old value would come back then.
+   */
+  void add(byte[] name, byte[] value);
+
   /** An absent one is no error. */
   void delete(byte[] name);
 

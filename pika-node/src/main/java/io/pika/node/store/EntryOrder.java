@@ -21,6 +21,8 @@ final class EntryOrder {
   private static final int SORTED_AT_ONCE = 512;
   /** Of so many candidates one becomes the first key of a block: the blocks then have about as many entries. */
   private static final int CANDIDATES = 4;
+  /** Keys that a walk fetches at a time; a power of two. */
+  private static final int TOUCHED = 8;
   private static final int BLOCK_SHIFT = 8;
   private static final int PLACE_MASK = (1 << BLOCK_SHIFT) - 1;
   private static final int BLOCK_OVERHEAD_BYTES = 64;
@@ -69,7 +71,7 @@ final class EntryOrder {
         isAsked = true;
         return false;
       }
-      words = new KeyWords(new KeysAt(entries, place -> addresses[place]), size, BLOCK);
+      words = KeyWords.ofNeighbours(new KeysAt(entries, place -> addresses[place]), size, BLOCK);
       return true;
     }
 
@@ -255,7 +257,20 @@ final class EntryOrder {
     int block = position >>> BLOCK_SHIFT;
     settle(block);
     int place = (position & PLACE_MASK) + 1;
-    return place < blocks[block].size ? position + 1 : block + 1 << BLOCK_SHIFT;
+    int next = place < blocks[block].size ? position + 1 : block + 1 << BLOCK_SHIFT;
+    if (next % TOUCHED == 0) {
+      touch(next);
+    }
+    return next;
+  }
+
+  /** Somebody walks on from here: the next keys lie anywhere in memory, and are waited for together. */
+  void touch(int position) {
+    int block = position >>> BLOCK_SHIFT;
+    if (block < blockCount) {
+      int place = position & PLACE_MASK;
+      entries.touch(blocks[block].addresses, place, Math.min(blocks[block].size, (place | TOUCHED - 1) + 1));
+    }
   }
 
   /** -1: there is none before. */
@@ -442,6 +457,6 @@ final class EntryOrder {
   /** Whether a position has this key. */
   boolean isAt(int position, byte[] key) {
     int address = at(position);
-    return address != LayerEntries.NONE && entries.compareKey(address, key) == 0;
+    return address != LayerEntries.NONE && entries.isAt(address, key);
   }
 }

@@ -42,6 +42,8 @@ final class Flusher {
   private static final long FOR_EVER = Long.MAX_VALUE;
   /** Rounds that may leave slots out, one after the other: the log is kept for them. */
   private static final int MOST_INCOMPLETE = 8;
+  /** Of effects that nobody awaits. The log has them, and its length bounds recovery: all that their flush gives is room in the tier. */
+  private static final int INTERVALS_UNTIL_OLD = 10;
 
   private final Base base;
   private final Compactor compactor;
@@ -117,6 +119,7 @@ final class Flusher {
   /** Under the slot's lock, when it has effects. One that has much alone does not wait until it is the oldest. */
   void hurryIfLarge(SlotState slot) {
     Layer layer = slot.active;
+
     if (layer != null && !slot.hurried && layer.toldBytes() >= options.largeSlotBytes()) {
       slot.hurried = true;
       dirty.hurry(slot);
@@ -227,7 +230,7 @@ final class Flusher {
     }
   }
 
-  /** Until the effects of the first slot are old. */
+  /** Until the effects of the first slot are old, or it is time to look whether some are awaited. */
   private long nanosUntilOld() {
     long interval = options.flushInterval().toNanos();
     long since = dirty.sinceNanos();
@@ -235,7 +238,8 @@ final class Flusher {
       return FOR_EVER;
     }
     long now = System.nanoTime();
-    return Math.max(interval - (now - since), patientUntilNanos - now);
+    long old = dirty.isAwaited() ? interval : INTERVALS_UNTIL_OLD * interval;
+    return Math.max(Math.min(interval, old - (now - since)), patientUntilNanos - now);
   }
 
   /** One round with all slots, on this thread; before it the one that failed, if there is one. */
@@ -328,8 +332,10 @@ final class Flusher {
   private static FlushRound.@Nullable Part rotate(SlotState slot) {
     slot.dirty = false;
     slot.hurried = false;
+    slot.isAwaited = false;
     Layer layer = slot.active;
-    if (layer == null || layer.isEmpty() || slot.gone) {
+    // Records whose effects have cancelled each other leave nothing but the header.
+    if (layer == null || slot.gone || layer.isEmpty() && slot.index == slot.storedIndex) {
       return null;
     }
     slot.flushing = layer;

@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Finds a place among sorted keys that lie all over the memory, by what they differ in: eight bytes of each, behind what all of them begin
+ * Finds a place among sorted keys that lie all over the memory, by what they differ in: some words of each, behind what all of them begin
  * with. The keys themselves are looked at where these are alike.
  */
 final class KeyWords {
@@ -14,7 +14,13 @@ final class KeyWords {
       ByteOrder.BIG_ENDIAN);
   private static final int FIRST_ROOM = 4;
 
+  /** Words for each of keys that lie far apart and share little: beyond the number of a collection, and into the name of its element. */
+  private static final int WIDE = 3;
+  private static final int WORDS_IN_LINE = Prefetch.LINE_BYTES / Long.BYTES;
+
   private final Keys keys;
+  /** Words for each key. */
+  private final int width;
   private byte[] shared = Layout.NO_VALUE;
   private long[] words;
   private int count;
@@ -28,14 +34,19 @@ final class KeyWords {
 
   /** @param count of keys that are there */
   KeyWords(Keys keys, int count) {
-    this(keys, count, Math.max(FIRST_ROOM, count));
+    this(keys, count, count, WIDE);
   }
 
-  /** @param room for so many keys in all; with more it grows */
-  KeyWords(Keys keys, int count, int room) {
+  /** Of a few keys that are much alike. @param room for so many keys in all; with more it grows */
+  static KeyWords ofNeighbours(Keys keys, int count, int room) {
+    return new KeyWords(keys, count, room, 1);
+  }
+
+  private KeyWords(Keys keys, int count, int room, int width) {
     this.keys = keys;
     this.count = count;
-    this.words = new long[room];
+    this.width = width;
+    this.words = new long[room * width];
     share();
   }
 
@@ -56,11 +67,12 @@ final class KeyWords {
       return order < 0 ? 0 : count;
     }
     long word = word(key, shared.length, key.length);
-    int low = 0;
+    int low = width == 1 ? linesBefore(word) * WORDS_IN_LINE : 0;
     int high = count;
     while (low < high) {
       int middle = low + high >>> 1;
-      if (words[middle] < word || words[middle] == word && keys.compare(middle, key) <= greatestOrder) {
+      long there = words[middle * width];
+      if (there < word || there == word && compareRest(middle, key) <= greatestOrder) {
         low = middle + 1;
       } else {
         high = middle;
@@ -69,12 +81,39 @@ final class KeyWords {
     return low;
   }
 
+  /** Reads all lines of memory side by side, where a binary search would wait for one after the other. */
+  private int linesBefore(long word) {
+    int lines = 0;
+    for (int last = WORDS_IN_LINE - 1; last < count; last += WORDS_IN_LINE) {
+      lines += words[last] < word ? 1 : 0;
+    }
+    return lines;
+  }
+
+  /** Of a place whose first word is the key's. */
+  private int compareRest(int place, byte[] key) {
+    for (int i = 1; i < width; i++) {
+      int order = Long.compare(words[place * width + i],
+          word(key, shared.length + i * Long.BYTES, key.length));
+      if (order != 0) {
+        return order;
+      }
+    }
+    return keys.compare(place, key);
+  }
+
+  private void set(int place, byte[] key) {
+    for (int i = 0; i < width; i++) {
+      words[place * width + i] = word(key, shared.length + i * Long.BYTES, key.length);
+    }
+  }
+
   /** A key has come there; those behind it have moved. */
   void added(int place) {
-    if (count == words.length) {
-      words = Arrays.copyOf(words, 2 * count);
+    if (count * width == words.length) {
+      words = Arrays.copyOf(words, Math.max(FIRST_ROOM, 2 * count) * width);
     }
-    System.arraycopy(words, place, words, place + 1, count - place);
+    System.arraycopy(words, place * width, words, (place + 1) * width, (count - place) * width);
     count++;
     changed(place);
   }
@@ -83,7 +122,7 @@ final class KeyWords {
   void changed(int place) {
     byte[] key = keys.key(place);
     if (count > 1 && key.length >= shared.length && Arrays.mismatch(key, shared) >= shared.length) {
-      words[place] = word(key, shared.length, key.length);
+      set(place, key);
     } else {
       share();
     }
@@ -92,7 +131,7 @@ final class KeyWords {
   /** The key there has gone; those behind it have moved. */
   void removed(int place) {
     count--;
-    System.arraycopy(words, place + 1, words, place, count - place);
+    System.arraycopy(words, (place + 1) * width, words, place * width, (count - place) * width);
   }
 
   private void share() {
@@ -105,8 +144,7 @@ final class KeyWords {
     int common = Arrays.mismatch(first, keys.key(count - 1));
     shared = common < 0 ? first : Arrays.copyOf(first, common);
     for (int i = 0; i < count; i++) {
-      byte[] key = keys.key(i);
-      words[i] = word(key, shared.length, key.length);
+      set(i, keys.key(i));
     }
   }
 

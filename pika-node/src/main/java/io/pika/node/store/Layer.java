@@ -69,9 +69,9 @@ final class Layer {
   }
 
   /** The value, or so many bytes of it at least, {@link #DELETED}, or null if this layer says nothing about the key. */
-  byte @Nullable [] get(byte[] key, int most) {
+  byte @Nullable [] get(HashedKey key, int most) {
     byte[] value = entries.get(key, most);
-    if (value == null && coveredTo(key) != null) {
+    if (value == null && coveredTo(key.bytes()) != null) {
       return DELETED;
     }
     return value;
@@ -79,7 +79,7 @@ final class Layer {
 
   /** The end of the deleted range that the key is in; null: it is in none. Entries are not looked at. */
   byte @Nullable [] coveredTo(byte[] key) {
-    if (ranges.isEmpty()) {
+    if (rangeBytes == 0) {
       return null;
     }
     Map.Entry<byte[], byte[]> range = ranges.floorEntry(key);
@@ -127,11 +127,19 @@ final class Layer {
 
   /** @param value may be {@link #DELETED}
    * @return the entry before, {@link #DELETED} for a delete, null for none: what {@link #restore} takes */
-  byte @Nullable [] put(byte[] key, byte[] value) {
+  byte @Nullable [] put(HashedKey key, byte[] value) {
     return entries.put(key, value);
   }
 
-  void restore(byte[] key, byte @Nullable [] before) {
+  /**
+   * The same as to put, of a key that the slot does not have now. If it is deleted while it is here, nothing is left of it: there is nothing
+   * below that would have to be hidden.
+   */
+  byte @Nullable [] add(HashedKey key, byte[] value) {
+    return entries.add(key, value);
+  }
+
+  void restore(HashedKey key, byte @Nullable [] before) {
     if (before == null) {
       entries.remove(key);
     } else {

@@ -9,16 +9,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys with values, packed into pages of bytes, found by hash. A node has millions of them for half a minute each: as objects
+ * Keys with values, packed into pages of bytes, found by hash. A node has millions of them for up to minutes: as objects
  * of their own the garbage collector would have to follow and move every one.
  *
  * <pre>
  * a record in a page: | key length i32 | room i32 | value length i32 | key | value |
- * room: bytes there for the value; value length: -1: deleted, below: a large value, by its number
+ * room: bytes there for the value, with {@link #ADDED}; value length: -1: deleted, below: a large value, by its number
  * </pre>
  *
- * <p>Large values are kept as they came, by reference. A value that fits is written over the one before it; what lies
- * dead is taken out when it is more than what lives. There is an {@link EntryOrder} from when it is first asked for.
+ * <p>Large values are kept as they came, by reference. A value that fits is written over the one before it; a short record
+ * takes the place of one as long that has gone; what lies dead is taken out when it is more than what lives. There is an {@link EntryOrder} from when it is first asked for.
  *
  * <p>One thread changes it; when nobody does any more, all threads may read.
  */
@@ -38,10 +38,15 @@ final class LayerEntries {
   private static final int ROOM = 4;
   private static final int VALUE_LENGTH = 8;
   private static final int RECORD_HEADER_BYTES = 12;
-  private static final int LARGE_VALUE_BYTES = 2 << 10;
+  private static final int USUAL_KEY_BYTES = 36;
+  private static final int LARGE_VALUE_BYTES = 6 << 10;
   private static final int DELETED_LENGTH = -1;
   private static final int FIRST_LARGE = -2;
-  private static final int INDEX_LEAST = 16;
+  /** Nothing below the layer has the key. */
+  private static final int ADDED = 1;
+  /** Shorter records leave holes that are filled again. */
+  private static final int HOLE_BYTES = 256;
+  private static final int[] NO_HOLES = {};
   /** Less dead space than this is not worth a look. */
   private static final int DEAD_LEAST = 4 << 10;
   /** Arrays' headers and the like. */
@@ -61,91 +66,101 @@ final class LayerEntries {
   private long live;
   private List<byte @Nullable []> larges = new ArrayList<>(0);
   private long largeBytes;
-  /** | hash 32 | address 32 |, by hash; the next free place is taken where there is one already. Other keys' records are not looked at. */
-  private long[] index = new long[INDEX_LEAST];
-  private int size;
+  /** By their length in units: the record that went last. It has the one before it in the place of its value's length. */
+  private int[] holes = NO_HOLES;
+
+  private final LayerIndex index = new LayerIndex();
   /** Null: nobody has asked. Who reads what does not change any more may put another one there at any time. */
   private volatile @Nullable EntryOrder order;
   /** Changes that the order has seen since it was asked for. */
   private int changes;
+  /** Written so that no compiler leaves out what {@link #touch} reads. */
+  int touched;
 
   LayerEntries(Pages pool) {
     this.pool = pool;
   }
 
   int size() {
-    return size;
+    return index.size();
   }
 
-  boolean isEmpty() { return size == 0; }
+  boolean isEmpty() { return size() == 0; }
 
   /** Memory in use. */
   long bytes() {
     EntryOrder sorted = order;
     return OVERHEAD_BYTES + pageBytes + (long) pageCount * PAGE_OVERHEAD_BYTES + largeBytes
-        + (long) larges.size() * Long.BYTES + (long) index.length * Long.BYTES
+        + (long) larges.size() * Long.BYTES + index.bytes() + (long) holes.length * Integer.BYTES
         + (sorted == null ? 0 : sorted.bytes());
   }
 
   /** The value, or so many bytes of it at least, {@link Layer#DELETED}, or null. */
-  byte @Nullable [] get(byte[] key, int most) {
-    int at = (int) index[place(key, hash(key))];
+  byte @Nullable [] get(HashedKey key, int most) {
+    int at = index.address(place(key));
     return at == NONE ? null : value(at, most);
   }
 
-  /** The entry of the index that a look-up begins with; see {@link Prefetch}. */
-  long firstEntry(int hash) {
-    long[] entries = index;
-    return entries[hash & entries.length - 1];
+  /** For {@link Prefetch}. */
+  LayerIndex index() {
+    return index;
   }
 
-  /** Where a record of that hash is, mostly the one of that hash's key. */
-  int likelyAt(int hash) {
-    int mask = index.length - 1;
-    int place = hash & mask;
-    while (index[place] != NONE && !hasHash(place, hash)) {
-      place = place + 1 & mask;
+  /** Where the record at an address lies, from its {@link #offset} on. */
+  byte[] page(int at) {
+    return pages[at >>> PAGE_SHIFT];
+  }
+
+  /** Has the processor fetch the keys at some addresses side by side; see {@link Prefetch}. */
+  void touch(int[] addresses, int from, int to) {
+    int sum = 0;
+    for (int i = from; i < to; i++) {
+      byte[] page = page(addresses[i]);
+      int offset = offset(addresses[i]);
+      int end = offset + RECORD_HEADER_BYTES + USUAL_KEY_BYTES;
+      sum += end < page.length ? page[offset] + page[end] : page[offset];
     }
-    return (int) index[place];
+    touched = sum;
   }
 
-  /** Reads something of each cache line of a short record. */
-  int touch(int at) {
-    byte[] page = pages[at >>> PAGE_SHIFT];
-    int from = offset(at);
-    return page[from] + page[Math.min(from + Prefetch.LINE_BYTES, page.length - 1)]
-        + page[Math.min(from + 2 * Prefetch.LINE_BYTES, page.length - 1)];
+  /** See {@link Layer#put}. */
+  byte @Nullable [] put(HashedKey key, byte[] value) {
+    return put(key, value, 0);
   }
 
-  /** Returns what was there before, as {@link #get} does. */
-  byte @Nullable [] put(byte[] key, byte[] value) {
-    int hash = hash(key);
-    int place = place(key, hash);
-    int at = (int) index[place];
+  /** See {@link Layer#add}. */
+  byte @Nullable [] add(HashedKey key, byte[] value) {
+    return put(key, value, ADDED);
+  }
+
+  /** @param mark of the record, unless there is one already */
+  private byte @Nullable [] put(HashedKey key, byte[] value, int mark) {
+    int place = place(key);
+    int at = index.address(place);
     if (at == NONE) {
-      add(key, value, hash, place);
+      insert(place, key, write(key.bytes(), value, mark));
       return null;
     }
     byte[] before = value(at);
-    overwrite(at, place, key, value);
+    if (value == Layer.DELETED && mark(at) == ADDED) {
+      remove(place, key.bytes());
+    } else {
+      overwrite(place, key.bytes(), value);
+    }
     compactIfDead();
     return before;
   }
 
-  private void add(byte[] key, byte[] value, int hash, int place) {
-    int at = write(key, value);
-    index[place] = entry(hash, at);
-    size++;
+  private void insert(int place, HashedKey key, int at) {
+    index.add(place, (int) key.hash(), at);
     EntryOrder sorted = changingOrder();
     if (sorted != null) {
-      sorted.add(key, at);
-    }
-    if (size * 5L > index.length * 4L) {
-      growIndex();
+      sorted.add(key.bytes(), at);
     }
   }
 
-  private void overwrite(int at, int place, byte[] key, byte[] value) {
+  private void overwrite(int place, byte[] key, byte[] value) {
+    int at = index.address(place);
     if (inlineBytes(value) <= room(at)) {
       live -= neededBytes(at);
       setValue(at, value);
@@ -153,8 +168,8 @@ final class LayerEntries {
       return;
     }
     forget(at);
-    int moved = write(key, value);
-    index[place] = entry(hashAt(place), moved);
+    int moved = write(key, value, mark(at));
+    index.replace(place, moved);
     EntryOrder sorted = changingOrder();
     if (sorted != null) {
       sorted.replace(key, at, moved);
@@ -163,29 +178,30 @@ final class LayerEntries {
 
   /** Null: there is none, or it has been kept up for as many changes as there are entries, and nobody has asked: it is made anew then. */
   private @Nullable EntryOrder changingOrder() {
-    if (order != null && ++changes > size) {
+    if (order != null && ++changes > size()) {
       order = null;
     }
     return order;
   }
 
-  void remove(byte[] key) {
-    int place = place(key, hash(key));
-    int at = (int) index[place];
-    if (at == NONE) {
-      return;
+  void remove(HashedKey key) {
+    int place = place(key);
+    if (index.address(place) != NONE) {
+      remove(place, key.bytes());
+      compactIfDead();
     }
+  }
+
+  private void remove(int place, byte[] key) {
     EntryOrder sorted = changingOrder();
     if (sorted != null) {
       sorted.remove(key);
     }
-    forget(at);
-    unlink(place);
-    size--;
-    compactIfDead();
+    forget(index.address(place));
+    index.remove(place);
   }
 
-  /** Its bytes are dead. If they are the last ones, they are free. */
+  /** Its bytes are dead. If they are the last ones, they are free. Its key stays until another record is written there. */
   private void forget(int at) {
     live -= neededBytes(at);
     forgetLarge(at);
@@ -193,16 +209,22 @@ final class LayerEntries {
     if (at >>> PAGE_SHIFT == currentPage && offset(at) + bytes == tail) {
       tail -= bytes;
       used -= bytes;
+    } else if (bytes < HOLE_BYTES) {
+      if (holes == NO_HOLES) {
+        holes = new int[HOLE_BYTES >> UNIT_SHIFT];
+      }
+      INT.set(page(at), offset(at) + VALUE_LENGTH, holes[bytes >> UNIT_SHIFT]);
+      holes[bytes >> UNIT_SHIFT] = at;
     }
   }
 
-  private int write(byte[] key, byte[] value) {
+  private int write(byte[] key, byte[] value, int mark) {
     int room = aligned(inlineBytes(value));
     int at = allocate(recordBytes(key.length, room));
-    byte[] page = pages[at >>> PAGE_SHIFT];
+    byte[] page = page(at);
     int offset = offset(at);
     INT.set(page, offset + KEY_LENGTH, key.length);
-    INT.set(page, offset + ROOM, room);
+    INT.set(page, offset + ROOM, room | mark);
     INT.set(page, offset + VALUE_LENGTH, 0);
     System.arraycopy(key, 0, page, offset + RECORD_HEADER_BYTES, key.length);
     setValue(at, value);
@@ -211,7 +233,7 @@ final class LayerEntries {
   }
 
   private void setValue(int at, byte[] value) {
-    byte[] page = pages[at >>> PAGE_SHIFT];
+    byte[] page = page(at);
     int offset = offset(at);
     if (value.length >= LARGE_VALUE_BYTES) {
       setLarge(page, offset, value);
@@ -249,6 +271,12 @@ final class LayerEntries {
   }
 
   private int allocate(int bytes) {
+    int units = bytes >> UNIT_SHIFT;
+    if (units < holes.length && holes[units] != NONE) {
+      int hole = holes[units];
+      holes[units] = intAt(hole, VALUE_LENGTH);
+      return hole;
+    }
     used += bytes;
     if (bytes > Pages.BYTES / 2) {
       return address(addPage(new byte[bytes]), 0);
@@ -308,12 +336,8 @@ final class LayerEntries {
     live = 0;
     larges = new ArrayList<>(0);
     largeBytes = 0;
-    for (int i = 0; i < index.length; i++) {
-      if (index[i] != NONE) {
-        int at = (int) index[i];
-        index[i] = entry(hashAt(i), move(oldPages[at >>> PAGE_SHIFT], offset(at), oldLarges));
-      }
-    }
+    holes = NO_HOLES;
+    index.replaceAll(at -> move(oldPages[at >>> PAGE_SHIFT], offset(at), oldLarges));
     EntryOrder sorted = order;
     if (sorted != null) {
       sorted.replaceAll(at -> (int) INT.get(oldPages[at >>> PAGE_SHIFT], offset(at) + ROOM));
@@ -339,80 +363,38 @@ final class LayerEntries {
     int valueFrom = keyFrom + (int) INT.get(page, offset + KEY_LENGTH);
     byte[] key = Arrays.copyOfRange(page, keyFrom, valueFrom);
     int moved = write(key, value(page, valueFrom, (int) INT.get(page, offset + VALUE_LENGTH), oldLarges,
-        Integer.MAX_VALUE));
+        Integer.MAX_VALUE), (int) INT.get(page, offset + ROOM) & ADDED);
     INT.set(page, offset + ROOM, moved);
     return moved;
   }
 
-  private void growIndex() {
-    long[] old = index;
-    index = new long[2 * old.length];
-    int mask = index.length - 1;
-    for (long entry : old) {
-      if (entry != NONE) {
-        int place = (int) (entry >>> Integer.SIZE) & mask;
-        while (index[place] != NONE) {
-          place = place + 1 & mask;
-        }
-        index[place] = entry;
-      }
-    }
-  }
-
   /** Where a key is in the index, or would be. */
-  private int place(byte[] key, int hash) {
-    int mask = index.length - 1;
-    int place = hash & mask;
-    while (index[place] != NONE && !(hasHash(place, hash) && isAt((int) index[place], key))) {
-      place = place + 1 & mask;
+  private int place(HashedKey key) {
+    int hash = (int) key.hash();
+    int place = index.search(hash, hash);
+    while (index.address(place) != NONE && !isAt(index.address(place), key.bytes())) {
+      place = index.search(hash, place + 1);
     }
     return place;
   }
 
-  /** Those behind it that would not be found any more move up. */
-  private void unlink(int place) {
-    int mask = index.length - 1;
-    int hole = place;
-    int next = place + 1 & mask;
-    while (index[next] != NONE) {
-      int home = hashAt(next) & mask;
-      if ((next - home & mask) >= (next - hole & mask)) {
-        index[hole] = index[next];
-        hole = next;
-      }
-      next = next + 1 & mask;
-    }
-    index[hole] = NONE;
-  }
-
-  private static long entry(int hash, int at) {
-    return (long) hash << Integer.SIZE | Integer.toUnsignedLong(at);
-  }
-
-  private int hashAt(int place) {
-    return (int) (index[place] >>> Integer.SIZE);
-  }
-
-  private boolean hasHash(int place, int hash) {
-    return hashAt(place) == hash;
-  }
-
-  private boolean isAt(int at, byte[] key) {
-    return keyLength(at) == key.length && compareKey(at, key) == 0;
+  boolean isAt(int at, byte[] key) {
+    int from = offset(at) + RECORD_HEADER_BYTES;
+    return Arrays.equals(page(at), from, from + keyLength(at), key, 0, key.length);
   }
 
   /** How the key at an address compares to another. */
   int compareKey(int at, byte[] other) {
     int from = offset(at) + RECORD_HEADER_BYTES;
-    return Arrays.compareUnsigned(pages[at >>> PAGE_SHIFT], from, from + keyLength(at), other, 0,
+    return Arrays.compareUnsigned(page(at), from, from + keyLength(at), other, 0,
         other.length);
   }
 
   int compareKeys(int one, int other) {
     int oneFrom = offset(one) + RECORD_HEADER_BYTES;
     int otherFrom = offset(other) + RECORD_HEADER_BYTES;
-    return Arrays.compareUnsigned(pages[one >>> PAGE_SHIFT], oneFrom, oneFrom + keyLength(one),
-        pages[other >>> PAGE_SHIFT], otherFrom, otherFrom + keyLength(other));
+    return Arrays.compareUnsigned(page(one), oneFrom, oneFrom + keyLength(one),
+        page(other), otherFrom, otherFrom + keyLength(other));
   }
 
   /** How many bytes the keys at some of the addresses, at least one, have in common from their start on. */
@@ -424,8 +406,8 @@ final class LayerEntries {
       int at = addresses[i];
       int otherFrom = offset(at) + RECORD_HEADER_BYTES;
       int length = Math.min(common, keyLength(at));
-      int mismatch = Arrays.mismatch(pages[first >>> PAGE_SHIFT], from, from + length,
-          pages[at >>> PAGE_SHIFT],
+      int mismatch = Arrays.mismatch(page(first), from, from + length,
+          page(at),
           otherFrom, otherFrom + length);
       common = mismatch < 0 ? length : mismatch;
     }
@@ -435,12 +417,12 @@ final class LayerEntries {
   /** Eight bytes of a key from a place on, see {@link KeyWords#word}. */
   long word(int at, int from) {
     int start = offset(at) + RECORD_HEADER_BYTES;
-    return KeyWords.word(pages[at >>> PAGE_SHIFT], start + from, start + keyLength(at));
+    return KeyWords.word(page(at), start + from, start + keyLength(at));
   }
 
   byte[] key(int at) {
     int from = offset(at) + RECORD_HEADER_BYTES;
-    return Arrays.copyOfRange(pages[at >>> PAGE_SHIFT], from, from + keyLength(at));
+    return Arrays.copyOfRange(page(at), from, from + keyLength(at));
   }
 
   byte[] value(int at) {
@@ -449,7 +431,7 @@ final class LayerEntries {
 
   private byte[] value(int at, int most) {
     int valueFrom = offset(at) + RECORD_HEADER_BYTES + keyLength(at);
-    return value(pages[at >>> PAGE_SHIFT], valueFrom, intAt(at, VALUE_LENGTH), larges, most);
+    return value(page(at), valueFrom, intAt(at, VALUE_LENGTH), larges, most);
   }
 
   private static byte[] value(byte[] page, int from, int length, List<byte @Nullable []> larges, int most) {
@@ -471,7 +453,7 @@ final class LayerEntries {
     changes = 0;
     EntryOrder sorted = order;
     if (sorted == null) {
-      sorted = EntryOrder.of(this, addresses());
+      sorted = EntryOrder.of(this, index.addresses());
       order = sorted;
     }
     return sorted;
@@ -481,7 +463,7 @@ final class LayerEntries {
   EntryOrder settledOrder() {
     EntryOrder sorted = order;
     if (sorted == null || !sorted.isSettled()) {
-      sorted = EntryOrder.settled(this, addresses());
+      sorted = EntryOrder.settled(this, index.addresses());
       order = sorted;
     }
     return sorted;
@@ -489,7 +471,7 @@ final class LayerEntries {
 
   /** Whether there are any, and all their keys lie in a range. */
   boolean areWithin(byte[] from, byte[] to) {
-    if (size == 0) {
+    if (size() == 0) {
       return false;
     }
     EntryOrder sorted = order();
@@ -499,11 +481,11 @@ final class LayerEntries {
   /** Those of a range of keys, on their own. */
   LayerEntries part(byte[] from, byte[] to) {
     LayerEntries part = new LayerEntries(pool);
-    if (size > 0) {
+    if (size() > 0) {
       EntryOrder sorted = order();
       int position = sorted.ceiling(from);
       for (int at = sorted.at(position); at != NONE && compareKey(at, to) < 0; at = sorted.at(position)) {
-        part.put(key(at), value(at));
+        part.put(HashedKey.of(key(at)), value(at));
         position = sorted.next(position);
       }
     }
@@ -511,32 +493,19 @@ final class LayerEntries {
   }
 
   void putAll(LayerEntries others) {
-    for (int at : others.addresses()) {
-      put(others.key(at), others.value(at));
+    for (int at : others.index.addresses()) {
+      put(HashedKey.of(others.key(at)), others.value(at));
     }
   }
 
   void removeAll(LayerEntries others) {
-    for (int at : others.addresses()) {
-      remove(others.key(at));
+    for (int at : others.index.addresses()) {
+      remove(HashedKey.of(others.key(at)));
     }
-  }
-
-  /** About in the order in which they came. */
-  private int[] addresses() {
-    int[] all = new int[size];
-    int count = 0;
-    for (long entry : index) {
-      if (entry != NONE) {
-        all[count++] = (int) entry;
-      }
-    }
-    Arrays.sort(all);
-    return all;
   }
 
   private int intAt(int at, int field) {
-    return (int) INT.get(pages[at >>> PAGE_SHIFT], offset(at) + field);
+    return (int) INT.get(page(at), offset(at) + field);
   }
 
   int keyLength(int at) {
@@ -544,7 +513,11 @@ final class LayerEntries {
   }
 
   private int room(int at) {
-    return intAt(at, ROOM);
+    return intAt(at, ROOM) & ~ADDED;
+  }
+
+  private int mark(int at) {
+    return intAt(at, ROOM) & ADDED;
   }
 
   private int neededBytes(int at) {
@@ -569,11 +542,8 @@ final class LayerEntries {
     return page << PAGE_SHIFT | offset >>> UNIT_SHIFT;
   }
 
-  private static int offset(int at) {
+  static int offset(int at) {
     return (at & PAGE_MASK) << UNIT_SHIFT;
   }
 
-  private static int hash(byte[] key) {
-    return (int) KeyHash.of(key);
-  }
 }

@@ -27,7 +27,9 @@ final class LayerWalk {
       return null;
     }
     EntryOrder order = layer.entries().order();
-    return upwards(layer.entries(), order, order.ceiling(key));
+    int at = order.ceiling(key);
+    order.touch(at);
+    return upwards(layer.entries(), order, at);
   }
 
   /** Of the key that was found last; null: it has gone since. */
@@ -38,7 +40,7 @@ final class LayerWalk {
     EntryOrder order = layer.entries().order();
     return order.isAt(position, key)
         ? layer.entries().value(order.at(position))
-        : layer.entries().get(key, Integer.MAX_VALUE);
+        : layer.entries().get(HashedKey.of(key), Integer.MAX_VALUE);
   }
 
   /** {@link Layer#DELETED} if a deleted range lies around the key; else null. */
@@ -52,7 +54,10 @@ final class LayerWalk {
       return null;
     }
     EntryOrder order = layer.entries().order();
-    int at = order.isAt(position, key) ? position : order.ceiling(key);
+    if (order.isAt(position, key)) {
+      return upwards(layer.entries(), order, order.next(position));
+    }
+    int at = order.ceiling(key);
     return upwards(layer.entries(), order, order.isAt(at, key) ? order.next(at) : at);
   }
 

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 
 /**
  * Pages of layers that have gone to RocksDB, kept for the layers to come. A node that is written to fills thousands in a second, which
- * live for half a minute: were they new ones, the collector would copy each of them, in pauses, before it takes it for an old one. Any
+ * live for up to minutes: were they new ones, the collector would copy each of them, in pauses, before it takes it for an old one. Any
  * thread.
  */
 final class Pages {

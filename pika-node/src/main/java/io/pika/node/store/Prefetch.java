@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import java.util.function.Function;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -11,70 +12,77 @@ import org.jspecify.annotations.Nullable;
  * these steps side by side, so they wait together; what is read is not used. Valkey 8 does the same for pipelines. A hot path, under the
  * locks of the slots.
  *
+ * <p>A step that waits is a loop of its own that does nothing else: the processor looks ahead by some hundred instructions, and not past
+ * a branch that it has guessed wrong.
+ *
  * <p>Elements of collections come after their keys, whose entries say where they are.
  */
-final class Prefetch {
+public final class Prefetch {
   static final int LINE_BYTES = 64;
   /** Of longer entries the processor fetches the rest when it reads them from the start on. */
   static final int SHORT_BYTES = 512;
   /** Of waiting for the disk: with more, it is worth to hand it to other threads. */
   static final long LONG_NANOS = 50_000;
-  /** In the place of a hash: RocksDB does not have it. */
-  private static final long NOT_STORED = 0;
+  /** So many keys in a row may have been told that no command asks for, as with wrong arguments. */
+  private static final int MOST_SKIPPED = 4;
 
   private final Store store;
-  private final ReadTier tier;
-  private final SlotState[] slots;
-  private final int[] hashes;
-  private final long[] tierHashes;
-  private final byte[][] keys;
-  private final boolean[] whole;
-  /** Of elements that are looked up with each key. */
-  private final List<List<byte[]>> names;
-  private int size;
+  private final Batch batch;
+  private final List<Lookup> lookups;
+  private final List<Lookup> cold = new ArrayList<>(0);
   private int named;
-  /** Places of those of which nothing is in memory. */
-  private final int[] cold;
-  private int coldSize;
-
-  /** @param most how many keys are added at most */
-  Prefetch(Store store, int most) {
-    this.store = store;
-    this.tier = store.reads();
-    this.slots = new SlotState[most];
-    this.hashes = new int[most];
-    this.tierHashes = new long[most];
-    this.keys = new byte[most][];
-    this.whole = new boolean[most];
-    this.names = new ArrayList<>(most);
-    this.cold = new int[most];
-  }
+  /** The one that a command has asked for last. */
+  private int taken;
 
   /**
-   * @param key slot-relative
+   * @param name of the key or element, as the command has it
    * @param isRead its value is, and not only written over
    * @param elements names of those that are looked up if it is a collection
    */
-  void add(SlotState slot, byte[] key, boolean isRead, List<byte[]> elements) {
-    add(slot, key, isRead, elements, slot.stored);
+  private record Lookup(SlotState slot, byte[] name, HashedKey key, boolean isRead, boolean mayBeStored,
+      List<byte[]> elements) {
+    long tierHash() {
+      return ReadTier.hash(slot.reads.life(), key.hash());
+    }
   }
 
-  private void add(SlotState slot, byte[] key, boolean isRead, List<byte[]> elements, boolean mayBeStored) {
-    slots[size] = slot;
-    whole[size] = isRead;
-    keys[size] = key;
-    names.add(elements);
+  /** @param keys about how many are added */
+  Prefetch(Store store, Batch batch, int keys) {
+    this.store = store;
+    this.batch = batch;
+    this.lookups = new ArrayList<>(keys);
+  }
+
+  /**
+   * A key of a slot whose lock is held; in the order of the commands.
+   *
+   * @param isRead its value is, and not only written over
+   * @param elements names of those that are looked up if it is a collection
+   * @throws TableGoneException its table is being dropped
+   */
+  public void add(int table, int slot, byte[] key, boolean isRead, List<byte[]> elements) {
+    SlotState state = batch.view(table, slot).state();
+    lookups.add(new Lookup(state, key, HashedKey.of(Layout.meta(key)), isRead, state.stored, elements));
     named += elements.size();
-    long hash = KeyHash.of(key);
-    hashes[size] = (int) hash;
-    tierHashes[size++] = mayBeStored ? ReadTier.hash(slot.reads.life(), hash) : NOT_STORED;
+  }
+
+  /** What was made of this very array, if it is its turn; else null. */
+  @Nullable
+  HashedKey take(byte[] key) {
+    int end = Math.min(lookups.size(), taken + MOST_SKIPPED + 2);
+    for (int i = taken; i < end; i++) {
+      if (lookups.get(i).name == key) {
+        taken = i;
+        return lookups.get(i).key;
+      }
+    }
+    return null;
   }
 
   /** Returns what is on the disk only, if it takes long to read it; null: there is nothing, or little. */
-  @Nullable
-  ColdKeys run() {
+  public @Nullable ColdKeys run() {
     touch();
-    if (coldSize * store.base().usualReadNanos() >= LONG_NANOS) {
+    if (cold.size() * store.base().usualReadNanos() >= LONG_NANOS) {
       return coldKeys();
     }
     if (named == 0) {
@@ -83,55 +91,92 @@ final class Prefetch {
     Prefetch elements = elements();
     elements.touch();
     // Where the disk is fast, their neighbours may be worth reading too, which commands see to; see SlotRanges.
-    return store.isDiskSlow() ? elements.coldElements() : null;
+    return store.isDiskSlow() ? elements.coldKeys() : null;
   }
 
   private void touch() {
-    long sum = 0;
-    for (int i = 0; i < size; i++) {
-      sum += firstEntry(slots[i].active, hashes[i]) + firstEntry(slots[i].flushing, hashes[i]);
-    }
-    int[] places = new int[size];
-    long[] wanted = new long[size];
-    BitSet read = new BitSet(size);
-    int below = 0;
-    for (int i = 0; i < size; i++) {
-      SlotState slot = slots[i];
-      Layer layer = slot.active;
-      int at = layer == null ? LayerEntries.NONE : layer.entries().likelyAt(hashes[i]);
-      if (at == LayerEntries.NONE && slot.flushing != null) {
-        layer = slot.flushing;
-        at = layer.entries().likelyAt(hashes[i]);
-      }
-      if (layer != null && at != LayerEntries.NONE) {
-        sum += layer.entries().touch(at);
-      } else if (tierHashes[i] != NOT_STORED) {
-        read.set(below, whole[i]);
-        wanted[below] = tierHashes[i];
-        places[below++] = i;
-      }
-    }
-    tier.seenAhead = sum;
-    coldSize = below == 0 ? 0 : tier.readAhead(wanted, below, read, cold);
-    for (int i = 0; i < coldSize; i++) {
-      cold[i] = places[cold[i]];
+    List<Lookup> below = touchLayers(touchLayers(lookups, slot -> slot.active), slot -> slot.flushing);
+    if (!below.isEmpty()) {
+      touchReadTier(below);
     }
   }
 
-  private static long firstEntry(@Nullable Layer layer, int hash) {
-    return layer == null ? 0 : layer.entries().firstEntry(hash);
+  /** Returns those that are not in this layer of their slots. */
+  private List<Lookup> touchLayers(List<Lookup> wanted, Function<SlotState, @Nullable Layer> layerOf) {
+    List<Lookup> missing = new ArrayList<>();
+    Lookup[] asked = new Lookup[wanted.size()];
+    LayerEntries[] layers = new LayerEntries[asked.length];
+    int[] hashes = new int[asked.length];
+    int count = 0;
+    for (int i = 0; i < asked.length; i++) {
+      Lookup lookup = wanted.get(i);
+      Layer layer = layerOf.apply(lookup.slot);
+      if (layer == null) {
+        missing.add(lookup);
+      } else {
+        asked[count] = lookup;
+        layers[count] = layer.entries();
+        hashes[count++] = (int) lookup.key.hash();
+      }
+    }
+    long sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += layers[i].index().touch(hashes[i]);
+    }
+    byte[][] pages = new byte[count][];
+    int[] offsets = new int[count];
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      LayerIndex index = layers[i].index();
+      int at = index.address(index.search(hashes[i], hashes[i]));
+      if (at == LayerEntries.NONE) {
+        missing.add(asked[i]);
+      } else {
+        pages[found] = layers[i].page(at);
+        offsets[found++] = LayerEntries.offset(at);
+      }
+    }
+    for (int i = 0; i < found; i++) {
+      byte[] page = pages[i];
+      int offset = offsets[i];
+      // A branch, which is guessed: to reckon with the page's length would be to wait for it first.
+      sum += offset + 2 * LINE_BYTES < page.length
+          ? page[offset] + page[offset + LINE_BYTES] + page[offset + 2 * LINE_BYTES]
+          : page[offset];
+    }
+    store.reads().seenAhead = sum;
+    return missing;
+  }
+
+  private void touchReadTier(List<Lookup> wanted) {
+    wanted.removeIf(lookup -> !lookup.mayBeStored);
+    long[] hashes = new long[wanted.size()];
+    BitSet read = new BitSet(hashes.length);
+    for (int i = 0; i < hashes.length; i++) {
+      hashes[i] = wanted.get(i).tierHash();
+      read.set(i, wanted.get(i).isRead);
+    }
+    int[] nowhere = new int[hashes.length];
+    int missing = store.reads().readAhead(hashes, hashes.length, read, nowhere);
+    for (int i = 0; i < missing; i++) {
+      Lookup lookup = wanted.get(nowhere[i]);
+      if (lookup.slot.reads.mayBeStored(lookup.key)) {
+        cold.add(lookup);
+      }
+    }
   }
 
   /** Those of collections that are known without the disk. */
   Prefetch elements() {
-    Prefetch elements = new Prefetch(store, named);
-    for (int i = 0; i < size; i++) {
-      byte[] entry = names.get(i).isEmpty() ? null : slots[i].knownHead(keys[i]);
+    Prefetch elements = new Prefetch(store, batch, named);
+    for (Lookup lookup : lookups) {
+      SlotState slot = lookup.slot;
+      byte[] entry = lookup.elements.isEmpty() ? null : slot.knownHead(lookup.key);
       if (entry != null && Layout.isCollection(entry)) {
         long collection = Layout.collectionOf(entry);
-        for (byte[] name : names.get(i)) {
-          elements.add(slots[i], Layout.element(collection, name), true, List.of(),
-              slots[i].mayStore(collection));
+        for (byte[] name : lookup.elements) {
+          HashedKey key = HashedKey.of(Layout.element(collection, name));
+          elements.lookups.add(new Lookup(slot, name, key, true, slot.mayStore(collection), List.of()));
         }
       }
     }
@@ -141,22 +186,12 @@ final class Prefetch {
   /** After {@link #run}: the same, however soon it is read. */
   @Nullable
   ColdKeys coldKeys() {
-    return cold(false);
-  }
-
-  @Nullable
-  ColdKeys coldElements() {
-    return cold(true);
-  }
-
-  /** @param withNeighbours they may be known from the reading of their neighbours */
-  private @Nullable ColdKeys cold(boolean withNeighbours) {
     ColdKeys found = new ColdKeys(store);
-    for (int i = 0; i < coldSize; i++) {
-      int at = cold[i];
-      SlotState slot = slots[at];
-      if (!slot.isInLayers(keys[at]) && !(withNeighbours && slot.ranges.knows(keys[at]))) {
-        found.add(slot, keys[at], tierHashes[at], whole[at], names.get(at));
+    for (Lookup lookup : cold) {
+      byte[] key = lookup.key.bytes();
+      boolean cameWithNeighbours = key[0] == Layout.ELEMENT && lookup.slot.ranges.knows(key);
+      if (!lookup.slot.isInLayers(lookup.key) && !cameWithNeighbours) {
+        found.add(lookup.slot, key, lookup.tierHash(), lookup.isRead, lookup.elements);
       }
     }
     return found.size() == 0 ? null : found;

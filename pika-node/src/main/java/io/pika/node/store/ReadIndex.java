@@ -1,6 +1,7 @@
 package io.pika.node.store;
 
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import java.nio.ByteOrder;
+import java.nio.LongBuffer;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -14,6 +15,8 @@ import java.lang.foreign.MemorySegment;
  * </pre>
  */
 final class ReadIndex implements AutoCloseable {
+  /** What a buffer can hold. */
+  static final int MOST_CAPACITY = Integer.MAX_VALUE / Long.BYTES - 1;
   private static final int FIRST_CAPACITY = 64;
   /** A cache line or two: farther ones are few. */
   private static final int LIKELY_WITHIN = 12;
@@ -25,6 +28,8 @@ final class ReadIndex implements AutoCloseable {
   private Arena arena;
   /** Replaced before what it was is freed. */
   private MemorySegment table;
+  /** The same memory. */
+  private LongBuffer entries;
   private int capacity;
   private int count;
 
@@ -33,19 +38,20 @@ final class ReadIndex implements AutoCloseable {
     this.maxCapacity = maxCapacity;
     this.capacity = Math.min(FIRST_CAPACITY, maxCapacity);
     this.arena = Arena.ofShared();
-    this.table = allocate();
+    allocate();
   }
 
-  private MemorySegment allocate() {
-    return arena.allocate((long) capacity * Long.BYTES, Long.BYTES);
+  private void allocate() {
+    table = arena.allocate((long) capacity * Long.BYTES, Long.BYTES);
+    entries = table.asByteBuffer().order(ByteOrder.nativeOrder()).asLongBuffer();
   }
 
   private long entry(int place) {
-    return table.getAtIndex(JAVA_LONG, place);
+    return entries.get(place);
   }
 
   private void set(int place, long entry) {
-    table.setAtIndex(JAVA_LONG, place, entry);
+    entries.put(place, entry);
   }
 
   int count() {
@@ -135,13 +141,13 @@ final class ReadIndex implements AutoCloseable {
 
   private void grow() {
     Arena arenaBefore = arena;
-    MemorySegment before = table;
+    LongBuffer before = entries;
     int capacityBefore = capacity;
     capacity = (int) Math.min(maxCapacity, 2L * capacityBefore);
     arena = Arena.ofShared();
-    table = allocate();
+    allocate();
     for (int i = 0; i < capacityBefore; i++) {
-      long entry = before.getAtIndex(JAVA_LONG, i);
+      long entry = before.get(i);
       if (entry != 0) {
         insert(entry);
       }

@@ -1,8 +1,7 @@
 package io.pika.node.store;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import java.nio.ByteBuffer;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -64,8 +63,10 @@ final class ReadSegment implements AutoCloseable {
   private final int chunkBits;
   private final int chunkMask;
   private final int maxEntryBytes;
-  /** Null: not reserved yet. */
-  private final @Nullable MemorySegment[] chunks;
+  /** Null: not reserved yet. Buffers check as memory segments do, and are many times as fast until the last compiler has come to them. */
+  private final @Nullable ByteBuffer[] chunks;
+  /** Where they lie in memory; 0: not reserved yet. */
+  private final long[] addresses;
   private final Ring small;
   private final Ring main;
   private final ReadIndex index;
@@ -107,7 +108,7 @@ final class ReadSegment implements AutoCloseable {
   ReadSegment(LooseReads looseReads, long bytes) {
     this.looseReads = looseReads;
     boundBytes = bytes;
-    int indexCapacity = (int) Math.min(Integer.MAX_VALUE / 2, bytes / INDEX_SHARE);
+    int indexCapacity = (int) Math.min(ReadIndex.MOST_CAPACITY, bytes / INDEX_SHARE);
     maxGhosts = (int) Math.min(Integer.MAX_VALUE / 2, bytes / GHOST_SHARE);
     long dataBytes = bytes - (long) indexCapacity * Long.BYTES - (long) maxGhosts * Integer.BYTES;
     chunkBits = Math.clamp(63 - Long.numberOfLeadingZeros(Math.max(1, dataBytes / CHUNKS)), LEAST_CHUNK_BITS,
@@ -115,7 +116,8 @@ final class ReadSegment implements AutoCloseable {
     chunkMask = (1 << chunkBits) - 1;
     int count = (int) (dataBytes >> chunkBits);
     boolean any = count >= LEAST_CHUNKS;
-    chunks = new MemorySegment[any ? count : 0];
+    chunks = new ByteBuffer[any ? count : 0];
+    addresses = new long[chunks.length];
     maxEntryBytes = any ? Math.min(MOST_ENTRY_BYTES, 1 << chunkBits - 1) : 0;
     long smallBytes = (long) Math.max(1, count / 10) << chunkBits;
     small = new Ring(0, smallBytes);
@@ -134,20 +136,20 @@ final class ReadSegment implements AutoCloseable {
       misses++;
       return null;
     }
-    MemorySegment chunk = chunk(at);
+    ByteBuffer chunk = chunk(at);
     int offset = offset(at);
-    if (slot.isDeletedSince(key, chunk.get(JAVA_INT, offset + STAMP_AT))) {
+    if (slot.isDeletedSince(key, chunk.getInt(offset + STAMP_AT))) {
       remove(at, hash);
       misses++;
       return null;
     }
-    int length = chunk.get(JAVA_INT, offset + LENGTH_AT);
+    int length = chunk.getInt(offset + LENGTH_AT);
     if (length >= 0 && most > Layout.HEAD_BYTES) {
       if ((length & CUT) != 0) {
         misses++;
         return null;
       }
-      chunk.set(JAVA_INT, offset + LENGTH_AT, length | READ);
+      chunk.putInt(offset + LENGTH_AT, length | READ);
     }
     hits++;
     use(chunk, offset);
@@ -155,7 +157,7 @@ final class ReadSegment implements AutoCloseable {
       return ReadTier.ABSENT;
     }
     byte[] value = new byte[Math.min(length & LENGTH_MASK, most)];
-    MemorySegment.copy(chunk, JAVA_BYTE, offset + HEADER_BYTES + key.length, value, 0, value.length);
+    chunk.get(offset + HEADER_BYTES + key.length, value);
     return value;
   }
 
@@ -173,8 +175,8 @@ final class ReadSegment implements AutoCloseable {
     if (at < 0) {
       return at == ReadIndex.NONE ? ReadTier.NOWHERE : 0;
     }
-    MemorySegment chunk = chunks[(int) (at >>> chunkBits)];
-    return chunk == null ? 0 : chunk.address() + offset(at);
+    long chunk = addresses[(int) (at >>> chunkBits)];
+    return chunk == 0 ? 0 : chunk + offset(at);
   }
 
   /**
@@ -223,7 +225,8 @@ final class ReadSegment implements AutoCloseable {
       remove(at, hash);
     }
     if (key.length <= MOST_KEY_BYTES && size <= maxEntryBytes) {
-      add(proven || wasHere(hash) ? main : small, moment, hash, key, value, length);
+      add(proven || wasHere(hash) || small.head == 0 && hasRoom(size) ? main : small, moment, hash, key,
+          value, length);
     }
     return true;
   }
@@ -233,7 +236,7 @@ final class ReadSegment implements AutoCloseable {
   }
 
   private boolean isCut(long at) {
-    int length = chunk(at).get(JAVA_INT, offset(at) + LENGTH_AT);
+    int length = chunk(at).getInt(offset(at) + LENGTH_AT);
     return length >= 0 && (length & CUT) != 0;
   }
 
@@ -262,12 +265,12 @@ final class ReadSegment implements AutoCloseable {
     }
     makeRoom(ring, size);
     long at = reserve(ring, size);
-    MemorySegment chunk = chunk(at);
+    ByteBuffer chunk = chunk(at);
     int offset = offset(at);
-    chunk.set(JAVA_INT, offset, size >> 3 << 16 | key.length << 2);
-    chunk.set(JAVA_INT, offset + HASH_AT, hash);
-    chunk.set(JAVA_LONG, offset + LIFE_AT, moment.life());
-    MemorySegment.copy(key, 0, chunk, JAVA_BYTE, offset + HEADER_BYTES, key.length);
+    chunk.putInt(offset, size >> 3 << 16 | key.length << 2);
+    chunk.putInt(offset + HASH_AT, hash);
+    chunk.putLong(offset + LIFE_AT, moment.life());
+    chunk.put(offset + HEADER_BYTES, key);
     writeValue(at, moment, key, value, length);
     index.add(hash, at);
     usedBytes += size;
@@ -275,12 +278,12 @@ final class ReadSegment implements AutoCloseable {
 
   /** Behind the key, which is there. */
   private void writeValue(long at, SlotReads.Moment moment, byte[] key, byte @Nullable [] value, int length) {
-    MemorySegment chunk = chunk(at);
+    ByteBuffer chunk = chunk(at);
     int offset = offset(at);
-    chunk.set(JAVA_INT, offset + STAMP_AT, moment.stamp());
-    chunk.set(JAVA_INT, offset + LENGTH_AT, length);
+    chunk.putInt(offset + STAMP_AT, moment.stamp());
+    chunk.putInt(offset + LENGTH_AT, length);
     if (value != null) {
-      MemorySegment.copy(value, 0, chunk, JAVA_BYTE, offset + HEADER_BYTES + key.length,
+      chunk.put(offset + HEADER_BYTES + key.length, value, 0,
           length & LENGTH_MASK);
     }
   }
@@ -306,31 +309,31 @@ final class ReadSegment implements AutoCloseable {
   }
 
   private boolean isOf(long at, long life, byte[] key) {
-    MemorySegment chunk = chunk(at);
+    ByteBuffer chunk = chunk(at);
     int offset = offset(at);
-    if (chunk.get(JAVA_LONG, offset + LIFE_AT) != life
-        || keyLength(chunk.get(JAVA_INT, offset)) != key.length) {
+    if (chunk.getLong(offset + LIFE_AT) != life
+        || keyLength(chunk.getInt(offset)) != key.length) {
       return false;
     }
     int from = offset + HEADER_BYTES;
     int i = 0;
     for (; i + Long.BYTES <= key.length; i += Long.BYTES) {
-      if (chunk.get(JAVA_LONG, from + i) != (long) LONGS.get(key, i)) {
+      if (chunk.getLong(from + i) != (long) LONGS.get(key, i)) {
         return false;
       }
     }
     for (; i < key.length; i++) {
-      if (chunk.get(JAVA_BYTE, from + i) != key[i]) {
+      if (chunk.get(from + i) != key[i]) {
         return false;
       }
     }
     return true;
   }
 
-  private static void use(MemorySegment chunk, int offset) {
-    int shape = chunk.get(JAVA_INT, offset);
+  private static void use(ByteBuffer chunk, int offset) {
+    int shape = chunk.getInt(offset);
     if ((shape & MOST_USED) < MOST_USED) {
-      chunk.set(JAVA_INT, offset, shape + 1);
+      chunk.putInt(offset, shape + 1);
     }
   }
 
@@ -338,7 +341,7 @@ final class ReadSegment implements AutoCloseable {
     index.remove(hash, at);
     int size = sizeAt(at);
     usedBytes -= size;
-    chunk(at).set(JAVA_INT, offset(at), DEAD | size);
+    chunk(at).putInt(offset(at), DEAD | size);
   }
 
   private void evict(long at, int hash) {
@@ -372,7 +375,7 @@ final class ReadSegment implements AutoCloseable {
     int shape = shapeAt(at);
     int size = size(shape);
     if (shape >= 0) {
-      int hash = chunk(at).get(JAVA_INT, offset(at) + HASH_AT);
+      int hash = chunk(at).getInt(offset(at) + HASH_AT);
       if ((shape & MOST_USED) > 0 || hasRoom(size)) {
         makeRoom(main, size);
         move(at, hash, shape & ~MOST_USED);
@@ -397,7 +400,7 @@ final class ReadSegment implements AutoCloseable {
     if (shape < 0) {
       return 0;
     }
-    int hash = chunk(at).get(JAVA_INT, offset(at) + HASH_AT);
+    int hash = chunk(at).getInt(offset(at) + HASH_AT);
     if ((shape & MOST_USED) <= unusedUpTo || !fits(main, size)) {
       evict(at, hash);
       return 0;
@@ -408,23 +411,23 @@ final class ReadSegment implements AutoCloseable {
 
   /** Whether it was since this was last asked. */
   private boolean isRead(long at) {
-    MemorySegment chunk = chunk(at);
-    int length = chunk.get(JAVA_INT, offset(at) + LENGTH_AT);
+    ByteBuffer chunk = chunk(at);
+    int length = chunk.getInt(offset(at) + LENGTH_AT);
     boolean read = length >= 0 && (length & READ) != 0;
     if (read) {
-      chunk.set(JAVA_INT, offset(at) + LENGTH_AT, length & ~READ);
+      chunk.putInt(offset(at) + LENGTH_AT, length & ~READ);
     }
     return read;
   }
 
   /** Leaves the beginning of the value, if it is longer. Returns the shape that the entry has then. */
   private int cut(long at, int shape) {
-    MemorySegment chunk = chunk(at);
-    int length = chunk.get(JAVA_INT, offset(at) + LENGTH_AT);
+    ByteBuffer chunk = chunk(at);
+    int length = chunk.getInt(offset(at) + LENGTH_AT);
     if (length <= Layout.HEAD_BYTES || (length & CUT) != 0) {
       return shape;
     }
-    chunk.set(JAVA_INT, offset(at) + LENGTH_AT, Layout.HEAD_BYTES | CUT);
+    chunk.putInt(offset(at) + LENGTH_AT, Layout.HEAD_BYTES | CUT);
     int size = aligned(HEADER_BYTES + keyLength(shape) + Layout.HEAD_BYTES);
     usedBytes -= size(shape) - size;
     return size >> 3 << 16 | shape & (1 << 16) - 1;
@@ -433,8 +436,8 @@ final class ReadSegment implements AutoCloseable {
   /** To the head of the main ring, where there is room. The bytes may overlap; a pad before them does not. */
   private void move(long from, int hash, int shape) {
     long to = reserve(main, size(shape));
-    MemorySegment.copy(chunk(from), offset(from), chunk(to), offset(to), size(shape));
-    chunk(to).set(JAVA_INT, offset(to), shape);
+    chunk(to).put(offset(to), chunk(from), offset(from), size(shape));
+    chunk(to).putInt(offset(to), shape);
     index.move(hash, from, to);
   }
 
@@ -443,7 +446,7 @@ final class ReadSegment implements AutoCloseable {
     long chunkRoom = chunkRoom(ring);
     if (size > chunkRoom) {
       long at = ring.at(ring.head);
-      chunk(at).set(JAVA_INT, offset(at), DEAD | (int) chunkRoom);
+      chunk(at).putInt(offset(at), DEAD | (int) chunkRoom);
       ring.head += chunkRoom;
     }
     long at = ring.at(ring.head);
@@ -471,7 +474,7 @@ final class ReadSegment implements AutoCloseable {
   }
 
   private int shapeAt(long at) {
-    return chunk(at).get(JAVA_INT, offset(at));
+    return chunk(at).getInt(offset(at));
   }
 
   private int sizeAt(long at) {
@@ -490,15 +493,19 @@ final class ReadSegment implements AutoCloseable {
     return (int) at & chunkMask;
   }
 
-  private MemorySegment chunk(long at) {
+  private ByteBuffer chunk(long at) {
     int number = (int) (at >>> chunkBits);
-    MemorySegment chunk = chunks[number];
-    if (chunk == null) {
-      // With what touchRest may read behind an entry that is not there any more.
-      chunk = arena.allocate(chunkMask + 1L + Prefetch.SHORT_BYTES, Long.BYTES).asSlice(0, chunkMask + 1L);
-      chunks[number] = chunk;
-      reserved++;
-    }
+    ByteBuffer chunk = chunks[number];
+    return chunk == null ? reserveChunk(number) : chunk;
+  }
+
+  private ByteBuffer reserveChunk(int number) {
+    // With what touchRest may read behind an entry that is not there any more.
+    MemorySegment memory = arena.allocate(chunkMask + 1L + Prefetch.SHORT_BYTES, Long.BYTES);
+    ByteBuffer chunk = memory.asByteBuffer().order(ByteOrder.nativeOrder()).limit(chunkMask + 1);
+    chunks[number] = chunk;
+    addresses[number] = memory.address();
+    reserved++;
     return chunk;
   }
 

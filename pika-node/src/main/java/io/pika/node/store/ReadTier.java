@@ -58,7 +58,8 @@ final class ReadTier implements AutoCloseable {
     int parts = segments.length;
     long small = ownBytes / parts;
     long large = (ownBytes + lentBytes) / parts;
-    if (small == large) {
+    // The last one is the first to get small and the last to grow.
+    if (small == large || bytes >= lentBytes && segments[parts - 1].boundBytes() == large) {
       return;
     }
     long mayBeLarge = parts * Math.clamp(bytes, 0, lentBytes) / lentBytes;

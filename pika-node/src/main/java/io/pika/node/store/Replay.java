@@ -81,17 +81,18 @@ final class Replay implements RecordConsumer {
     Layer layer = slot.writable();
     switch (effect) {
       case LogRecord.Put put -> {
-        layer.put(put.key(), put.value());
+        layer.put(HashedKey.of(put.key()), put.value());
         if (put.key()[0] == Layout.EXPIRY) {
           store.due(slot, Layout.dueOf(put.key()));
         } else if (put.key()[0] == Layout.STRAYS) {
           store.due(slot, AT_ONCE);
         }
       }
-      case LogRecord.Delete delete -> layer.put(delete.key(), Layer.DELETED);
+      case LogRecord.Delete delete -> layer.put(HashedKey.of(delete.key()), Layer.DELETED);
       case LogRecord.DeleteRange range -> {
         slot.reads.forget(range.from(), range.to());
         layer.deleteRange(range.from(), range.to());
+        slot.isAwaited = true;
       }
       case LogRecord.DropTable drop -> throw new IllegalStateException("a drop in a record of one slot");
     }

@@ -17,6 +17,9 @@ final class SlotElements implements Elements {
   private final Base base;
   private final SlotState slot;
   private final long collection;
+  /** Who looks for an element mostly writes it next. */
+  private byte @Nullable [] lastName;
+  private @Nullable HashedKey lastKey;
 
   SlotElements(Batch batch, Base base, SlotState slot, long collection) {
     this.batch = batch;
@@ -27,17 +30,23 @@ final class SlotElements implements Elements {
 
   @Override
   public byte @Nullable [] get(byte[] name) {
-    return batch.meter().read(slot.readElement(collection, key(name), base, Integer.MAX_VALUE));
+    return batch.meter().read(slot.readElement(collection, hashed(name), base, Integer.MAX_VALUE));
   }
 
   @Override
   public boolean has(byte[] name) {
-    return batch.meter().read(slot.readElement(collection, key(name), base, 0)) != null;
+    return batch.meter().read(slot.readElement(collection, hashed(name), base, 0)) != null;
   }
 
   @Override
   public void put(byte[] name, byte[] value) {
-    batch.put(slot, key(name), value);
+    batch.put(slot, hashed(name), value);
+    slot.touch(collection);
+  }
+
+  @Override
+  public void add(byte[] name, byte[] value) {
+    batch.add(slot, hashed(name), value);
     slot.touch(collection);
   }
 
@@ -121,6 +130,16 @@ final class SlotElements implements Elements {
   private SlotCursor cursor(byte[] from, byte @Nullable [] to) {
     return SlotCursor.ofElements(batch.meter(), slot, base, collection,
         new SlotCursor.Bounds(key(from), bound(to)));
+  }
+
+  private HashedKey hashed(byte[] name) {
+    HashedKey key = lastKey;
+    if (key == null || name != lastName) {
+      key = HashedKey.of(key(name));
+      lastName = name;
+      lastKey = key;
+    }
+    return key;
   }
 
   private byte[] key(byte[] name) {

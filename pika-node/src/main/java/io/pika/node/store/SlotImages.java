@@ -77,6 +77,17 @@ public final class SlotImages {
     return image;
   }
 
+  /** Has what is in memory of a slot go down as soon as deleted ranges do. Does not wait for it. */
+  public void flushSoon(int table, int slot) {
+    int stripe = store.locks().stripe(table, slot);
+    store.locks().lock(stripe);
+    try {
+      store.state(table, slot).isAwaited = true;
+    } finally {
+      store.locks().unlock(stripe);
+    }
+  }
+
   /** What an image would have to copy under the slot's lock now. */
   public long bytesToCopy(int table, int slot) {
     int[] stripes = {store.locks().stripe(table, slot)};

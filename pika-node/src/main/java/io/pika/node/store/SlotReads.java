@@ -63,10 +63,15 @@ final class SlotReads {
   }
 
   /** RocksDB's value, or so many bytes of it at least, {@link ReadTier#ABSENT}, or null: RocksDB knows. */
-  byte @Nullable [] get(byte[] key, int most) {
-    long hash = KeyHash.of(key);
-    byte[] known = tier.get(this, ReadTier.hash(now.life(), hash), key, most);
-    return known == null && !stored.mayHave(ReadTier.hash(NO_LIFE, hash)) ? ReadTier.ABSENT : known;
+  byte @Nullable [] get(HashedKey key, int most) {
+    long hash = key.hash();
+    byte[] known = tier.get(this, ReadTier.hash(now.life(), hash), key.bytes(), most);
+    return known == null && !mayBeStored(key) ? ReadTier.ABSENT : known;
+  }
+
+  /** False: RocksDB does not have it. */
+  boolean mayBeStored(HashedKey key) {
+    return stored.mayHave(ReadTier.hash(NO_LIFE, key.hash()));
   }
 
   /**

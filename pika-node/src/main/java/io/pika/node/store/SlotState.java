@@ -53,6 +53,8 @@ final class SlotState {
   boolean dirty;
   /** The flusher has been told that the slot alone has much. */
   boolean hurried;
+  /** Its active layer should go to RocksDB soon: it has a deleted range, which frees space, or is in the way of an image. Read without the lock. */
+  volatile boolean isAwaited;
   /** What {@link DirtySlots} knows of it, under its guard. */
   long dirtyFrom;
   long dirtySinceNanos;
@@ -186,21 +188,27 @@ final class SlotState {
 
   /** The value that the memory tier has, {@link Layer#DELETED}, or null: RocksDB knows. */
   byte @Nullable [] find(byte[] key) {
-    return find(key, Integer.MAX_VALUE);
+    return find(HashedKey.of(key), Integer.MAX_VALUE);
   }
 
-  private byte @Nullable [] find(byte[] key, int most) {
+  private byte @Nullable [] find(HashedKey key, int most) {
     byte[] found = active == null ? null : active.get(key, most);
     return found == null && flushing != null ? flushing.get(key, most) : found;
   }
 
+  /** Whether a key is there, asked past all caches: for assertions. */
+  boolean has(byte[] key, Base base) {
+    byte[] found = find(key);
+    return found == null ? stored && base.get(Layout.key(prefix, key)) != null : found != Layer.DELETED;
+  }
+
   /** Whether a layer says anything of a key, be it that it is deleted. */
-  boolean isInLayers(byte[] key) {
+  boolean isInLayers(HashedKey key) {
     return find(key, 0) != null;
   }
 
   /** The head of a key's entry, or more of it, if it is there and known without the disk. */
-  byte @Nullable [] knownHead(byte[] key) {
+  byte @Nullable [] knownHead(HashedKey key) {
     byte[] found = find(key, Layout.HEAD_BYTES);
     byte[] known = found == null && stored ? reads.get(key, Layout.HEAD_BYTES) : found;
     return known == Layer.DELETED || known == ReadTier.ABSENT ? null : known;
@@ -215,7 +223,7 @@ final class SlotState {
   }
 
   /** The value of an element as it is now, or so many bytes of it at least; null: there is none. */
-  byte @Nullable [] readElement(long collection, byte[] key, Base base, int most) {
+  byte @Nullable [] readElement(long collection, HashedKey key, Base base, int most) {
     byte[] found = find(key, most);
     if (found != null) {
       return found == Layer.DELETED ? null : found;
@@ -227,21 +235,22 @@ final class SlotState {
     if (known != null) {
       return known == ReadTier.ABSENT ? null : known;
     }
-    StoredRange.Reader around = ranges.around(key, SlotRanges.Region.elements(collection), this, base);
-    return around == null ? readStored(key, base, most) : around.value(key);
+    StoredRange.Reader around = ranges.around(key.bytes(), SlotRanges.Region.elements(collection), this,
+        base);
+    return around == null ? readStored(key, base, most) : around.value(key.bytes());
   }
 
   /** The value of a key as it is now; null: there is none. */
-  byte @Nullable [] read(byte[] key, Base base) {
+  byte @Nullable [] read(HashedKey key, Base base) {
     return read(key, base, Integer.MAX_VALUE);
   }
 
   /** The same, perhaps without what lies behind the head of an entry: for those who write over it. */
-  byte @Nullable [] readHead(byte[] key, Base base) {
+  byte @Nullable [] readHead(HashedKey key, Base base) {
     return read(key, base, Layout.HEAD_BYTES);
   }
 
-  private byte @Nullable [] read(byte[] key, Base base, int most) {
+  private byte @Nullable [] read(HashedKey key, Base base, int most) {
     byte[] found = find(key, most);
     if (found != null) {
       return found == Layer.DELETED ? null : found;
@@ -249,7 +258,7 @@ final class SlotState {
     return stored ? readBelow(key, base, most) : null;
   }
 
-  private byte @Nullable [] readBelow(byte[] key, Base base, int most) {
+  private byte @Nullable [] readBelow(HashedKey key, Base base, int most) {
     byte[] known = reads.get(key, most);
     if (known != null) {
       return known == ReadTier.ABSENT ? null : known;
@@ -257,9 +266,9 @@ final class SlotState {
     return readStored(key, base, most);
   }
 
-  private byte @Nullable [] readStored(byte[] key, Base base, int most) {
-    byte[] read = base.get(Layout.key(prefix, key));
-    reads.put(key, read, most);
+  private byte @Nullable [] readStored(HashedKey key, Base base, int most) {
+    byte[] read = base.get(Layout.key(prefix, key.bytes()));
+    reads.put(key.bytes(), read, most);
     return read;
   }
 }

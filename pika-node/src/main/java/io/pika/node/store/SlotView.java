@@ -23,6 +23,9 @@ final class SlotView implements KeySpace {
   private final Batch batch;
   private final Base base;
   private final SlotState slot;
+  /** The slot's, here too: who looks for a view goes no further. */
+  private final int table;
+  private final int number;
   /** The slot's counters as they were before the batch. */
   private final long epochBefore;
   private final long indexBefore;
@@ -38,6 +41,8 @@ final class SlotView implements KeySpace {
     this.batch = batch;
     this.base = base;
     this.slot = slot;
+    this.table = slot.table;
+    this.number = slot.slot;
     this.epochBefore = slot.epoch;
     this.indexBefore = slot.index;
     this.keysBefore = slot.keys;
@@ -72,12 +77,12 @@ final class SlotView implements KeySpace {
 
   @Override
   public int table() {
-    return slot.table;
+    return table;
   }
 
   @Override
   public int slot() {
-    return slot.slot;
+    return number;
   }
 
   @Override
@@ -102,7 +107,7 @@ final class SlotView implements KeySpace {
     if (key == lastKey) {
       return lastFound;
     }
-    byte[] found = batch.meter().read(slot.read(Layout.meta(key), base));
+    byte[] found = batch.meter().read(slot.read(batch.metaKey(key), base));
     lastKey = key;
     lastFound = found;
     return found;
@@ -110,7 +115,7 @@ final class SlotView implements KeySpace {
 
   /** Of an entry that is about to go: its value is not asked for. */
   private byte @Nullable [] readHead(byte[] key) {
-    return key == lastKey ? lastFound : batch.meter().read(slot.readHead(Layout.meta(key), base));
+    return key == lastKey ? lastFound : batch.meter().read(slot.readHead(batch.metaKey(key), base));
   }
 
   @Override
@@ -145,15 +150,18 @@ final class SlotView implements KeySpace {
       batch.delete(slot, Layout.expiry(dueBefore, key));
     }
     if (dueAfter != 0 && dueBefore != dueAfter) {
-      batch.put(slot, Layout.expiry(dueAfter, key), Layout.NO_VALUE);
+      batch.add(slot, HashedKey.of(Layout.expiry(dueAfter, key)), Layout.NO_VALUE);
       batch.due(slot, dueAfter);
     }
     if (before == null) {
       slot.keys++;
-    } else if (!sameCollection(before, after)) {
-      dropElements(before);
+      batch.add(slot, batch.metaKey(key), after);
+    } else {
+      if (!sameCollection(before, after)) {
+        dropElements(before);
+      }
+      batch.put(slot, batch.metaKey(key), after);
     }
-    batch.put(slot, Layout.meta(key), after);
     batch.heavyKeys().written(slot, key, before, after);
     slot.touch(key);
     lastKey = key;
@@ -422,7 +430,7 @@ final class SlotView implements KeySpace {
     if (ended) {
       batch.delete(slot, Layout.STRAYS_KEY);
     } else {
-      batch.put(slot, Layout.STRAYS_KEY, strays.from(from).encode());
+      batch.put(slot, HashedKey.of(Layout.STRAYS_KEY), strays.from(from).encode());
     }
     lastKey = null;
     return ended;

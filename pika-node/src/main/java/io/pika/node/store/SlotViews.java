@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * a table with open places that is at most half full.
  */
 final class SlotViews {
-  private static final int FIRST = 16;
+  private static final int FIRST = 4;
 
   private SlotView[] inOrder = new SlotView[FIRST];
   private @Nullable SlotView[] places = new @Nullable SlotView[2 * FIRST];
@@ -31,15 +31,23 @@ final class SlotViews {
   /** One that is not there. */
   void add(SlotView view) {
     if (size == inOrder.length) {
-      grow();
+      grow(2 * size);
     }
     inOrder[size++] = view;
     put(view);
   }
 
-  private void grow() {
-    inOrder = Arrays.copyOf(inOrder, 2 * size);
-    places = new @Nullable SlotView[4 * size];
+  /** There may be so many. */
+  void expect(int slots) {
+    if (slots > inOrder.length) {
+      grow(Integer.highestOneBit(2 * slots - 1));
+    }
+  }
+
+  /** @param room a power of two */
+  private void grow(int room) {
+    inOrder = Arrays.copyOf(inOrder, room);
+    places = new @Nullable SlotView[2 * room];
     for (int i = 0; i < size; i++) {
       put(inOrder[i]);
     }

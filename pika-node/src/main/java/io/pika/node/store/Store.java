@@ -1,5 +1,7 @@
 package io.pika.node.store;
 
+import io.pika.node.log.SpareBuffers;
+import io.pika.node.log.LogStats;
 import io.pika.node.log.DamagedLogException;
 import io.pika.node.log.Disk;
 import io.pika.node.log.LogException;
@@ -60,6 +62,7 @@ public final class Store implements AutoCloseable {
   private final RangeCache ranges;
   private final StoredKeys.Room storedKeys;
   private final Pages pages;
+  private final SpareBuffers spares = new SpareBuffers();
   private final StripedLocks locks = new StripedLocks();
   private final Compactor compactor;
   private final Flusher flusher;
@@ -86,7 +89,7 @@ public final class Store implements AutoCloseable {
     Store store = open(directory, options, clock, new RealDisk(), null);
     store.log.start();
     store.flusher.start(store.log);
-    store.compactor.start();
+    store.compactor.start(store::flush);
     return store;
   }
 
@@ -208,7 +211,7 @@ public final class Store implements AutoCloseable {
 
   /** Begins a group of commands on slots whose locks the caller holds. */
   public Batch batch() {
-    return new Batch(this, clock);
+    return new Batch(this, clock, spares);
   }
 
   ReadTier reads() {
@@ -284,7 +287,7 @@ public final class Store implements AutoCloseable {
 
   /** The same, also of a slot in copy. */
   SlotState anyState(int table, int slot) {
-    if (dropping.contains(table)) {
+    if (!dropping.isEmpty() && dropping.contains(table)) {
       throw new TableGoneException(table);
     }
     TableSlots slots = tables.get(table);
@@ -392,13 +395,7 @@ public final class Store implements AutoCloseable {
     int[] stripe = {locks.stripe(table, slot)};
     locks.lock(stripe);
     try {
-      TableSlots slots = tables.get(table);
-      SlotState known = slots == null ? null : slots.find(slot);
-      if (known != null) {
-        return known.keys;
-      }
-      SlotHeader stored = header(Layout.prefix(table, slot));
-      return stored == null ? 0 : stored.keys();
+      return peek(table, slot).keys();
     } finally {
       locks.unlock(stripe);
     }
@@ -547,12 +544,18 @@ public final class Store implements AutoCloseable {
     }
   }
 
+  /** Of RocksDB's files and the log. */
+  public long diskBytes() {
+    LogStats logged = log.stats();
+    return base.fileBytes() + logged.endPosition() - logged.startPosition();
+  }
+
   public StoreStats stats() {
     int slots = tables.values().stream().mapToInt(TableSlots::count).sum();
     return new StoreStats(tables.size(), slots, flusher.room().bytes(), flusher.flushes(),
         flusher.flushedBytes(),
         flusher.failedFlushes(), flusher.room().isStalled(),
-        base.number("rocksdb.total-sst-files-size") + base.number("rocksdb.total-blob-file-size"),
+        base.fileBytes(),
         base.number("rocksdb.cur-size-all-mem-tables"), base.number("rocksdb.block-cache-usage"), due.size(),
         reads.stats(), ranges.bytes(), ranges.read(), storedKeys.takenBytes(), log.stats());
   }

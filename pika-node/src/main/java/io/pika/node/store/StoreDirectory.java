@@ -1,5 +1,10 @@
 package io.pika.node.store;
 
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.JsonParser;
+import java.util.HashMap;
+import java.util.Map;
 import io.pika.node.store.StoreException.Kind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,7 +19,6 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -25,7 +29,8 @@ final class StoreDirectory implements AutoCloseable {
   static final int FORMAT_VERSION = 1;
 
   private static final String FILE = "store.json";
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  /** For reading. Not a mapper: to make one takes a tenth of a node's start. */
+  private static final JsonFactory JSON = new JsonFactory();
 
   private final Path root;
   private final FileChannel lockFile;
@@ -78,18 +83,40 @@ final class StoreDirectory implements AutoCloseable {
       return null;
     }
     try {
-      JsonNode json = JSON.readTree(Files.readAllBytes(file));
-      int version = json.required("formatVersion").asInt();
+      Map<String, String> json = fields(Files.readAllBytes(file));
+      int version = Integer.parseInt(required(json, "formatVersion"));
       if (version > FORMAT_VERSION) {
         throw new StoreException(Kind.FOREIGN, "directory " + root + " has format " + version
             + ", this version knows formats up to " + FORMAT_VERSION + "; start a newer version");
       }
-      return new StoreIdentity(UUID.fromString(json.required("storeId").asString()),
-          json.required("clusterId").asString(), json.required("nodeId").asInt());
+      return new StoreIdentity(UUID.fromString(required(json, "storeId")),
+          required(json, "clusterId"), Integer.parseInt(required(json, "nodeId")));
     } catch (JacksonException | IllegalArgumentException e) {
       throw new StoreException(Kind.DAMAGED, file + " cannot be understood (" + e.getMessage()
           + "); restore it from a copy", e);
     }
+  }
+
+  /** Of an object, as text; none of anything else. */
+  private static Map<String, String> fields(byte[] json) {
+    Map<String, String> fields = new HashMap<>();
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
+      parser.nextToken();
+      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+        parser.nextToken();
+        fields.put(name, parser.getString());
+        parser.skipChildren();
+      }
+    }
+    return fields;
+  }
+
+  private static String required(Map<String, String> fields, String name) {
+    String value = fields.get(name);
+    if (value == null) {
+      throw new IllegalArgumentException(name + " is missing");
+    }
+    return value;
   }
 
   private static void refuseForeignData(Path root) throws IOException {
@@ -127,7 +154,8 @@ final class StoreDirectory implements AutoCloseable {
 
   /** By a new file that replaces the old one, so that there is always a whole one. */
   private void write(StoreIdentity content) throws IOException {
-    byte[] json = JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(JSON.createObjectNode()
+    JsonMapper mapper = JsonMapper.shared();
+    byte[] json = mapper.writerWithDefaultPrettyPrinter().writeValueAsBytes(mapper.createObjectNode()
         .put("formatVersion", FORMAT_VERSION).put("storeId", content.storeId().toString())
         .put("clusterId", content.clusterId()).put("nodeId", content.nodeId()));
     Path next = root.resolve(FILE + ".new");

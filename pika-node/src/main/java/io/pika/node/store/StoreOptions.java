@@ -10,7 +10,8 @@ import java.time.Duration;
  * @param blockCacheBytes RocksDB's cache of blocks, indexes and filters
  * @param memtableBytes one RocksDB memtable; there are up to three
  * @param openFiles bound of RocksDB's open files
- * @param flushInterval effects are in RocksDB's hands after about this time at the latest; zero: only by size
+ * @param flushInterval deleted ranges are in RocksDB's hands after about this time at the latest, other effects after ten times as long;
+ *     zero: only by size
  * @param stallDeadline how long RocksDB may take nothing before writers who need room in the tier are refused
  * @param logRetainBytes about as much recovery has to read at most: effects go to RocksDB, and RocksDB is flushed, each when the
  *     log has gone on by half of it

@@ -27,7 +27,7 @@ record Strays(int slots, Position since, byte[] from) {
 
   /** Null: all keys of the slot are its own. Under its lock. */
   static @Nullable Strays of(SlotState slot, Base base) {
-    byte[] found = slot.read(Layout.STRAYS_KEY, base);
+    byte[] found = slot.read(HashedKey.of(Layout.STRAYS_KEY), base);
     return found == null ? null : decode(found);
   }
 

@@ -67,8 +67,12 @@ public final class Hashes {
     int added = 0;
     for (int i = 0; i < fieldsAndValues.size(); i += 2) {
       byte[] field = fieldsAndValues.get(i);
-      added += hash.elements().has(field) ? 0 : 1;
-      hash.elements().put(field, fieldsAndValues.get(i + 1));
+      if (hash.elements().has(field)) {
+        hash.elements().put(field, fieldsAndValues.get(i + 1));
+      } else {
+        hash.elements().add(field, fieldsAndValues.get(i + 1));
+        added++;
+      }
     }
     grow(hash, added);
     return added;
@@ -79,7 +83,7 @@ public final class Hashes {
     if (hash.elements().has(field)) {
       return false;
     }
-    hash.elements().put(field, value);
+    hash.elements().add(field, value);
     grow(hash, 1);
     return true;
   }

@@ -171,7 +171,7 @@ final class OpenList {
   }
 
   private void put(long place, byte[] value) {
-    elements.put(ListNames.element(place), value);
+    elements.add(ListNames.element(place), value);
     first = Math.min(first, place);
     last = Math.max(last, place);
     collection.grow(1);

@@ -81,7 +81,7 @@ public final class Sets {
     for (byte[] member : members) {
       byte[] name = MemberHash.name(member);
       if (!has(set, name)) {
-        set.elements().put(name, NO_VALUE);
+        set.elements().add(name, NO_VALUE);
         added++;
       }
     }

@@ -110,17 +110,19 @@ final class SortedSet implements OrderedMembers {
     return found == null ? ABSENT : ByteBuffer.wrap(found).getDouble();
   }
 
-  /** Writes a member's score. @param before the score that it has, or {@link #ABSENT} */
+  /** Writes a member's score. @param before the other score that it has, or {@link #ABSENT} */
   void put(byte[] member, double score, double before) {
     double kept = score == 0 ? 0 : score;
     byte[] name = orderName(kept, member);
-    elements.put(memberName(member), ByteBuffer.allocate(Double.BYTES).putDouble(kept).array());
-    elements.put(name, NO_VALUE);
+    byte[] value = ByteBuffer.allocate(Double.BYTES).putDouble(kept).array();
+    elements.add(name, NO_VALUE);
     ends.added(name);
     if (Double.isNaN(before)) {
+      elements.add(memberName(member), value);
       key.grow(1);
       ranks.added(name, size());
     } else {
+      elements.put(memberName(member), value);
       byte[] old = orderName(before, member);
       elements.delete(old);
       ends.removed(old);

@@ -22,7 +22,7 @@ class ColdKeysTest {
       SlotState slot = bench.store().state(1, 7);
       ColdKeys cold = cold(bench.store(), slot);
       cold.read();
-      assertThat(slot.reads.get(element, Integer.MAX_VALUE)).isEqualTo(bytes("old"));
+      assertThat(slot.reads.get(HashedKey.of(element), Integer.MAX_VALUE)).isEqualTo(bytes("old"));
     }
   }
 
@@ -38,7 +38,7 @@ class ColdKeysTest {
       ColdKeys cold = cold(bench.store(), slot);
       slot.flushing = null;
       cold.read();
-      assertThat(slot.reads.get(element, Integer.MAX_VALUE)).isNull();
+      assertThat(slot.reads.get(HashedKey.of(element), Integer.MAX_VALUE)).isNull();
     }
   }
 

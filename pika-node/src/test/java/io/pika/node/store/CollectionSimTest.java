@@ -128,15 +128,15 @@ class CollectionSimTest {
     /** Under the slot's lock, as commands do. Nobody else is here. */
     private void findCold() {
       coldIn = bench.store();
-      Prefetch keys = new Prefetch(coldIn, KEYS);
+      Prefetch keys = coldIn.batch().prefetch(KEYS);
       for (int i = 0; i < KEYS; i++) {
-        keys.add(coldIn.state(1, 7), Layout.meta(StoreBench.bytes("key" + i)), true,
+        keys.add(1, 7, StoreBench.bytes("key" + i), true,
             List.of(name(), name(), name(), name()));
       }
       keys.run();
       Prefetch elements = keys.elements();
       elements.run();
-      ColdKeys found = random.nextBoolean() ? elements.coldElements() : null;
+      ColdKeys found = random.nextBoolean() ? elements.coldKeys() : null;
       cold = found == null ? keys.coldKeys() : found;
     }
 
@@ -236,7 +236,7 @@ class CollectionSimTest {
             case 5 -> withElements(keys, key, at, elements -> elements.deleteRange(from, to));
             case 6 -> withElements(keys, key, at, Run::deleteEverySecond);
             default ->
-              withElements(keys, key, at, elements -> names.forEach(name -> elements.put(name, key)));
+              withElements(keys, key, at, elements -> names.forEach(name -> write(elements, name, key)));
           }
         }
       };
@@ -245,6 +245,14 @@ class CollectionSimTest {
     private static void renameIfThere(KeySpace keys, byte[] from, byte[] to) {
       if (keys.find(from) != null) {
         keys.rename(from, to);
+      }
+    }
+
+    private static void write(Elements elements, byte[] name, byte[] value) {
+      if (name.length % 3 == 0 || elements.has(name)) {
+        elements.put(name, value);
+      } else {
+        elements.add(name, value);
       }
     }
 

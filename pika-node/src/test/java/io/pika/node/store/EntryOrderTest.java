@@ -45,12 +45,12 @@ class EntryOrderTest {
 
     void put(byte[] key) {
       byte[] value = new byte[random.nextInt(60)];
-      layer.put(key, value);
+      layer.put(HashedKey.of(key), value);
       expected.put(key, value);
     }
 
     void remove(byte[] key) {
-      layer.entries().remove(key);
+      layer.entries().remove(HashedKey.of(key));
       expected.remove(key);
     }
 

@@ -56,7 +56,7 @@ class LayerPropertyTest {
     private byte[] value() {
       int length = switch (random.nextInt(30)) {
         case 0 -> 0;
-        case 1 -> random.nextInt(2000, 5000);
+        case 1 -> random.nextInt(2000, 10_000);
         case 2 -> random.nextInt(300);
         default -> random.nextInt(24);
       };
@@ -84,9 +84,9 @@ class LayerPropertyTest {
 
     private void put(byte[] key, byte[] value) {
       TreeMap<byte[], byte[]> entriesBefore = new TreeMap<>(entries);
-      byte[] before = layer.put(key, value);
+      byte[] before = layer.put(HashedKey.of(key), value);
       assertSame(before, entries.put(key, value));
-      undos.add(new Undo(entriesBefore, covered, () -> layer.restore(key, before)));
+      undos.add(new Undo(entriesBefore, covered, () -> layer.restore(HashedKey.of(key), before)));
     }
 
     private void deleteRange(int from, int to) {
@@ -114,7 +114,7 @@ class LayerPropertyTest {
     void checkKey(int at) {
       byte[] key = keys.get(at);
       byte[] wanted = entries.get(key);
-      assertSame(layer.get(key, Integer.MAX_VALUE),
+      assertSame(layer.get(HashedKey.of(key), Integer.MAX_VALUE),
           wanted == null && covered.get(at) ? Layer.DELETED : wanted);
       byte[] end = layer.coveredTo(key);
       assertThat(end).as(toString()).isEqualTo(covered.get(at) ? keys.get(covered.nextClearBit(at)) : null);
@@ -198,10 +198,10 @@ class LayerPropertyTest {
       for (int i = 0; i < 1000; i++) {
         byte[] key = StoreBench.bytes("key:%04d".formatted(up ? i : 999 - i));
         layer.entries().order();
-        layer.put(key, Layout.NO_VALUE);
+        layer.put(HashedKey.of(key), Layout.NO_VALUE);
         wanted.put(key, Layout.NO_VALUE);
         if (i % 7 == 0) {
-          layer.restore(key, null);
+          layer.restore(HashedKey.of(key), null);
           wanted.remove(key);
         }
       }
@@ -209,7 +209,7 @@ class LayerPropertyTest {
       for (byte[] key : List.copyOf(wanted.keySet())) {
         assertThat(walk.ceiling(key)).isEqualTo(key);
         assertThat(walk.lower(key)).isEqualTo(wanted.lowerKey(key));
-        layer.restore(key, null);
+        layer.restore(HashedKey.of(key), null);
         wanted.remove(key);
       }
       assertThat(layer.isEmpty()).isTrue();
@@ -222,18 +222,19 @@ class LayerPropertyTest {
     SplittableRandom random = new SplittableRandom(7);
     long told = 0;
     for (int i = 0; i < 20_000; i++) {
-      layer.put(StoreBench.bytes("key" + random.nextInt(500)), new byte[random.nextInt(4000)]);
+      layer.put(HashedKey.of(StoreBench.bytes("key" + random.nextInt(500))),
+          new byte[random.nextInt(12_000)]);
       told += layer.takeGrowth();
     }
     assertThat(told).isEqualTo(layer.bytes()).isEqualTo(layer.toldBytes());
-    assertThat(told).isBetween(500L * 2000, 500L * 4500);
+    assertThat(told).isBetween(500L * 6000, 500L * 13_500);
   }
 
   @Test
   void oneKeyThatIsWrittenAgainAndAgainTakesNoMoreMemory() {
     Layer layer = new Layer(new Pages(Pages.BYTES));
     for (int i = 0; i < 100_000; i++) {
-      layer.put(StoreBench.bytes("counter"), new byte[i % 700]);
+      layer.put(HashedKey.of(StoreBench.bytes("counter")), new byte[i % 700]);
     }
     assertThat(layer.bytes()).isLessThan(20_000);
   }
@@ -241,7 +242,7 @@ class LayerPropertyTest {
   @Test
   void slotWithOneKeyTakesSomeHundredBytes() {
     Layer layer = new Layer(new Pages(Pages.BYTES));
-    layer.put(StoreBench.bytes("key"), new byte[20]);
+    layer.put(HashedKey.of(StoreBench.bytes("key")), new byte[20]);
     assertThat(layer.bytes()).isLessThan(700);
   }
 
@@ -249,9 +250,53 @@ class LayerPropertyTest {
   void memoryOfManySmallEntriesIsMostlyTheirBytes() {
     Layer layer = new Layer(new Pages(Pages.BYTES));
     for (int i = 0; i < 100_000; i++) {
-      layer.put(StoreBench.bytes("key:%012d".formatted(i)), new byte[100]);
+      layer.put(HashedKey.of(StoreBench.bytes("key:%012d".formatted(i))), new byte[100]);
     }
     layer.entries().order();
     assertThat(layer.bytes() / 100_000).isLessThan(100 + 16 + 35);
+  }
+
+  @Test
+  void whatIsAddedAndDeletedLeavesNothingButHidesWhatWasHidden() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Run run = new Run(seed);
+      TreeMap<byte[], byte[]> below = new TreeMap<>(Layout.ORDER);
+      run.keys.stream().filter(_ -> run.random.nextBoolean()).forEach(key -> below.put(key, run.value()));
+      TreeMap<byte[], byte[]> all = new TreeMap<>(below);
+      for (int step = 0; step < STEPS; step++) {
+        int at = run.random.nextInt(run.keys.size());
+        byte[] key = run.keys.get(at);
+        byte[] value = run.value();
+        if (all.put(key, value) == null) {
+          run.layer.add(HashedKey.of(key), value);
+          run.entries.put(key, value);
+        } else if (run.random.nextInt(4) == 0) {
+          run.layer.put(HashedKey.of(key), value);
+          run.entries.put(key, value);
+        } else {
+          all.remove(key);
+          run.layer.put(HashedKey.of(key), Layer.DELETED);
+          run.entries.compute(key, (_, _) -> below.containsKey(key) ? Layer.DELETED : null);
+        }
+        run.checkKey(at);
+        if (step % 300 == 0) {
+          run.checkAll();
+        }
+      }
+      assertThat(run.layer.size()).as("seed %d", seed).isEqualTo(run.entries.size());
+    }
+  }
+
+  @Test
+  void queueThatWasLongOnceTakesLittleWhenItIsShort() {
+    Layer layer = new Layer(new Pages(0));
+    for (int i = 0; i < 20_000; i++) {
+      layer.add(HashedKey.of(StoreBench.bytes("job" + i)), new byte[100]);
+    }
+    for (int i = 0; i < 19_990; i++) {
+      layer.put(HashedKey.of(StoreBench.bytes("job" + i)), Layer.DELETED);
+    }
+    assertThat(layer.size()).isEqualTo(10);
+    assertThat(layer.bytes()).isLessThan(16 << 10);
   }
 }

@@ -103,19 +103,19 @@ class ReadTierRaceTest {
     }
 
     private @Nullable ColdKeys coldElements() {
-      Prefetch keys = new Prefetch(store, 1);
-      keys.add(store.state(1, slot), Layout.meta(collection), true, List.of(bytes(name()), bytes(name())));
+      Prefetch keys = store.batch().prefetch(1);
+      keys.add(1, slot, collection, true, List.of(bytes(name()), bytes(name())));
       keys.run();
       Prefetch elements = keys.elements();
       elements.run();
-      return elements.coldElements();
+      return elements.coldKeys();
     }
 
     /** As if the read tier had forgotten the key, and not only its elements. */
     private @Nullable ColdKeys coldKey() {
       SlotState state = store.state(1, slot);
       byte[] key = Layout.meta(collection);
-      if (state.isInLayers(key)) {
+      if (state.isInLayers(HashedKey.of(key))) {
         return null;
       }
       ColdKeys cold = new ColdKeys(store);

@@ -41,12 +41,12 @@ class ReadTierTest {
   }
 
   private byte @Nullable [] get(byte[] key) {
-    return slot.get(key, Integer.MAX_VALUE);
+    return slot.get(HashedKey.of(key), Integer.MAX_VALUE);
   }
 
   private void flushed(SlotReads.Moment taken, byte[] key, byte[] value) {
     Layer layer = new Layer(new Pages(0));
-    layer.put(key, value);
+    layer.put(HashedKey.of(key), value);
     slot.flushed(taken, layer);
   }
 
@@ -78,7 +78,7 @@ class ReadTierTest {
   void slotsDoNotSeeEachOther() {
     SlotReads other = new SlotReads(tier, StoredKeys.unknown(new StoredKeys.Room(0)));
     slot.put(bytes("a"), bytes("one"), WHOLE);
-    assertThat(other.get(bytes("a"), Integer.MAX_VALUE)).isNull();
+    assertThat(other.get(HashedKey.of(bytes("a")), Integer.MAX_VALUE)).isNull();
   }
 
   @Test
@@ -136,7 +136,7 @@ class ReadTierTest {
     }
     int heads = 0;
     for (int i = 0; i < 5000; i++) {
-      heads += slot.get(key(i), Layout.HEAD_BYTES) == null ? 0 : 1;
+      heads += slot.get(HashedKey.of(key(i)), Layout.HEAD_BYTES) == null ? 0 : 1;
     }
     assertThat(heads).isGreaterThan(4900);
     assertThat(has(7)).isFalse();
@@ -275,7 +275,7 @@ class ReadTierTest {
           model.put(number, value);
         }
         case 8, 9 -> {
-          byte[] head = slot.get(key(number), Layout.HEAD_BYTES);
+          byte[] head = slot.get(HashedKey.of(key(number)), Layout.HEAD_BYTES);
           byte[] value = model.getOrDefault(number, ReadTier.ABSENT);
           assertThat(head == null
               || Arrays.equals(head, Arrays.copyOf(value, Math.min(value.length, Layout.HEAD_BYTES))))

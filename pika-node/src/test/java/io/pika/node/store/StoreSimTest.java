@@ -93,10 +93,10 @@ class StoreSimTest {
     /** Under the slot's lock, as commands do. Nobody else is here. */
     private void findCold() {
       coldIn = bench.store();
-      Prefetch prefetch = new Prefetch(coldIn, KEYS);
-      SlotState slot = coldIn.state(1, random.nextInt(SLOTS));
+      Prefetch prefetch = coldIn.batch().prefetch(KEYS);
+      int slot = random.nextInt(SLOTS);
       for (int i = 0; i < KEYS; i++) {
-        prefetch.add(slot, Layout.meta(bytes("key" + i)), true, List.of());
+        prefetch.add(1, slot, bytes("key" + i), true, List.of());
       }
       prefetch.run();
       cold = prefetch.coldKeys();

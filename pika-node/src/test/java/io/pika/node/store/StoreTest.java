@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import java.util.SplittableRandom;
 import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -293,6 +294,55 @@ class StoreTest {
     }
     try (Store store = open()) {
       assertThat(store.state(1, 0).stored).isFalse();
+    }
+  }
+
+  @Test
+  void slotWhoseEffectsCancelEachOtherGoesOnFromItsLastRecordAfterACrash() throws LogException {
+    try (StoreBench bench = new StoreBench(directory)) {
+      bench.run(1, 0, keys -> keys.put(bytes("lock"), Entry.string(bytes("mine"), 5000)));
+      bench.run(1, 0, keys -> keys.delete(bytes("lock")));
+      assertThat(bench.store().state(1, 0).entriesInMemory()).isZero();
+      bench.store().flush();
+      put(bench.store(), 1, 0, "next", "one");
+      bench.crash(bench.disk.copy());
+      assertThat(bench.keys(1, 0)).containsExactly("next");
+      assertThat(bench.store().state(1, 0).index).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void deletedRangesAreAwaitedAlsoAfterACrash() throws LogException {
+    try (StoreBench bench = new StoreBench(directory)) {
+      put(bench.store(), 1, 0, "key", "value");
+      SlotState slot = bench.store().state(1, 0);
+      assertThat(slot.isAwaited).isFalse();
+      bench.run(1, 0, KeySpace::clear);
+      assertThat(slot.isAwaited).isTrue();
+      bench.crash(bench.disk.copy());
+      slot = bench.store().state(1, 0);
+      assertThat(slot.isAwaited).isTrue();
+      bench.store().flush();
+      assertThat(slot.isAwaited).isFalse();
+    }
+  }
+
+  @Test
+  void compactionThatIsAskedForFreesWhatWasWrittenOverAMomentAgo() throws LogException {
+    try (Store store = open()) {
+      for (int i = 0; i < 200; i++) {
+        byte[] value = new byte[1000];
+        new SplittableRandom(i).nextBytes(value);
+        put(store, 1, 0, "k" + i, value);
+      }
+      store.flush();
+      long before = store.fileBytes(1, 0, 0);
+      for (int i = 0; i < 200; i++) {
+        put(store, 1, 0, "k" + i, "");
+      }
+      store.compact(1, 0, 0);
+      Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> !store.isCompacting());
+      assertThat(store.fileBytes(1, 0, 0)).isLessThan(before / 10);
     }
   }
 }

@@ -26,6 +26,14 @@ final class InMemoryElements implements Elements {
   }
 
   @Override
+  public void add(byte[] name, byte[] value) {
+    if (elements.containsKey(Bytes.of(name))) {
+      throw new AssertionError("an element is added that is there");
+    }
+    put(name, value);
+  }
+
+  @Override
   public void put(byte[] name, byte[] value) {
     elements.put(Bytes.of(name), value);
   }
