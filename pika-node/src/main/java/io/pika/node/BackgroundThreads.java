@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has the processor serve clients first: threads whose work can wait get a tenth of what the others get, where there is not enough for
- * all. Among them are threads of RocksDB, which has no such option: so all are found by their names, as Linux has them. Elsewhere nothing is done. One virtual thread.
+ * all. Among them are threads of RocksDB, which has no such option: so all are found by their names, as Linux has them. Elsewhere nothing is done. One thread.
  */
 final class BackgroundThreads implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundThreads.class);
@@ -32,7 +32,7 @@ final class BackgroundThreads implements AutoCloseable {
   private static final int PRIO_PROCESS = 0;
 
   private final Set<String> known = new HashSet<>();
-  private final Thread thread = Thread.ofVirtual().name("background-threads").unstarted(this::run);
+  private final Thread thread = Thread.ofPlatform().daemon().name("background-threads").unstarted(this::run);
 
   void start() {
     if (Files.isDirectory(THREADS)) {

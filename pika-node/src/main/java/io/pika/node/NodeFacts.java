@@ -1,17 +1,17 @@
 package io.pika.node;
 
+import io.pika.core.topology.Topology;
+import java.util.function.LongSupplier;
 import io.netty.util.internal.PlatformDependent;
 import io.pika.core.rpc.Load;
 import io.pika.core.rpc.TableReplicas;
 import io.pika.core.rpc.TableSize;
-import io.pika.core.topology.Topology;
 import io.pika.node.control.NodeReport;
 import io.pika.node.log.LogException;
 import io.pika.node.replica.Replication;
 import io.pika.node.server.NodeServer;
 import io.pika.node.server.TableMetrics;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreStats;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -41,11 +41,12 @@ public final class NodeFacts {
   private volatile @Nullable FileStore disk;
 
   /** @param certificates what the operator should know of them, one sentence each; no reason to call the process unwell */
-  NodeFacts(Store store, Path directory, Topology topology, Supplier<List<String>> certificates) {
+  NodeFacts(Store store, Path directory, Topology topology, LongSupplier heartbeatStream,
+      Supplier<List<String>> certificates) {
     this.store = store;
     this.certificates = certificates;
     this.directory = directory;
-    this.sizes = new TableSizes(store, topology, System::nanoTime);
+    this.sizes = new TableSizes(store, topology, heartbeatStream, System::nanoTime);
   }
 
   /** From now on there are clients. */
@@ -61,10 +62,10 @@ public final class NodeFacts {
   NodeReport report() {
     NodeServer clients = server;
     Replication followers = replication;
-    StoreStats stats = store.stats();
+
     replicas = followers == null ? List.of() : followers.report();
     List<TableSize> counted = clients == null ? List.of() : sizes.next(clients.self());
-    return new NodeReport(sizes.keys(), stats.baseBytes() + logBytes(stats),
+    return new NodeReport(sizes.keys(), store.diskBytes(),
         freeBytes(),
         usedMemory(), clients == null ? 0 : clients.operations(),
         clients == null ? 0 : clients.connectionCount(),
@@ -83,10 +84,6 @@ public final class NodeFacts {
         .forEach(each -> tables.computeIfPresent(each.getTable(), (table, facts) -> new TableMetrics.Facts(
             facts.keys(), facts.bytes(), each.getAloneRecords(), each.getAloneBytes(), each.getAloneMs())));
     return tables;
-  }
-
-  private static long logBytes(StoreStats stats) {
-    return stats.log().endPosition() - stats.log().startPosition();
   }
 
   private static long usedMemory() {

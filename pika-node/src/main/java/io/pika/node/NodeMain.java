@@ -161,13 +161,13 @@ public final class NodeMain implements AutoCloseable {
     Topology topology = new Topology();
     Lease lease = new Lease(System::nanoTime);
     Promises promises = new Promises();
-    NodeFacts facts = new NodeFacts(store, directory, topology, () -> certificates.troubles(clock.instant()));
+    NodeFacts facts = new NodeFacts(store, directory, topology, manager.join()::heartbeatStream,
+        () -> certificates.troubles(clock.instant()));
     ControlPlane control = closing(new ControlPlane(
         manager.join(), address(settings, listeners), new StoreIdentityKeeper(store), topology, cache,
         new StoreTables(store),
         new StorePositions(store, topology, promises), promises, lease, facts::report,
-        startedAtMs,
-        System::nanoTime));
+        startedAtMs, System::nanoTime));
     control.ending(how -> end.accept(endedBy(how)));
     NodeAdmin admin = closing(listenForAdmin(listeners, secrets));
     join(control);
@@ -206,8 +206,7 @@ public final class NodeMain implements AutoCloseable {
     control.answering(server.questions());
     admin.serve(
         new NodeAdmin.Sources(server, store, topology, control, lease, replication, peers.stats(),
-            peerServer.stats(),
-            facts::troubles, facts::freeBytes, memory, facts::tables));
+            peerServer.stats(), facts::troubles, facts::freeBytes, memory, facts::tables));
     LOG.info("node {} serves clients on {}, peers on {}, metrics on {}", self, listeners.clients(),
         listeners.peers(), listeners.admin());
   }

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 /**
  * Keys and bytes of the tables of which this node leads slots. Counting reads the disk, so with each heartbeat it goes on for a
  * moment only: a few tables are counted anew every few seconds, ten thousand within minutes. While nothing is written, what is known is
- * told again: the manager may be another one by now. Used by one thread.
+ * told again only when the manager may be another one, or may have missed some. Used by one thread.
  */
 final class TableSizes {
   private static final long ROUND_NANOS = 5_000_000_000L;
@@ -30,6 +30,7 @@ final class TableSizes {
 
   private final Store store;
   private final Topology topology;
+  private final LongSupplier stream;
   private final LongSupplier nanoTime;
   private final Map<Integer, TableSize> known = new ConcurrentHashMap<>();
   private final Set<Integer> counted = new HashSet<>();
@@ -44,8 +45,12 @@ final class TableSizes {
   /** Where the log and the topology were when the last round that counted began. */
   private long countedPosition = -1;
   private long countedVersion = -1;
+  /** By which the last round began to be told. */
+  private long toldBy;
 
-  TableSizes(Store store, Topology topology, LongSupplier nanoTime) {
+  /** @param stream changes when what was told so far may not be known any more */
+  TableSizes(Store store, Topology topology, LongSupplier stream, LongSupplier nanoTime) {
+    this.stream = stream;
     this.store = store;
     this.topology = topology;
     this.nanoTime = nanoTime;
@@ -65,12 +70,7 @@ final class TableSizes {
   List<TableSize> next(int self) {
     long now = nanoTime.getAsLong();
     if (!inRound && (!begun || now - begunNanos > ROUND_NANOS)) {
-      begun = true;
-      inRound = true;
-      begunNanos = now;
-      anew = hasChanged(now);
-      round = topology.tables().iterator();
-      counted.clear();
+      beginRound(now);
     }
     List<TableSize> sizes = new ArrayList<>();
     while (round.hasNext() && sizes.size() < MOST_AT_ONCE && nanoTime.getAsLong() - now < MOMENT_NANOS) {
@@ -89,6 +89,19 @@ final class TableSizes {
       forgetOthers();
     }
     return sizes;
+  }
+
+  /** Unless there is nothing to tell. */
+  private void beginRound(long now) {
+    begun = true;
+    begunNanos = now;
+    anew = hasChanged(now);
+    inRound = anew || toldBy != stream.getAsLong();
+    if (inRound) {
+      toldBy = stream.getAsLong();
+      round = topology.tables().iterator();
+      counted.clear();
+    }
   }
 
   /** Tables that were dropped, or are led elsewhere by now. */

@@ -26,16 +26,22 @@ class TableSizesTest {
 
   private final Topology topology = new Topology();
   private long now;
+  private long stream;
 
   @Test
-  void sizesAreToldInEachRoundAndCountedWhenSomethingWasWritten(@TempDir Path directory) throws LogException {
+  void sizesAreToldToEachManagerAndCountedWhenSomethingWasWritten(@TempDir Path directory)
+      throws LogException {
     topology.apply(
         new TopologyChange(1, true, List.of(), List.of(new Table(TABLE, "t", 1, TableState.READY, false, "",
             List.of(new SlotRange(0, 0, 1, 1, List.of(1))))), List.of(), List.of()));
     try (Store store = Store.open(directory, StoreOptions.DEFAULT, InstantSource.system())) {
-      TableSizes sizes = new TableSizes(store, topology, () -> now);
+      TableSizes sizes = new TableSizes(store, topology, () -> stream, () -> now);
       TableSize empty = sizes.next(1).getFirst();
       assertThat(empty.getKeys()).isZero();
+      now += ROUND;
+      assertThat(sizes.next(1)).as("nothing is new").isEmpty();
+      assertThat(sizes.known()).containsKey(TABLE);
+      stream++;
       now += ROUND;
       assertThat(sizes.next(1).getFirst()).as("told again, not counted").isSameAs(empty);
       put(store);

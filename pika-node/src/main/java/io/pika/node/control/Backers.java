@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Has other nodes {@linkplain Backing back} this one while the manager does not answer, so that its lease lasts as long as the manager
- * has granted it. One virtual thread, which sleeps as long as the manager answers.
+ * has granted it. One thread, which sleeps as long as the manager answers.
  */
 public final class Backers implements AutoCloseable {
   /** One answer is enough; the next ones are asked in the next round. */
@@ -24,7 +24,7 @@ public final class Backers implements AutoCloseable {
   private final Lease lease;
   private final Upstream upstream;
   private final LongSupplier nanoTime;
-  private final Thread thread = Thread.ofVirtual().name("backers").unstarted(this::run);
+  private final Thread thread = Thread.ofPlatform().daemon().name("backers").unstarted(this::run);
   private int next;
 
   /** @param nanoTime monotonic, the one the lease counts on */

@@ -22,6 +22,7 @@ final class HeartbeatStream {
   private @Nullable BlockingClientCall<HeartbeatRequest, HeartbeatReply> stream;
   private @Nullable Channel channel;
   private long openedAt;
+  private long opened;
 
   /**
    * Sends one and waits for its answer.
@@ -63,8 +64,14 @@ final class HeartbeatStream {
       stream = NodeDirectoryGrpc.newBlockingV2Stub(to).heartbeat();
       channel = to;
       openedAt = System.nanoTime();
+      opened++;
     }
     return stream;
+  }
+
+  /** How many streams there have been. */
+  long opened() {
+    return opened;
   }
 
   /** An answer that comes later is not taken for that of the next heartbeat. */

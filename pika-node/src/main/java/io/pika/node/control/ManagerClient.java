@@ -117,6 +117,11 @@ public final class ManagerClient implements AutoCloseable {
     return call(channel -> heartbeats.send(channel, request, patience));
   }
 
+  /** While this number stays the same, one manager has heard all heartbeats. For the thread that sends them. */
+  public long heartbeatStream() {
+    return heartbeats.opened();
+  }
+
   ChangeAttachmentsReply changeAttachments(ChangeAttachmentsRequest request)
       throws ManagerRefusal, ManagerUnreachable {
     return call(channel -> stub(channel).changeAttachments(request));

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node a member of its cluster: registers once after the start and whenever the manager has forgotten
- * the node, then sends heartbeats that renew the lease. One virtual thread; never gives up while the process runs.
+ * the node, then sends heartbeats that renew the lease. One thread; never gives up while the process runs.
+ * Not a virtual one, like all that wake by the clock in an idle node: to wake that takes two other threads.
  */
 public final class Membership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -115,7 +116,7 @@ public final class Membership implements AutoCloseable {
 
   public synchronized void start() {
     if (thread == null) {
-      thread = Thread.ofVirtual().name("membership").start(this::run);
+      thread = Thread.ofPlatform().daemon().name("membership").start(this::run);
     }
   }
 

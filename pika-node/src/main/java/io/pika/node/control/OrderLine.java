@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The line on which the manager's orders come: kept open while the node is registered, opened anew when it breaks or heartbeats go
- * to another manager. One virtual thread, one order after the other; but hand-overs, new slots and people's questions, which take their
+ * to another manager. One thread, one order after the other; but hand-overs, new slots and people's questions, which take their
  * time, have threads of their own, so that no election waits for them.
  */
 final class OrderLine implements AutoCloseable {
@@ -69,7 +69,7 @@ final class OrderLine implements AutoCloseable {
 
   synchronized void start() {
     if (thread == null) {
-      thread = Thread.ofVirtual().name("orders").start(this::run);
+      thread = Thread.ofPlatform().daemon().name("orders").start(this::run);
     }
   }
 

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the manager's stream of topology changes, from the version that the node has. One virtual thread. A
+ * Follows the manager's stream of topology changes, from the version that the node has. One thread. A
  * stream that broke, ran into its deadline, or fell behind what heartbeats announce is opened anew, and one of a manager that heartbeats
  * have left for another one.
  */
@@ -48,7 +48,7 @@ final class TopologyFollower implements AutoCloseable {
 
   synchronized void start() {
     if (thread == null) {
-      thread = Thread.ofVirtual().name("topology").start(this::run);
+      thread = Thread.ofPlatform().daemon().name("topology").start(this::run);
     }
   }
 

@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
  * {@code /ready} (200 while clients are served). Reads only.
  */
 final class AdminHttp implements AutoCloseable {
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+
   private static final int BACKLOG = 64;
 
   /**
@@ -71,7 +71,9 @@ final class AdminHttp implements AutoCloseable {
             "the token of admin-token-file is needed: Authorization: Bearer ...\n");
       } else {
         Page page = content.get();
-        String body = page.body instanceof String text ? text : JSON.writeValueAsString(page.body) + "\n";
+        String body = page.body instanceof String text
+            ? text
+            : JsonMapper.shared().writeValueAsString(page.body) + "\n";
         send(exchange, page.good ? 200 : 503, type, body);
       }
     }

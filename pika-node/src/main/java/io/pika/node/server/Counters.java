@@ -1,14 +1,15 @@
 package io.pika.node.server;
 
+import java.util.Objects;
+import java.util.EnumMap;
+import java.util.List;
 import io.pika.core.model.Latency;
 import io.pika.proxy.protocol.Command;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What commands were run and how they ended, for one table (INFO) or the whole node (metrics). A command that never ran
@@ -48,15 +49,17 @@ final class Counters {
   private final Of whose;
   /** Of a table; commands share it. */
   private final LatencyCounts together = new LatencyCounts();
-  private volatile AtomicReferenceArray<@Nullable OfCommand> commands = empty();
+  /** Those that have run; replaced as a whole. They are few of all, and are gone through several times a second. */
+  private volatile Known known = Known.NONE;
   private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
 
   Counters(Of whose) {
     this.whose = whose;
   }
 
-  private static AtomicReferenceArray<@Nullable OfCommand> empty() {
-    return new AtomicReferenceArray<>(Command.values().length);
+  /** @param commands in the order of the command table */
+  private record Known(List<Command> commands, EnumMap<Command, OfCommand> counters) {
+    static final Known NONE = new Known(List.of(), new EnumMap<>(Command.class));
   }
 
   /** A command that ran so many times, and each time took so long. */
@@ -83,18 +86,17 @@ final class Counters {
   }
 
   private OfCommand of(Command command) {
-    AtomicReferenceArray<@Nullable OfCommand> all = commands;
-    OfCommand counters = all.get(command.ordinal());
-    if (counters == null) {
-      all.compareAndSet(command.ordinal(), null, new OfCommand(switch (whose) {
-        case NODE -> new LatencyCounts();
-        case TABLE -> together;
-      }));
-      counters = all.get(command.ordinal());
-    }
-    if (counters == null) {
-      throw new IllegalStateException("a counter that was set cannot be gone");
-    }
+    OfCommand counters = known.counters.get(command);
+    return counters == null ? begin(command) : counters;
+  }
+
+  private synchronized OfCommand begin(Command command) {
+    EnumMap<Command, OfCommand> all = new EnumMap<>(known.counters);
+    OfCommand counters = all.computeIfAbsent(command, _ -> new OfCommand(switch (whose) {
+      case NODE -> new LatencyCounts();
+      case TABLE -> together;
+    }));
+    known = new Known(List.copyOf(all.keySet()), all);
     return counters;
   }
 
@@ -111,18 +113,15 @@ final class Counters {
   }
 
   /** CONFIG RESETSTAT. Latency goes on: heartbeats tell how it grows. */
-  void reset() {
-    commands = empty();
+  synchronized void reset() {
+    known = Known.NONE;
     errors.clear();
   }
 
   void forEach(BiConsumer<Command, OfCommand> visitor) {
-    AtomicReferenceArray<@Nullable OfCommand> all = commands;
-    for (Command command : Command.values()) {
-      OfCommand counters = all.get(command.ordinal());
-      if (counters != null) {
-        visitor.accept(command, counters);
-      }
+    Known now = known;
+    for (Command command : now.commands) {
+      visitor.accept(command, Objects.requireNonNull(now.counters.get(command)));
     }
   }
 

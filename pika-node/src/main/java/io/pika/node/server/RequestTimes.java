@@ -12,6 +12,7 @@ import java.util.List;
  */
 final class RequestTimes {
   private static final double MOST = 0.99;
+  private static final Requests NONE = new Requests(0, 0);
 
   private final Counters counters;
   private long[] before = {};
@@ -27,6 +28,9 @@ final class RequestTimes {
         counted.latency.addTo(now);
       }
     });
+    if (Arrays.equals(before, now)) {
+      return NONE;
+    }
     List<Long> grown = Arrays.stream(LoadMeter.since(before, now)).boxed().toList();
     before = now;
     return new Requests(Latency.sum(grown), Latency.withinMicros(grown, MOST));
