@@ -26,6 +26,9 @@ import java.util.stream.StreamSupport;
  * @param cache what makes starts fast
  */
 public record Programs(Path home, Path java, String path, StartCache cache) {
+  private static final String HUGE_PAGES = "UseTransparentHugePages";
+  private static final long LARGE_HEAP_BYTES = 1L << 30;
+
   public Programs(Path home, Path java, String path) {
     this(home, java, path, new StartCache(home.resolve("target/dist"), StartCache.Use.READ));
   }
@@ -77,10 +80,18 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
       case Member.Manager() -> List.of();
       case Member.Node node -> {
         String written = Files.readString(options(node));
-        yield NodeMemory.planned(memoryBytes(node, dir)).jvmArguments().stream()
-            .filter(limit -> !isWritten(limit, written)).toList();
+        NodeMemory memory = NodeMemory.planned(memoryBytes(node, dir));
+        yield Stream.concat(memory.jvmArguments().stream().filter(limit -> !isWritten(limit, written)),
+            hugePages(memory, written)).toList();
       }
     };
+  }
+
+  /** Look-ups all over a large heap are faster by a tenth with them; a small node would miss the 10 MB that they take. Linux only. */
+  private static Stream<String> hugePages(NodeMemory memory, String options) {
+    boolean written = options.lines().anyMatch(line -> line.startsWith("-XX:") && line.contains(HUGE_PAGES));
+    boolean useful = memory.heapBytes() >= LARGE_HEAP_BYTES && "Linux".equals(System.getProperty("os.name"));
+    return useful && !written ? Stream.of("-XX:+" + HUGE_PAGES) : Stream.empty();
   }
 
   private static boolean isWritten(String limit, String options) {

@@ -1,5 +1,7 @@
 package io.pika.cli.local;
 
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -166,6 +168,17 @@ class LocalClusterTest {
     assertThat(nodeCommand(home)).contains("-Xmx320m", "-XX:MaxDirectMemorySize=160m");
     assertThat(nodeCommand(home("-Xmx300m"))).contains("-XX:MaxDirectMemorySize=160m")
         .noneMatch(argument -> argument.startsWith("-Xmx"));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void largeHeapGetsHugePagesUnlessTheOptionsSayOtherwise() throws Exception {
+    prepare();
+    String huge = "-XX:+UseTransparentHugePages";
+    assertThat(nodeCommand(home("-XX:+UseG1GC"))).doesNotContain(huge);
+    Files.writeString(dir.settings(new Member.Node(2)), "memory: 4gb\n");
+    assertThat(nodeCommand(home("# " + huge))).contains(huge);
+    assertThat(nodeCommand(home("-XX:-UseTransparentHugePages"))).doesNotContain(huge);
   }
 
   @Test
