@@ -63,7 +63,8 @@ final class Duel {
     try (Comparison comparison = new Comparison(plan, ours, theirs)) {
       Heard heard = new Heard();
       comparison.run(heard);
-      return new Report(title, facts, ours.name(), theirs.name(), heard.done, heard.failures);
+      return new Report(title, facts, ours.name(), theirs.name(), heard.done, heard.failures,
+          ((long) memory << 20) * ours.pids().size());
     }
   }
 

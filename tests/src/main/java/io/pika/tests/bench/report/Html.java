@@ -1,5 +1,6 @@
 package io.pika.tests.bench.report;
 
+import java.util.Collections;
 import io.pika.tests.bench.load.Outcome;
 import io.pika.tests.bench.report.Svg.Bar;
 import io.pika.tests.bench.report.Svg.Series;
@@ -36,6 +37,10 @@ public final class Html {
         .append(bars(report, Measurement::cpuRatio))
         .append("<h2>p99 of latency, ratio (shorter is better)</h2>\n")
         .append(bars(report, each -> each.ours().latencyMs(99) / each.theirs().latencyMs(99)));
+    plots.append("<h2>Memory through all loads in the order above, MB</h2>\n").append(besideBudget(
+        report.measurements().stream().flatMap(each -> each.ours().turns().stream())
+            .flatMap(turn -> turn.outcome().timeline().stream()).toList(),
+        report.budgetBytes()));
     report.measurements().stream().filter(Html::isLong).forEach(each -> plots.append(course(report, each)));
     return page(report.title(), report.facts(), plots.toString(), Markdown.of(report));
   }
@@ -51,6 +56,13 @@ public final class Html {
     page.append("</ul>\n").append(plots);
     tables(page, markdown);
     return page.append("</body></html>\n").toString();
+  }
+
+  /** What a node had resident in some seconds, and what it may have. */
+  static String besideBudget(List<Outcome.Second> seconds, long budgetBytes) {
+    return Svg
+        .lines(List.of(new Series("node", seconds.stream().map(each -> each.rssBytes() / MEGABYTE).toList()),
+            new Series("memory", Collections.nCopies(seconds.size(), budgetBytes / MEGABYTE))));
   }
 
   static String escape(String text) {

@@ -10,10 +10,11 @@ import java.util.List;
  * @param ours how the node is called in it
  * @param theirs how redis-server is
  * @param failures what could not be measured, and why
+ * @param budgetBytes the memory that our processes are given, together
  */
 public record Report(String title, List<String> facts, String ours, String theirs,
     List<Measurement> measurements,
-    List<String> failures) {
+    List<String> failures, long budgetBytes) {
   public Report {
     facts = List.copyOf(facts);
     measurements = List.copyOf(measurements);

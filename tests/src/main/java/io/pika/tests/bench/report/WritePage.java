@@ -4,7 +4,6 @@ import io.pika.tests.bench.load.Outcome.Second;
 import io.pika.tests.bench.report.Svg.Series;
 import io.pika.tests.bench.run.LongWrites.Findings;
 import io.pika.tests.bench.run.LongWrites.Side;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -42,9 +41,7 @@ public final class WritePage {
         + Svg.lines(
             List.of(new Series("node", seconds.stream().map(each -> (double) each.replies()).toList())))
         + "<h2>Memory, MB</h2>\n"
-        + Svg.lines(
-            List.of(new Series("node", seconds.stream().map(each -> each.rssBytes() / MEGABYTE).toList()),
-                new Series("memory", Collections.nCopies(seconds.size(), budgetBytes / MEGABYTE))));
+        + Html.besideBudget(seconds, budgetBytes);
     return Html.page(TITLE, facts, plots, markdown(facts, found));
   }
 }

@@ -82,6 +82,11 @@ public final class Comparison implements AutoCloseable {
     Pace pace = rate == 0 ? Pace.CLOSED : Pace.rate(rate, subject.pipeline());
     List<Turn> ourTurns = new ArrayList<>();
     List<Turn> theirTurns = new ArrayList<>();
+    // A round that does not count: with another pipeline or pace other code runs, in a server and in the load, and is compiled first.
+    if (plan.warmUpTurns() > 0) {
+      ours.turn(subject, pace, RunPlan.WARM_UP_TURN, 0);
+      theirs.turn(subject, pace, RunPlan.WARM_UP_TURN, 0);
+    }
     for (int round = 1; round <= plan.rounds(); round++) {
       ourTurns.add(ours.turn(subject, pace, plan.turn(), round));
       theirTurns.add(theirs.turn(subject, pace, plan.turn(), round));

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 public final class Starts {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration REPLY = Duration.ofSeconds(5);
-  private static final Duration SETTLES = Duration.ofSeconds(5);
+
   private static final long BETWEEN_LOOKS_MS = 2;
   private static final long END_SECONDS = 20;
 
@@ -41,8 +41,12 @@ public final class Starts {
     this.workplace = workplace;
   }
 
-  /** @param idle how long the last node is watched doing nothing */
-  public Findings measure(int starts, Duration idle) throws IOException, InterruptedException {
+  /**
+   * @param settle how long the last node is left alone
+   * @param idle how long it is watched doing nothing after that
+   */
+  public Findings measure(int starts, Duration settle, Duration idle)
+      throws IOException, InterruptedException {
     ProcessBuilder node = pika.call(1);
     pika.down(1);
     List<Double> seconds = new ArrayList<>();
@@ -59,7 +63,7 @@ public final class Starts {
     if (last == null) {
       throw new IllegalArgumentException("at least one start is needed");
     }
-    Thread.sleep(SETTLES);
+    Thread.sleep(settle);
     List<Long> pid = List.of(last.pid());
     ProcessFigures before = ProcessFigures.of(pid);
     Thread.sleep(idle);

@@ -1,5 +1,7 @@
 package io.pika.tests.bench.server;
 
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalProcess;
 import io.pika.cli.local.Member;
@@ -37,6 +39,8 @@ public final class PikaServers implements AutoCloseable {
   private static final int LEAST_BASE = 19_300;
   private static final int BASES = 800;
   private static final int ATTEMPTS = 100;
+  private static final int ORDERS_AT_ONCE = 32;
+  private static final long READY_MINUTES = 10;
   private static final long END_SECONDS = 15;
   private static final long BETWEEN_LOOKS_MS = 50;
 
@@ -149,6 +153,23 @@ public final class PikaServers implements AutoCloseable {
         }
         case "running" -> Thread.sleep(BETWEEN_LOOKS_MS);
         default -> throw new IOException("the job ended otherwise: " + now);
+      }
+    }
+  }
+
+  /** Has so many empty tables of eight slots made, and waits until all are ready. */
+  public void createTables(int count) throws IOException, InterruptedException {
+    try (AdminApi api = api()) {
+      IntStream.range(0, count).boxed()
+          .gather(Gatherers.mapConcurrent(ORDERS_AT_ONCE,
+              number -> api.post("/tables", Map.of("name", "t-" + number, "slots", 8))))
+          .forEach(AdminApi.Answer::good);
+      long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(READY_MINUTES);
+      while (api.get("/cluster").good().get("runningJobs").asInt() > 0) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException("the tables are not ready after " + READY_MINUTES + " minutes");
+        }
+        Thread.sleep(BETWEEN_LOOKS_MS);
       }
     }
   }

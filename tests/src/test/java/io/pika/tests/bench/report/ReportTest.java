@@ -32,8 +32,9 @@ class ReportTest {
   }
 
   @Test
-  void onlyLongTurnsArePlotted() {
-    assertThat(Html.of(report(9))).doesNotContain("<polyline");
+  void memoryIsAlwaysPlottedAndRequestsOfLongTurns() {
+    assertThat(Html.of(report(9))).containsSubsequence("Memory through all loads", ">512<", "<polyline")
+        .doesNotContain("requests in each second");
     assertThat(Html.of(report(10))).contains("<polyline", "SET P16: requests in each second",
         "SET P16: RSS, MB");
   }
@@ -60,7 +61,7 @@ class ReportTest {
     return new Report("A <node>", List.of("one fact"), "Pika", "Redis",
         List.of(new Measurement(new Case(Workload.SET, 16, 100), 0, figures(2000, seconds),
             figures(1000, seconds))),
-        List.of("GET P1: <refused>"));
+        List.of("GET P1: <refused>"), 512 << 20);
   }
 
   private static Figures figures(int rate, int seconds) {
