@@ -79,7 +79,7 @@ public final class Transaction implements SlotJob {
   /** One request out of its bytes, on the heap: it need not be released. */
   public static Request parse(byte[] bytes) {
     try {
-      Request request = new RequestParser(LIMITS).next(Unpooled.wrappedBuffer(bytes));
+      Request request = RequestParser.inPlace(LIMITS).next(Unpooled.wrappedBuffer(bytes));
       if (request == null) {
         throw new IllegalArgumentException("a transaction holds half a request");
       }

@@ -248,6 +248,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     stopped = true;
     parser.limits(
         server.dispatcher().admits(session) ? server.limits().request() : RequestLimits.UNAUTHENTICATED);
+    Dispatcher.Next next = Dispatcher.Next.GO_ON;
     try {
       while (!ending && mayGoOn() && !batch.isHeldUp()) {
         barrier = false;
@@ -255,13 +256,22 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         held = null;
         if (request == null) {
           stopped = false;
-          dropReadInput();
+          if (!input.isReadable()) {
+            dropInput();
+          }
           if (inputEnded) {
             end();
           }
           return;
         }
-        if (!dispatch(request)) {
+        if (batch.isEmpty()) {
+          batchTable = null;
+        }
+        if (next == Dispatcher.Next.FOLLOW && server.dispatcher().follow(this, request)) {
+          continue;
+        }
+        next = server.dispatcher().dispatch(this, request);
+        if (!goesOnAfter(request, next)) {
           return;
         }
       }
@@ -271,12 +281,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   }
 
   /** Whether the next request may follow at once. */
-  private boolean dispatch(Request request) {
-    if (batch.isEmpty()) {
-      batchTable = null;
-    }
-    return switch (server.dispatcher().dispatch(this, request)) {
-      case GO_ON -> true;
+  private boolean goesOnAfter(Request request, Dispatcher.Next next) {
+    return switch (next) {
+      case GO_ON, FOLLOW -> true;
       case WAIT -> {
         barrier = true;
         yield false;
@@ -495,13 +502,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     server.observe(this, pending, reply, tally);
   }
 
-  private void dropReadInput() {
-    if (!input.isReadable()) {
-      input.release();
-      input = Unpooled.EMPTY_BUFFER;
-    }
-  }
-
   private void dropInput() {
     input.release();
     input = Unpooled.EMPTY_BUFFER;
@@ -588,11 +588,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     return messages.bytes() + (buffer == null ? 0 : buffer.totalPendingWriteBytes());
   }
 
+  String localAddress() {
+    return Addresses.text(channel.localAddress());
+  }
+
   String address() {
     return Addresses.text(channel.remoteAddress());
   }
 
-  String localAddress() {
-    return Addresses.text(channel.localAddress());
-  }
 }

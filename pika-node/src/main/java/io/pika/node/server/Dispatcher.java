@@ -1,5 +1,7 @@
 package io.pika.node.server;
 
+import io.pika.proxy.protocol.Support;
+import io.pika.proxy.protocol.Flag;
 import io.pika.core.model.Table;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.RefusalException;
@@ -28,12 +30,16 @@ final class Dispatcher {
   private static final Set<Command> SUBSCRIBING = EnumSet.of(Command.SUBSCRIBE, Command.UNSUBSCRIBE,
       Command.PSUBSCRIBE, Command.PUNSUBSCRIBE, Command.SSUBSCRIBE, Command.SUNSUBSCRIBE);
   private static final Set<Command> PUBLISHING = EnumSet.of(Command.PUBLISH, Command.SPUBLISH);
+  /** They have one key, wait for nothing and leave the session as it is: what holds for one of them in a session holds for all. */
+  private static final Set<Command> PLAIN = plainCommands();
   private static final Reply.Err FAILED = Reply
       .error("ERR this command failed inside the server; the log says why");
 
   /** What the connection does after a request was offered. */
   enum Next {
     GO_ON,
+    /** The same, and those that have been read behind it may {@link Dispatcher#follow}, until one does not. */
+    FOLLOW,
     /** The request was taken; the next one waits for its reply. */
     WAIT,
     /** The request was not taken: offer it again when all before it have been answered. */
@@ -71,6 +77,13 @@ final class Dispatcher {
     this.waiting = waiting;
   }
 
+  private static Set<Command> plainCommands() {
+    Set<Command> plain = EnumSet.allOf(Command.class);
+    plain.removeIf(command -> command.scope() != Scope.KEY || command.support() != Support.SERVED
+        || command.onlyKey() == 0 || command.has(Flag.BLOCKING) || !command.subCommands().isEmpty());
+    return plain;
+  }
+
   /** Binds a command of {@link Scope#SESSION}. */
   Dispatcher on(Command command, SessionHandler handler) {
     if (command.scope() != Scope.SESSION || handlers.put(command, handler) != null) {
@@ -87,6 +100,23 @@ final class Dispatcher {
   /** Whether the session may use its table; until then its requests are short. */
   boolean admits(Session session) {
     return checks.admits(session);
+  }
+
+  /**
+  * Takes a request that was read together with one that had {@link Next#FOLLOW}, without checking again what that one has passed.
+  * Whatever has changed meanwhile, such as a password, did so after both were sent. A hot path.
+  *
+  * @return false: it was not taken, and is for {@link #dispatch}
+  */
+  boolean follow(ClientConnection connection, Request request) {
+    Command command = request.command();
+    if (command == null || !PLAIN.contains(command) || !command.spec().hasArity(request.size())
+        || hasOtherSlots(connection)) {
+      return false;
+    }
+    connection.ran(command, null);
+    runNow(connection, request, connection.expectReply(request));
+    return true;
   }
 
   Next dispatch(ClientConnection connection, Request request) {
@@ -119,6 +149,9 @@ final class Dispatcher {
     runNow(connection, request, reply);
     if (command == Command.QUIT) {
       return Next.CLOSE;
+    }
+    if (PLAIN.contains(command) && session.user() == null && !pauses.holds(session.table(), true)) {
+      return Next.FOLLOW;
     }
     return waits || overSlots && !connection.replies().isSettledBy(reply) ? Next.WAIT : Next.GO_ON;
   }

@@ -94,6 +94,7 @@ final class PeerRequests implements PeerService {
   private final class Connection implements PeerService.Session {
     private final int node;
     private final PeerTasks tasks;
+    private RequestParser parser = new RequestParser(LIMITS);
     private List<SlotTask> batch = new ArrayList<>();
     /** Requests that wait here for the peer's clients. */
     private final Map<Bytes, SlotTask> parked = new ConcurrentHashMap<>();
@@ -232,11 +233,15 @@ final class PeerRequests implements PeerService {
 
     private @Nullable Request parse(ByteBuf bytes) {
       try {
-        return new RequestParser(LIMITS).next(bytes);
+        return parser.next(bytes);
       } catch (ProtocolException broken) {
         LOG.error("node {} forwarded a malformed request: {}", node, broken.getMessage());
         return null;
       } finally {
+        if (bytes.isReadable()) {
+          // It was not just one request, and the next frame is not its rest.
+          parser = new RequestParser(LIMITS);
+        }
         bytes.release();
       }
     }
@@ -286,6 +291,10 @@ final class PeerRequests implements PeerService {
     @Override
     public void done(Reply reply) {
       request.release();
+      if (ReplySize.isShort(reply)) {
+        answer.reply(reply, forwarded.protocol());
+        return;
+      }
       if (reply instanceof Reply.InPieces(PieceSource source)) {
         longReplies.begin(source, forwarded.protocol(), answer);
         return;

@@ -39,7 +39,7 @@ class BackersTest {
 
   private void answer(int node, PeerRequest request, Upstream.Callback callback) {
     try {
-      Request parsed = new RequestParser(RequestLimits.of(1 << 20)).next(request.command());
+      Request parsed = RequestParser.inPlace(RequestLimits.of(1 << 20)).next(request.command());
       assertThat(parsed != null && Backing.isAbout(parsed)).isTrue();
     } catch (Exception malformed) {
       throw new AssertionError(malformed);

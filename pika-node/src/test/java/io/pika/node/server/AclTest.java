@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.node.control.Attachments;
@@ -75,6 +76,19 @@ class AclTest {
     assertThat(hello.call("ACL", "WHOAMI").text()).isEqualTo("ann");
     assertThat(hello.call("RESET").text()).isEqualTo("RESET");
     assertThat(hello.call("ACL", "WHOAMI").text()).isEqualTo("default");
+  }
+
+  @Test
+  void eachCommandOfAPipelineIsJudged() throws Exception {
+    ann("~a", "+get");
+    for (String command : List.of("SET a 1", "GET a", "GET", "GET a", "AUTH ann@shop any", "GET a", "GET b",
+        "GET a", "SET a 2")) {
+      owner.send(command.split(" "));
+    }
+    owner.flush();
+    for (String reply : List.of("OK", "1", "ERR wrong number", "1", "OK", "1", "NOPERM", "1", "NOPERM")) {
+      assertThat(owner.read().text()).startsWith(reply);
+    }
   }
 
   @Test

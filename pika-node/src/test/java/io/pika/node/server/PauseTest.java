@@ -75,6 +75,13 @@ class PauseTest {
     for (RespConnection each : waiting) {
       each.send("EXEC");
     }
+    RespConnection pipelined = server.connect();
+    pipelined.send("GET", "a");
+    pipelined.send("SET", "a", "1");
+    pipelined.flush();
+    pipelined.read();
+    waiting.add(pipelined);
+    names.add("SET behind GET");
     for (String[] command : HELD) {
       RespConnection connection = server.connect();
       connection.send(command);

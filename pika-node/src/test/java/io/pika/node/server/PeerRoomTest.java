@@ -1,5 +1,7 @@
 package io.pika.node.server;
 
+import io.pika.proxy.protocol.ReplyEncoder;
+import io.pika.proxy.protocol.Reply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -71,6 +73,13 @@ class PeerRoomTest {
     ByteBuf get = Unpooled.copiedBuffer(Request.of("GET", "key" + key).raw());
     session.request(new PeerRequest(TABLE, slot, slot, epoch, PeerRequest.Order.NEXT, 2, 20_000, get),
         new PeerService.Answer() {
+          @Override
+          public void reply(Reply reply, int protocol) {
+            ByteBuf bytes = Unpooled.buffer();
+            ReplyEncoder.write(reply, protocol, bytes);
+            reply(bytes);
+          }
+
           @Override
           public void reply(ByteBuf reply) {
             assertThat(reply.readableBytes()).isGreaterThan(VALUE_BYTES);

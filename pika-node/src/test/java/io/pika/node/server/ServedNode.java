@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
@@ -184,6 +185,13 @@ final class ServedNode implements AutoCloseable {
     public void send(int node, PeerRequest request, Callback callback) {
       loop.execute(() -> {
         session.request(request, new PeerService.Answer() {
+          @Override
+          public void reply(Reply reply, int protocol) {
+            ByteBuf bytes = Unpooled.buffer();
+            ReplyEncoder.write(reply, protocol, bytes);
+            reply(bytes);
+          }
+
           @Override
           public void reply(ByteBuf reply) {
             callback.done(new PeerOutcome.Answered(reply));

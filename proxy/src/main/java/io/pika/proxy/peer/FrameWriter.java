@@ -1,5 +1,8 @@
 package io.pika.proxy.peer;
 
+import io.pika.proxy.protocol.ReplyEncoder;
+import io.pika.proxy.protocol.ReplySize;
+import io.pika.proxy.protocol.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,17 @@ final class FrameWriter {
     PeerFrame.writeReplyHeader(requestId, reply.readableBytes(), room(MAX_HEADER));
     stats.bytesOut().add(PeerFrame.LENGTH_BYTES + PeerFrame.REPLY_HEADER);
     body(reply);
+  }
+
+  /** @param reply a short one, see {@link ReplySize#isShort} */
+  void reply(int requestId, Reply reply, int protocol) {
+    ByteBuf out = room(MAX_HEADER + ReplySize.SHORT);
+    int start = out.writerIndex();
+    PeerFrame.writeReplyHeader(requestId, 0, out);
+    ReplyEncoder.write(reply, protocol, out);
+    int bytes = out.writerIndex() - start;
+    out.setInt(start, bytes - PeerFrame.LENGTH_BYTES);
+    stats.bytesOut().add(bytes);
   }
 
   void continues(int requestId, long reply, ByteBuf bytes) {

@@ -85,15 +85,15 @@ final class PeerClient {
     final PeerRequest request;
     final Upstream.Callback callback;
     final int bytes;
-    final long deadlineMs;
+    /** Counted from when the loop takes it, with all that came since its last turn. */
+    long deadlineMs;
     long order;
     long sentMs;
 
-    Pending(PeerRequest request, Upstream.Callback callback, long nowMs) {
+    Pending(PeerRequest request, Upstream.Callback callback) {
       this.request = request;
       this.callback = callback;
       this.bytes = request.command().readableBytes();
-      this.deadlineMs = nowMs + request.timeoutMs();
     }
   }
 
@@ -106,7 +106,7 @@ final class PeerClient {
   }
 
   void send(PeerRequest request, Upstream.Callback callback) {
-    Pending pending = new Pending(request, callback, shared.timer().nowMs());
+    Pending pending = new Pending(request, callback);
     int requests = inFlight.incrementAndGet();
     long bytes = inFlightBytes.addAndGet(pending.bytes);
     shared.stats().inFlight().increment();
@@ -179,8 +179,10 @@ final class PeerClient {
 
   private void takeArriving() {
     awake.set(false);
+    long nowMs = shared.timer().nowMs();
     for (Pending next = arriving.poll(); next != null; next = arriving.poll()) {
       if (fence.passes(next.request)) {
+        next.deadlineMs = nowMs + next.request.timeoutMs();
         unsent.add(next);
       } else {
         failUnsent(next, PeerOutcome.NotSent.Cause.UNREACHABLE);

@@ -1,5 +1,6 @@
 package io.pika.proxy.peer;
 
+import io.pika.proxy.protocol.Reply;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -38,6 +39,9 @@ public interface PeerService {
   interface Answer {
     /** Takes over the reference to the reply's bytes. */
     void reply(ByteBuf reply);
+
+    /** One that {@link io.pika.proxy.protocol.ReplySize#isShort is short}: it is encoded where it is sent from. @param protocol 2 or 3 */
+    void reply(Reply reply, int protocol);
 
     /** The next bytes of a long reply, of which more is to come. Takes over their reference. */
     void continues(long reply, ByteBuf bytes);

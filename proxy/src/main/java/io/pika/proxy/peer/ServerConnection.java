@@ -1,5 +1,7 @@
 package io.pika.proxy.peer;
 
+import io.pika.proxy.protocol.ReplySize;
+import io.pika.proxy.protocol.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -32,11 +34,11 @@ final class ServerConnection extends FrameReader {
 
   /**
    * @param reply null: refused with the status and epoch
-   * @param number of a reply that continues, or epoch of a refusal
+   * @param number of a reply that continues, epoch of a refusal, or protocol of a reply that is not encoded yet
    */
-  private record Answered(Waiting request, @Nullable ByteBuf reply, PeerStatus status, long number) {
-    int bytes() {
-      return reply == null ? 0 : reply.readableBytes();
+  private record Answered(Waiting request, @Nullable Reply reply, PeerStatus status, long number) {
+    long bytes() {
+      return reply == null ? 0 : ReplySize.of(reply);
     }
   }
 
@@ -67,12 +69,17 @@ final class ServerConnection extends FrameReader {
 
     @Override
     public void reply(ByteBuf reply) {
-      answer(new Answered(this, reply, PeerStatus.OK, 0));
+      answer(new Answered(this, new Reply.Raw(reply), PeerStatus.OK, 0));
+    }
+
+    @Override
+    public void reply(Reply reply, int protocol) {
+      answer(new Answered(this, reply, PeerStatus.OK, protocol));
     }
 
     @Override
     public void continues(long reply, ByteBuf bytes) {
-      answer(new Answered(this, bytes, PeerStatus.CONTINUES, reply));
+      answer(new Answered(this, new Reply.Raw(bytes), PeerStatus.CONTINUES, reply));
     }
 
     @Override
@@ -187,7 +194,7 @@ final class ServerConnection extends FrameReader {
     inFlightBytes -= request.bytes;
     stats.inFlight().decrement();
     stats.inFlightBytes().add(-request.bytes);
-    ByteBuf reply = answer.reply();
+    Reply reply = answer.reply();
     if (reply == null) {
       stats.refused().increment();
       fence(answer);
@@ -198,14 +205,16 @@ final class ServerConnection extends FrameReader {
       }
     } else if (reply == null) {
       out.refusal(request.id, answer.status(), answer.number());
-    } else if (reply.readableBytes() > options.maxFrameBytes() - PeerFrame.REPLY_HEADER
+    } else if (!(reply instanceof Reply.Raw(ByteBuf bytes))) {
+      out.reply(request.id, reply, (int) answer.number());
+    } else if (bytes.readableBytes() > options.maxFrameBytes() - PeerFrame.REPLY_HEADER
         - PeerFrame.NUMBER_BYTES) {
       reply.release();
       out.refusal(request.id, PeerStatus.TROUBLE, 0);
     } else if (answer.status() == PeerStatus.CONTINUES) {
-      out.continues(request.id, answer.number(), reply);
+      out.continues(request.id, answer.number(), bytes);
     } else {
-      out.reply(request.id, reply);
+      out.reply(request.id, bytes);
     }
   }
 

@@ -450,7 +450,7 @@ public enum Command {
     boolean isShort = length > 0 && length <= ShortNames.LONGEST
         && index + ShortNames.LONGEST <= bytes.writerIndex();
     Command quick = isShort ? SHORT.find(bytes.getLong(index), length) : null;
-    return quick == null ? findAny(bytes, index, length) : quick;
+    return quick == null || quick.upperCaseName.length != length ? findAny(bytes, index, length) : quick;
   }
 
   private static @Nullable Command findAny(ByteBuf bytes, int index, int length) {

@@ -5,10 +5,18 @@ import java.util.List;
 /** About how much memory a reply takes until it is sent: what bounds are counted in. */
 public final class ReplySize {
   public static final int SMALL = 32;
+  public static final int SHORT = 2048;
   /** More than may be held anywhere: nothing runs behind it until it has left. */
   private static final long IN_PIECES = 1L << 32;
 
   private ReplySize() {}
+
+  /** Whether it holds no buffer, and is certain to take no more than {@link #SHORT} bytes when it is encoded. */
+  public static boolean isShort(Reply reply) {
+    return reply instanceof Reply.Bulk bulk
+        ? bulk.bytes().length <= SHORT - SMALL
+        : reply == Reply.OK || reply instanceof Reply.Int || reply instanceof Reply.Nil;
+  }
 
   /** A hot path: what nearly all replies are is asked first, in a method that is short enough to be inlined. */
   public static long of(Reply reply) {

@@ -6,64 +6,69 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command of a client: where its arguments are in the bytes that were read. Nothing is copied until an argument is
- * asked for, and a request that is forwarded goes out as the very bytes that came in.
+ * One command of a client. A short one, and one that is made here, has its arguments as arrays. A long one stays in the bytes that were
+ * read: nothing of it is copied until an argument is asked for, and if it is forwarded it goes out as the very bytes that came in.
  *
- * <p>A request holds the buffer it lies in, so it must be released exactly once by each holder. It may be read from any thread, one at
+ * <p>A request may hold the buffer it lies in, so it must be released exactly once by each holder. It may be read from any thread, one at
  * a time.
  */
 public final class Request {
   /** See {@link Flag#LONG_IF_LARGE}. */
   private static final int LARGE = 64 << 10;
-  private static final byte[] LINE_END = {'\r', '\n'};
+  private static final int LINE_END_BYTES = 2;
 
-  private final ByteBuf bytes;
-  private final int start;
-  private final int rawLength;
-  /** Whether it lies there in array form; false: only its arguments do, among those of another request. */
-  private final boolean isWhole;
-  /** Pairs of offset from {@link #start} and length, one for each argument. */
-  private final int[] spans;
-  private final int size;
   private final @Nullable Command command;
-  /** A copy of the first argument, which mostly is the key: asked for to find the slot, and again to run the command. */
-  private byte @Nullable [] first;
+  private final int size;
+  private final int rawLength;
+  /** All of them, or of a request in a buffer just the first behind the name, once it was asked for: mostly the key, which many ask for. */
+  private final byte[][] arguments;
+  private final @Nullable InBuffer inBuffer;
+
+  /**
+   * @param spans pairs of offset from the start and length, one for each argument
+   * @param isWhole whether it lies there in array form; false: only its arguments do, among those of another request
+   */
+  private record InBuffer(ByteBuf bytes, int start, int[] spans, boolean isWhole) {
+    int length(int index) {
+      return spans[2 * index + 1];
+    }
+
+    byte[] copy(int index) {
+      byte[] copy = new byte[length(index)];
+      bytes.getBytes(start + spans[2 * index], copy);
+      return copy;
+    }
+  }
 
   /** Takes over one reference of the buffer, in which array form lies from start to end. */
-  Request(ByteBuf bytes, int start, int end, int[] spans, int size) {
-    this(bytes, start, end - start, true, spans, size, Command.find(bytes, start + spans[0], spans[1]));
+  Request(ByteBuf bytes, int start, int end, int[] spans) {
+    this(Command.find(bytes, start + spans[0], spans[1]), new InBuffer(bytes, start, spans, true),
+        end - start);
   }
 
-  private Request(ByteBuf bytes, int start, int rawLength, boolean isWhole, int[] spans, int size,
-      @Nullable Command command) {
-    this.bytes = bytes;
-    this.start = start;
-    this.rawLength = rawLength;
-    this.isWhole = isWhole;
-    this.spans = spans;
-    this.size = size;
+  private Request(@Nullable Command command, InBuffer inBuffer, int rawLength) {
     this.command = command;
+    this.size = inBuffer.spans.length / 2;
+    this.rawLength = rawLength;
+    this.arguments = new byte[2][];
+    this.inBuffer = inBuffer;
   }
 
-  /** A request made here, for example the part of a command that was split. */
+  Request(@Nullable Command command, byte[][] arguments, int rawLength) {
+    this.command = command;
+    this.size = arguments.length;
+    this.rawLength = rawLength;
+    this.arguments = arguments;
+    this.inBuffer = null;
+  }
+
+  /** A request made here, for example by a script. The arguments are shared, not copied: nobody changes them. */
   public static Request of(byte[]... arguments) {
     if (arguments.length == 0) {
       throw new IllegalArgumentException("a request has at least its name");
     }
-    int total = 16;
-    for (byte[] argument : arguments) {
-      total = Math.addExact(total, argument.length + 16);
-    }
-    ByteBuf out = Unpooled.buffer(total);
-    int[] spans = new int[arguments.length * 2];
-    writeHeader(out, '*', arguments.length);
-    for (int i = 0; i < arguments.length; i++) {
-      writeHeader(out, '$', arguments[i].length);
-      spans[2 * i] = out.writerIndex();
-      spans[2 * i + 1] = arguments[i].length;
-      out.writeBytes(arguments[i]).writeBytes(LINE_END);
-    }
-    return new Request(out, 0, out.writerIndex(), spans, arguments.length);
+    return new Request(Command.find(arguments[0], 0, arguments[0].length), arguments.clone(),
+        rawLength(arguments));
   }
 
   /** A request made here from texts. */
@@ -83,36 +88,56 @@ public final class Request {
    * @param first a copy of the first one that is taken
    */
   public Request part(int[] places, int step, byte[] first) {
-    int[] parts = new int[2 * (1 + places.length * step)];
-    parts[0] = spans[0];
-    parts[1] = spans[1];
-    int next = 2;
+    if (inBuffer != null) {
+      Request part = part(inBuffer, places, step);
+      part.arguments[1] = first;
+      return part;
+    }
+    byte[][] parts = new byte[1 + places.length * step][];
+    parts[0] = arguments[0];
+    int next = 1;
     for (int place : places) {
-      System.arraycopy(spans, 2 * (1 + place * step), parts, next, 2 * step);
-      next += 2 * step;
+      for (int i = 1; i <= step; i++) {
+        parts[next++] = arguments[place * step + i];
+      }
     }
-    int arguments = parts.length / 2;
-    int length = headerLength(arguments);
-    for (int i = 1; i < parts.length; i += 2) {
-      length += headerLength(parts[i]) + parts[i] + LINE_END.length;
-    }
-    Request part = new Request(bytes.retain(), start, length, false, parts, arguments, command);
-    part.first = first;
-    return part;
+    return new Request(command, parts, rawLength(parts));
   }
 
-  private static int headerLength(int number) {
-    int length = 2 + LINE_END.length;
-    for (int rest = number; rest > 9; rest /= 10) {
-      length++;
+  private Request part(InBuffer whole, int[] places, int step) {
+    int[] parts = new int[2 * (1 + places.length * step)];
+    parts[0] = whole.spans[0];
+    parts[1] = whole.spans[1];
+    int next = 2;
+    for (int place : places) {
+      System.arraycopy(whole.spans, 2 * (1 + place * step), parts, next, 2 * step);
+      next += 2 * step;
+    }
+    int length = headerLength(parts.length / 2);
+    for (int i = 1; i < parts.length; i += 2) {
+      length += bulkLength(parts[i]);
+    }
+    return new Request(command, new InBuffer(whole.bytes.retain(), whole.start, parts, false), length);
+  }
+
+  private static int rawLength(byte[][] arguments) {
+    int length = headerLength(arguments.length);
+    for (byte[] argument : arguments) {
+      length = Math.addExact(length, bulkLength(argument.length));
     }
     return length;
   }
 
-  private static void writeHeader(ByteBuf out, char type, int number) {
-    out.writeByte(type);
-    out.writeCharSequence(Integer.toString(number), StandardCharsets.US_ASCII);
-    out.writeBytes(LINE_END);
+  private static int bulkLength(int bytes) {
+    return headerLength(bytes) + bytes + LINE_END_BYTES;
+  }
+
+  private static int headerLength(int number) {
+    int length = 2 + LINE_END_BYTES;
+    for (int rest = number; rest > 9; rest /= 10) {
+      length++;
+    }
+    return length;
   }
 
   /** The row of the command table; null = there is no command of that name. */
@@ -150,21 +175,19 @@ public final class Request {
     return size;
   }
 
-  /** A copy of an argument, which nobody changes: it may be another caller's too. 0 is the name as the client wrote it. */
+  /** An argument, which nobody changes: it may be another caller's too. 0 is the name as the client wrote it. */
   public byte[] arg(int index) {
-    byte[] known = first;
-    if (index == 1 && known != null) {
-      return known;
+    if (inBuffer == null || index == 1 && arguments[1] != null) {
+      return arguments[index];
     }
-    byte[] copy = new byte[argLength(index)];
-    bytes.getBytes(start + spans[2 * index], copy);
+    byte[] copy = inBuffer.copy(index);
     if (index == 1) {
-      first = copy;
+      arguments[1] = copy;
     }
     return copy;
   }
 
-  /** Copies of all arguments, the name first. */
+  /** All arguments, the name first, in an array that is the caller's. */
   public byte[][] args() {
     byte[][] all = new byte[size()][];
     for (int i = 0; i < all.length; i++) {
@@ -179,10 +202,7 @@ public final class Request {
   }
 
   public int argLength(int index) {
-    if (index < 0 || index >= size) {
-      throw new IndexOutOfBoundsException("argument " + index + " of " + size);
-    }
-    return spans[2 * index + 1];
+    return inBuffer == null ? arguments[index].length : inBuffer.length(index);
   }
 
   /** True if an argument is this word, in upper or lower case. */
@@ -190,9 +210,9 @@ public final class Request {
     if (argLength(index) != upperCaseWord.length()) {
       return false;
     }
-    int at = start + spans[2 * index];
+    byte[] argument = arg(index);
     for (int i = 0; i < upperCaseWord.length(); i++) {
-      int letter = bytes.getByte(at + i);
+      int letter = argument[i];
       int upper = letter >= 'a' && letter <= 'z' ? letter - 32 : letter;
       if (upper != upperCaseWord.charAt(i)) {
         return false;
@@ -208,23 +228,55 @@ public final class Request {
 
   /** The exact bytes of the request in array form, as a view that lives as long as the request. */
   public ByteBuf raw() {
-    return isWhole ? bytes.slice(start, rawLength) : of(args()).raw();
+    return inBuffer != null && inBuffer.isWhole ? inBuffer.bytes.slice(inBuffer.start, rawLength) : encoded();
   }
 
   /** The same for who keeps it longer, or hands it to something that releases: it has to be released. */
   public ByteBuf retainedRaw() {
-    return isWhole ? bytes.retainedSlice(start, rawLength) : of(args()).raw();
+    return inBuffer != null && inBuffer.isWhole
+        ? inBuffer.bytes.retainedSlice(inBuffer.start, rawLength)
+        : encoded();
+  }
+
+  private ByteBuf encoded() {
+    byte[] out = new byte[rawLength];
+    int at = writeHeader('*', size, out, 0);
+    for (int i = 0; i < size; i++) {
+      byte[] argument = arg(i);
+      at = writeHeader('$', argument.length, out, at);
+      System.arraycopy(argument, 0, out, at, argument.length);
+      at = writeLineEnd(out, at + argument.length);
+    }
+    return Unpooled.wrappedBuffer(out);
+  }
+
+  /** Returns where to go on. */
+  private static int writeHeader(char type, int number, byte[] out, int at) {
+    byte[] digits = Numbers.format(number);
+    out[at] = (byte) type;
+    System.arraycopy(digits, 0, out, at + 1, digits.length);
+    return writeLineEnd(out, at + 1 + digits.length);
+  }
+
+  private static int writeLineEnd(byte[] out, int at) {
+    out[at] = '\r';
+    out[at + 1] = '\n';
+    return at + LINE_END_BYTES;
   }
 
   /** One more holder: the request is then released once more. */
   public Request retain() {
-    bytes.retain();
+    if (inBuffer != null) {
+      inBuffer.bytes.retain();
+    }
     return this;
   }
 
   /** Lets go of the buffer; the request is not to be used any more. */
   public void release() {
-    bytes.release();
+    if (inBuffer != null) {
+      inBuffer.bytes.release();
+    }
   }
 
   /** The command's name only: arguments are nobody's business in a log. */

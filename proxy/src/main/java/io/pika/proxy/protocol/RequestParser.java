@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It remembers how far it came in a half-read request, so a bulk of 512 MB that arrives in pieces is looked at once.
  * For that the buffer must keep the bytes from its reader index on: more may be appended and it may be replaced by
- * another one with the same readable bytes, but only the parser moves the reader index. A request holds the buffer, so
+ * another one with the same readable bytes, but only the parser moves the reader index. A long request holds the buffer, so
  * bytes behind the reader index must stay where they are while the buffer is shared (see {@link RequestCumulator}).
  *
  * <p>For one thread. After a {@link ProtocolException} the connection is lost and the parser of no more use.
@@ -24,6 +24,8 @@ public final class RequestParser {
   /** Digits of a length that is read at once with its line. */
   private static final int SHORT_LENGTH = 4;
 
+  /** Null: all requests stay in the buffer. */
+  private final @Nullable ShortRequests shortRequests;
   private RequestLimits limits;
 
   /** Offsets are from the reader index, which is the first byte of the unfinished request. */
@@ -39,7 +41,17 @@ public final class RequestParser {
   private int[] spans = new int[2 * FIRST_ARGUMENTS];
 
   public RequestParser(RequestLimits limits) {
+    this(limits, new ShortRequests());
+  }
+
+  private RequestParser(RequestLimits limits, @Nullable ShortRequests shortRequests) {
     this.limits = limits;
+    this.shortRequests = shortRequests;
+  }
+
+  /** One whose requests all stay in the buffer, also short ones: for bytes that are kept in any case. */
+  public static RequestParser inPlace(RequestLimits limits) {
+    return new RequestParser(limits, null);
   }
 
   /** From the next length on other limits hold: the connection has logged in, or a setting was changed. */
@@ -54,11 +66,35 @@ public final class RequestParser {
    * @throws ProtocolException if the bytes are no request, or one beyond the limits
    */
   public @Nullable Request next(ByteBuf in) throws ProtocolException {
+    if (!in.isReadable()) {
+      return null;
+    }
+    Request request = nextShort(in);
+    if (request == null) {
+      request = nextOfAnyKind(in);
+    }
+    if (request != null) {
+      refuseHttp(request);
+    }
+    return request;
+  }
+
+  private @Nullable Request nextShort(ByteBuf in) {
+    if (shortRequests == null) {
+      return null;
+    }
+    if (searched == 0 && ShortRequests.areWithin(limits)) {
+      return shortRequests.next(in);
+    }
+    shortRequests.forget();
+    return null;
+  }
+
+  private @Nullable Request nextOfAnyKind(ByteBuf in) throws ProtocolException {
     while (in.isReadable()) {
       boolean array = announced > 0 || in.getByte(in.readerIndex()) == '*';
       Request request = array ? nextArray(in) : nextLine(in);
       if (request != null) {
-        refuseHttp(request);
         return request;
       }
       if (announced > 0 || position == 0) {
@@ -94,7 +130,7 @@ public final class RequestParser {
       }
     }
     Request request = new Request(in.retain(), in.readerIndex(), in.readerIndex() + position,
-        Arrays.copyOf(spans, 2 * arguments), arguments);
+        Arrays.copyOf(spans, 2 * arguments));
     skip(in);
     return request;
   }

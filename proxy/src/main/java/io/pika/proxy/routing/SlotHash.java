@@ -1,5 +1,8 @@
 package io.pika.proxy.routing;
 
+import java.nio.ByteOrder;
+import java.lang.invoke.VarHandle;
+import java.lang.invoke.MethodHandles;
 import java.util.List;
 
 /**
@@ -9,12 +12,11 @@ import java.util.List;
  * n + i others, it gets half of the keys of slot i, its origin, and no other key moves.
  */
 public final class SlotHash {
-  /** Polynomial 0x1021, initial value 0, nothing reflected. */
+  /** Polynomial 0x1021, initial value 0, nothing reflected. Row n: what a byte does to the checksum when n more follow. */
   private static final char[] CRC16 = crc16Table();
-  /** What a byte does to the checksum when one more, two more, three more follow: four bytes go in one step. */
-  private static final char[] CRC16_1 = shifted(CRC16);
-  private static final char[] CRC16_2 = shifted(CRC16_1);
-  private static final char[] CRC16_3 = shifted(CRC16_2);
+  private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class,
+      ByteOrder.BIG_ENDIAN);
+  private static final long EACH_BYTE = 0x0101010101010101L;
 
   /** Stands for a slot where keys lie in more than one. */
   public static final int SEVERAL = -1;
@@ -49,43 +51,65 @@ public final class SlotHash {
   }
 
   private static int indexOf(byte[] key, char wanted, int from) {
-    for (int i = from; i < key.length; i++) {
-      if (key[i] == wanted) {
-        return i;
+    int at = from;
+    while (key.length - at >= Long.BYTES && !has((long) LONG.get(key, at), wanted)) {
+      at += Long.BYTES;
+    }
+    for (; at < key.length; at++) {
+      if (key[at] == wanted) {
+        return at;
       }
     }
     return -1;
   }
 
+  /** Whether one of eight bytes is this one (Hacker's Delight, 6-1). */
+  private static boolean has(long word, char wanted) {
+    long zeroThere = word ^ EACH_BYTE * wanted;
+    return (zeroThere - EACH_BYTE & ~zeroThere & EACH_BYTE << 7) != 0;
+  }
+
+  /** Eight bytes in a step. Zeros in front change nothing, so what is odd goes first, as the end of a word. */
   private static int crc16(byte[] bytes, int from, int to) {
-    int crc = 0;
-    int at = from;
-    for (; at + 4 <= to; at += 4) {
-      crc = CRC16_3[((crc >>> 8) ^ bytes[at]) & 0xff] ^ CRC16_2[(crc ^ bytes[at + 1]) & 0xff]
-          ^ CRC16_1[bytes[at + 2] & 0xff] ^ CRC16[bytes[at + 3] & 0xff];
-    }
-    for (int i = at; i < to; i++) {
-      crc = ((crc << 8) & 0xffff) ^ CRC16[((crc >>> 8) ^ bytes[i]) & 0xff];
+    int odd = (to - from) % Long.BYTES;
+    int crc = odd == 0 ? 0 : crc16(first(bytes, from, odd));
+    for (int at = from + odd; at != to; at += Long.BYTES) {
+      crc = crc16((long) LONG.get(bytes, at) ^ (long) crc << 48);
     }
     return crc;
   }
 
-  private static char[] shifted(char[] table) {
-    char[] shifted = new char[table.length];
-    for (int i = 0; i < table.length; i++) {
-      shifted[i] = (char) (table[i] << 8 ^ CRC16[table[i] >>> 8]);
+  private static long first(byte[] bytes, int from, int count) {
+    if (bytes.length - from >= Long.BYTES) {
+      return (long) LONG.get(bytes, from) >>> Long.SIZE - Byte.SIZE * count;
     }
-    return shifted;
+    long word = 0;
+    for (int i = 0; i < count; i++) {
+      word = word << Byte.SIZE | bytes[from + i] & 0xff;
+    }
+    return word;
+  }
+
+  private static int crc16(long word) {
+    return share(word, 0) ^ share(word, 1) ^ share(word, 2) ^ share(word, 3) ^ share(word, 4) ^ share(word, 5)
+        ^ share(word, 6) ^ share(word, 7);
+  }
+
+  private static int share(long word, int row) {
+    return CRC16[(row << 8) + ((int) (word >>> Byte.SIZE * row) & 0xff)];
   }
 
   private static char[] crc16Table() {
-    char[] table = new char[256];
-    for (int i = 0; i < table.length; i++) {
+    char[] table = new char[Long.BYTES << 8];
+    for (int i = 0; i < 256; i++) {
       int crc = i << 8;
       for (int bit = 0; bit < 8; bit++) {
         crc = (crc & 0x8000) != 0 ? (crc << 1) ^ 0x1021 : crc << 1;
       }
       table[i] = (char) crc;
+    }
+    for (int i = 256; i < table.length; i++) {
+      table[i] = (char) (table[i - 256] << 8 ^ table[table[i - 256] >>> 8]);
     }
     return table;
   }

@@ -94,15 +94,16 @@ final class SlotRouter {
   private void enter(Table table, int slot, Request request, int protocol, @Nullable Routed before,
       ReplySink sink) {
     SlotRange range = table.range(slot);
+    long nowMs = timer.nowMs();
     Routed routed = new Routed(this, table.id(), slot, request, protocol, sink,
-        before == null ? deadlineMs() : before.deadlineMs, table.slots());
+        before == null ? deadlineMs(nowMs) : before.deadlineMs, table.slots());
     List<Runnable> after = new ArrayList<>(0);
     Lanes.Stripe stripe = lanes.of(table.id(), slot);
     synchronized (stripe) {
       Lane lane = stripe.open(table.id(), slot, options.firstBackOff().toMillis());
       routed.sequence = before == null ? lane.nextSequence++ : sequence(before, slot);
       if (range.leader() != self && lane.admits(range)) {
-        send(lane, routed, range);
+        send(lane, routed, range, nowMs);
       } else {
         park(lane, routed, after);
         advance(stripe, lane, after);
@@ -132,7 +133,7 @@ final class SlotRouter {
 
   /** A request that a local batch took and found the slot not led here. */
   void refusedHere(int table, int slot, Request request, int protocol, ReplySink sink) {
-    Routed routed = new Routed(this, table, slot, request, protocol, sink, deadlineMs(), 0);
+    Routed routed = new Routed(this, table, slot, request, protocol, sink, deadlineMs(timer.nowMs()), 0);
     stats.retried().increment();
     List<Runnable> after = new ArrayList<>(1);
     Lanes.Stripe stripe = lanes.of(table, slot);
@@ -266,7 +267,7 @@ final class SlotRouter {
         lane.executing = true;
         after.add(() -> beginHere(stripe, lane));
       } else {
-        send(lane, unpark(lane), range);
+        send(lane, unpark(lane), range, timer.nowMs());
       }
     }
     stripe.closeIfIdle(lane);
@@ -375,7 +376,7 @@ final class SlotRouter {
     return false;
   }
 
-  private void send(Lane lane, Routed routed, SlotRange range) {
+  private void send(Lane lane, Routed routed, SlotRange range, long nowMs) {
     PeerRequest.Order order = lane.inFlight == 0 ? PeerRequest.Order.FIRST : PeerRequest.Order.NEXT;
     if (lane.inFlight == 0) {
       lane.turnedBack = false;
@@ -384,7 +385,7 @@ final class SlotRouter {
     routed.sentTo(range);
     lane.inFlight++;
     stats.forwarded().increment();
-    int timeoutMs = Math.toIntExact(Math.max(1, routed.deadlineMs - timer.nowMs()));
+    int timeoutMs = Math.toIntExact(Math.max(1, routed.deadlineMs - nowMs));
     upstream.send(range.leader(), new PeerRequest(lane.table, lane.slot, lane.slot, range.epoch(), order,
         routed.protocol, timeoutMs, routed.request().retainedRaw()), routed);
   }
@@ -486,7 +487,7 @@ final class SlotRouter {
     return known == null || slot >= known.slots() ? null : known.range(slot);
   }
 
-  private long deadlineMs() {
-    return timer.nowMs() + options.timeout().toMillis();
+  private long deadlineMs(long nowMs) {
+    return nowMs + options.timeout().toMillis();
   }
 }

@@ -1,5 +1,6 @@
 package io.pika.proxy.protocol;
 
+import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -34,12 +35,32 @@ class RequestParserPropertyTest {
   void splittingTheBytesChangesNothing(@ForAll("streams") byte[] stream,
       @ForAll("sizes") List<Integer> sizes) {
     RequestLimits limits = new RequestLimits(6, 40, 50, 120, true);
-    String whole = inPieces(stream, List.of(stream.length + 1), limits);
-    assertThat(inPieces(stream, sizes, limits)).isEqualTo(whole);
+    String whole = inPieces(stream, List.of(stream.length + 1), new RequestParser(limits));
+    assertThat(inPieces(stream, sizes, new RequestParser(limits))).isEqualTo(whole);
   }
 
-  private static String inPieces(byte[] stream, List<Integer> sizes, RequestLimits limits) {
-    RequestParser parser = new RequestParser(limits);
+  /** Requests around the longest short one, over several windows, of which some bytes are spoilt. */
+  @Property(tries = 3000)
+  void shortRequestsAreReadAsAllOthers(@ForAll long seed) {
+    Random random = new Random(seed);
+    StringBuilder wire = new StringBuilder();
+    for (int requests = 1 + random.nextInt(30); requests > 0; requests--) {
+      List<String> words = new ArrayList<>(
+          List.of(List.of("GET", "get", "SET", "", "nonsense").get(random.nextInt(5))));
+      random.ints(random.nextInt(12), 0, 1 << random.nextInt(9))
+          .forEach(length -> words.add("1".repeat(length)));
+      wire.append(Model.text(Request.of(words.toArray(String[]::new)).raw()));
+    }
+    for (int spoilt = random.nextInt(4); spoilt > 0; spoilt--) {
+      wire.setCharAt(random.nextInt(wire.length()), "*$\r\n019-:/".charAt(random.nextInt(10)));
+    }
+    byte[] stream = Model.bytes(wire.toString());
+    List<Integer> sizes = random.ints(4, 1, 4 << random.nextInt(11)).boxed().toList();
+    assertThat(inPieces(stream, sizes, new RequestParser(RequestLimits.DEFAULT)))
+        .isEqualTo(inPieces(stream, sizes, RequestParser.inPlace(RequestLimits.DEFAULT)));
+  }
+
+  private static String inPieces(byte[] stream, List<Integer> sizes, RequestParser parser) {
     StringBuilder story = new StringBuilder();
     List<ByteBuf> buffers = new ArrayList<>();
     List<Request> held = new ArrayList<>();
@@ -61,7 +82,7 @@ class RequestParserPropertyTest {
       story.append(broken.getMessage());
     }
     for (Request request : held) {
-      story.insert(0, Model.arguments(request) + Model.text(request.raw()));
+      story.insert(0, Model.arguments(request) + Model.text(request.raw()) + request.command());
       request.release();
     }
     in.release();

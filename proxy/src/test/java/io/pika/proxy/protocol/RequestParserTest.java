@@ -1,5 +1,6 @@
 package io.pika.proxy.protocol;
 
+import java.util.Objects;
 import static io.pika.proxy.protocol.Model.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -47,7 +48,7 @@ class RequestParserTest {
   void requestKnowsItsCommandAndItsExactBytes() throws Exception {
     String first = "*2\r\n$3\r\ngEt\r\n$1\r\na\r\n";
     ByteBuf in = Unpooled.wrappedBuffer(bytes("*1\r\n$4\r\nPING\r\n" + first + "*1"));
-    RequestParser parser = new RequestParser(RequestLimits.DEFAULT);
+    RequestParser parser = RequestParser.inPlace(RequestLimits.DEFAULT);
     Request ping = parser.next(in);
     Request get = parser.next(in);
     assertThat(ping).isNotNull();
@@ -59,6 +60,41 @@ class RequestParserTest {
     ping.release();
     get.release();
     assertThat(in.refCnt()).isEqualTo(1);
+  }
+
+  @Test
+  void onlyLongRequestsHoldTheBuffer() throws Exception {
+    String brief = "*2\r\n$3\r\ngEt\r\n$1\r\na\r\n";
+    String lengthy = Model.text(Request.of("GET", "k".repeat(ShortRequests.LONGEST)).raw());
+    ByteBuf in = Unpooled.wrappedBuffer(bytes(brief + lengthy + brief));
+    RequestParser parser = new RequestParser(RequestLimits.DEFAULT);
+    for (String sent : List.of(brief, lengthy, brief)) {
+      Request request = Objects.requireNonNull(parser.next(in));
+      assertThat(request.command()).isEqualTo(Command.GET);
+      assertThat(Model.text(request.raw())).isEqualTo(sent);
+      assertThat(in.refCnt()).isEqualTo(sent.equals(brief) ? 1 : 2);
+      request.release();
+    }
+  }
+
+  @Test
+  void whatWasReadAheadIsJudgedByTheLimitsOfItsTime() throws Exception {
+    ByteBuf in = Unpooled.wrappedBuffer(
+        bytes("*1\r\n$1\r\na\r\n*1\r\n$2\r\nbb\r\n*1\r\n$1\r\nc\r\n*1\r\n$9\r\n123456789\r\n"));
+    RequestParser parser = new RequestParser(RequestLimits.DEFAULT);
+    for (String name : List.of("a", "bb", "c")) {
+      assertThat(Objects.requireNonNull(parser.next(in)).text(0)).isEqualTo(name);
+      parser.limits(name.equals("bb") ? RequestLimits.DEFAULT : SMALL);
+    }
+    assertThatThrownBy(() -> parser.next(in)).hasMessageContaining("invalid bulk length");
+  }
+
+  @Test
+  void aBlankBeforeANameMakesItAnotherOne() throws Exception {
+    for (String name : List.of(" GET", "\0GET")) {
+      Request request = new RequestParser(RequestLimits.DEFAULT).next(Request.of(name, "key").raw());
+      assertThat(Objects.requireNonNull(request).command()).isNull();
+    }
   }
 
   @Test

@@ -15,6 +15,13 @@ class RequestTest {
   }
 
   @Test
+  void aPartOfAShortOneToo() {
+    Request part = Request.of("MSET", "a", "1", "b", "", "c", "3").part(new int[]{2, 0}, 2, bytes("c"));
+    assertThat(Model.text(part.raw()))
+        .isEqualTo("*5\r\n$4\r\nMSET\r\n$1\r\nc\r\n$1\r\n3\r\n$1\r\na\r\n$1\r\n1\r\n");
+  }
+
+  @Test
   void aPartIsWhatSomebodyWouldHaveSent() throws ProtocolException {
     String longValue = "v".repeat(1234);
     ByteBuf in = Unpooled.wrappedBuffer(

@@ -142,7 +142,7 @@ final class FakeTable implements LocalBatch, LocalExecutor, Upstream {
   public void send(int node, PeerRequest request, Callback callback) {
     boolean refused = request.order() == PeerRequest.Order.NONE && refusals-- > 0;
     try {
-      Request parsed = new RequestParser(RequestLimits.DEFAULT).next(request.command());
+      Request parsed = RequestParser.inPlace(RequestLimits.DEFAULT).next(request.command());
       assertThat(parsed).isNotNull();
       ByteBuf out = Unpooled.buffer();
       ReplyEncoder.write(run(parsed, request.slotFrom(), request.slotTo()), 2, out);

@@ -243,8 +243,7 @@ final class RouterSim {
         words.add("value");
       }
     }
-    Request request = Request.of(words.toArray(String[]::new));
-    buffers.add(request.raw());
+    Request request = inBuffer(words);
     Sent sending = new Sent(session, command, keys, timer.nowMs());
     sent.add(sending);
     router.route(table, request, 2, batch, reply -> {
@@ -277,7 +276,7 @@ final class RouterSim {
       return SimulatedPeers.Verdict.refused(PeerStatus.NOT_LEADER, knows.epoch());
     }
     try {
-      Request parsed = new RequestParser(RequestLimits.DEFAULT).next(request.command());
+      Request parsed = RequestParser.inPlace(RequestLimits.DEFAULT).next(request.command());
       assertThat(parsed).isNotNull();
       ByteBuf out = Unpooled.buffer();
       ReplyEncoder.write(execute(node, request.slotFrom(), parsed), 2, out);
@@ -420,5 +419,18 @@ final class RouterSim {
 
   int sent() {
     return sent.size();
+  }
+
+  /** One that holds a buffer, as long ones do: at the end all must have been given back. */
+  private Request inBuffer(List<String> words) {
+    ByteBuf bytes = Request.of(words.toArray(String[]::new)).raw();
+    buffers.add(bytes);
+    try {
+      return Objects.requireNonNull(RequestParser.inPlace(RequestLimits.DEFAULT).next(bytes));
+    } catch (ProtocolException e) {
+      throw new AssertionError(e);
+    } finally {
+      bytes.release();
+    }
   }
 }

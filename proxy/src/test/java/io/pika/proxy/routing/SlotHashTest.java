@@ -52,6 +52,17 @@ class SlotHashTest {
   }
 
   @Test
+  void aTagIsFoundWhereverItIs() {
+    for (int before = 0; before < 20; before++) {
+      for (int length = 1; length < 20; length++) {
+        String tag = "abcdefghijklmnopqrst".substring(0, length);
+        assertThat(slot("z".repeat(before) + "{" + tag + "}")).isEqualTo(slot(tag));
+        assertThat(slot("û".repeat(before) + "{" + tag + "}" + tag)).isEqualTo(slot(tag));
+      }
+    }
+  }
+
+  @Test
   void emptyOrOpenTagIsNone() {
     assertThat(slot("foo{}{bar}")).isNotEqualTo(slot("bar")).isNotEqualTo(slot(""));
     assertThat(slot("foo{bar")).isNotEqualTo(slot("bar"));
