@@ -1,11 +1,34 @@
 package io.pika.node.store;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * A slot-relative key with its {@link KeyHash}: one command looks for it in several tables, and then writes it. The array is shared, and
- * compares by identity.
+ * A slot-relative key with its {@link KeyHash}, and with what was found out about it: it is looked for ahead of its command, then by the
+ * command in several tables, and then it is written. For one slot, and no longer than its lock is held. The array is shared.
  */
-record HashedKey(byte[] bytes, long hash) {
+final class HashedKey {
+  private final byte[] bytes;
+  private final long hash;
+  /** Where it was last in some {@link LayerIndex}: a guess, which is checked. */
+  int place = -1;
+  /** Its whole value below the layers, which holds where none of them says anything; null: not known. See {@link SlotReads}. */
+  byte @Nullable [] stored;
+
+  private HashedKey(byte[] bytes) {
+    this.bytes = bytes;
+    this.hash = KeyHash.of(bytes);
+
+  }
+
   static HashedKey of(byte[] bytes) {
-    return new HashedKey(bytes, KeyHash.of(bytes));
+    return new HashedKey(bytes);
+  }
+
+  byte[] bytes() {
+    return bytes;
+  }
+
+  long hash() {
+    return hash;
   }
 }

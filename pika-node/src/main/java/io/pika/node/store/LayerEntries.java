@@ -47,6 +47,8 @@ final class LayerEntries {
   /** Shorter records leave holes that are filled again. */
   private static final int HOLE_BYTES = 256;
   private static final int[] NO_HOLES = {};
+  /** So many keys are put in order together in the time that it takes to find the place of one. */
+  private static final int SORTED_PER_CHANGE = 4;
   /** Less dead space than this is not worth a look. */
   private static final int DEAD_LEAST = 4 << 10;
   /** Arrays' headers and the like. */
@@ -111,6 +113,12 @@ final class LayerEntries {
     return pages[at >>> PAGE_SHIFT];
   }
 
+  /** How long the record there is, with the room that it has. */
+  static int recordBytes(byte[] page, int offset) {
+    return RECORD_HEADER_BYTES + (int) INT.get(page, offset + KEY_LENGTH)
+        + ((int) INT.get(page, offset + ROOM) & ~ADDED);
+  }
+
   /** Has the processor fetch the keys at some addresses side by side; see {@link Prefetch}. */
   void touch(int[] addresses, int from, int to) {
     int sum = 0;
@@ -161,6 +169,10 @@ final class LayerEntries {
 
   private void overwrite(int place, byte[] key, byte[] value) {
     int at = index.address(place);
+    if (value.length > 0 && value.length == intAt(at, VALUE_LENGTH)) {
+      System.arraycopy(value, 0, page(at), offset(at) + RECORD_HEADER_BYTES + key.length, value.length);
+      return;
+    }
     if (inlineBytes(value) <= room(at)) {
       live -= neededBytes(at);
       setValue(at, value);
@@ -176,9 +188,9 @@ final class LayerEntries {
     }
   }
 
-  /** Null: there is none, or it has been kept up for as many changes as there are entries, and nobody has asked: it is made anew then. */
+  /** Null: there is none, or it has been kept up for as long as it takes to make it anew, and nobody has asked. */
   private @Nullable EntryOrder changingOrder() {
-    if (order != null && ++changes > size()) {
+    if (order != null && ++changes > size() / SORTED_PER_CHANGE) {
       order = null;
     }
     return order;
@@ -371,10 +383,14 @@ final class LayerEntries {
   /** Where a key is in the index, or would be. */
   private int place(HashedKey key) {
     int hash = (int) key.hash();
+    if (index.has(key.place, hash) && isAt(index.address(key.place), key.bytes())) {
+      return key.place;
+    }
     int place = index.search(hash, hash);
     while (index.address(place) != NONE && !isAt(index.address(place), key.bytes())) {
       place = index.search(hash, place + 1);
     }
+    key.place = place;
     return place;
   }
 

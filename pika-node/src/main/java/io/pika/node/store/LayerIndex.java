@@ -39,6 +39,11 @@ final class LayerIndex {
     return place;
   }
 
+  /** Whether there is such a place, and it has the hash. */
+  boolean has(int place, int hash) {
+    return place >= 0 && place < places.length && hashOf(places[place]) == hash && places[place] != FREE;
+  }
+
   /** {@link LayerEntries#NONE}: the place is free. */
   int address(int place) {
     return (int) places[place];

@@ -128,21 +128,23 @@ public final class Prefetch {
     int found = 0;
     for (int i = 0; i < count; i++) {
       LayerIndex index = layers[i].index();
-      int at = index.address(index.search(hashes[i], hashes[i]));
+      int place = index.search(hashes[i], hashes[i]);
+      int at = index.address(place);
       if (at == LayerEntries.NONE) {
         missing.add(asked[i]);
       } else {
+        asked[i].key.place = place;
         pages[found] = layers[i].page(at);
         offsets[found++] = LayerEntries.offset(at);
       }
     }
     for (int i = 0; i < found; i++) {
+      sum += pages[i][offsets[i]];
+    }
+    for (int i = 0; i < found; i++) {
       byte[] page = pages[i];
-      int offset = offsets[i];
-      // A branch, which is guessed: to reckon with the page's length would be to wait for it first.
-      sum += offset + 2 * LINE_BYTES < page.length
-          ? page[offset] + page[offset + LINE_BYTES] + page[offset + 2 * LINE_BYTES]
-          : page[offset];
+      int last = Math.min(LayerEntries.recordBytes(page, offsets[i]), 3 * LINE_BYTES) - 1;
+      sum += page[offsets[i] + last / 3] + page[offsets[i] + last - last / 3] + page[offsets[i] + last];
     }
     store.reads().seenAhead = sum;
     return missing;

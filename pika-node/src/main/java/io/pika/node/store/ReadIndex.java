@@ -18,10 +18,7 @@ final class ReadIndex implements AutoCloseable {
   /** What a buffer can hold. */
   static final int MOST_CAPACITY = Integer.MAX_VALUE / Long.BYTES - 1;
   private static final int FIRST_CAPACITY = 64;
-  /** A cache line or two: farther ones are few. */
-  private static final int LIKELY_WITHIN = 12;
   static final long NONE = -1;
-  private static final long FAR = -2;
 
   private final LooseReads looseReads;
   private final int maxCapacity;
@@ -107,23 +104,24 @@ final class ReadIndex implements AutoCloseable {
   }
 
   /**
-   * The same of an address that has the hash, or had it a moment ago; {@link #NONE}: there is none; another negative one: none within
-   * some places.
+   * The same of an address that has the hash, or had it a moment ago; {@link #NONE}: there is none. The probe is followed to its end:
+  * a key of which nobody says that it is missing is read from the disk by a thread that others wait for.
    */
   long likelyAddress(int hash) {
     MemorySegment now = table;
-    long first = now.address() + first(hash, now) * Long.BYTES;
-    long end = Math.min(first + LIKELY_WITHIN * Long.BYTES, now.address() + now.byteSize());
-    for (long place = first; place < end; place += Long.BYTES) {
-      long entry = RawMemory.getLong(place);
+    long places = now.byteSize() / Long.BYTES;
+    long place = first(hash, now);
+    for (long left = places; left > 0; left--) {
+      long entry = RawMemory.getLong(now.address() + place * Long.BYTES);
       if (entry == 0) {
         return NONE;
       }
       if ((int) (entry >>> 32) == hash) {
         return address(entry);
       }
+      place = place + 1 == places ? 0 : place + 1;
     }
-    return FAR;
+    return NONE;
   }
 
   /** There is room: see {@link #isFull}. */

@@ -167,13 +167,13 @@ final class ReadSegment implements AutoCloseable {
   }
 
   /**
-   * Within {@link LooseReads}: the address in memory of an entry that has the hash, or had it a moment ago; 0: it takes long to find it;
+   * Within {@link LooseReads}: the address in memory of an entry that has the hash, or had it a moment ago; 0: it is just being made;
    * {@link ReadTier#NOWHERE}: there is none.
    */
   long where(int hash) {
     long at = index.likelyAddress(hash);
-    if (at < 0) {
-      return at == ReadIndex.NONE ? ReadTier.NOWHERE : 0;
+    if (at == ReadIndex.NONE) {
+      return ReadTier.NOWHERE;
     }
     long chunk = addresses[(int) (at >>> chunkBits)];
     return chunk == 0 ? 0 : chunk + offset(at);

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** What is in memory of a slot that was touched. Everything but the final fields is guarded by the slot's lock, unless it says otherwise. */
 final class SlotState {
   static final long NEVER = Long.MAX_VALUE;
+  /** More than the entry of a collection has. */
+  private static final int SHORT_ENTRY_BYTES = 256;
 
   final int table;
   final int slot;
@@ -209,8 +211,11 @@ final class SlotState {
 
   /** The head of a key's entry, or more of it, if it is there and known without the disk. */
   byte @Nullable [] knownHead(HashedKey key) {
-    byte[] found = find(key, Layout.HEAD_BYTES);
-    byte[] known = found == null && stored ? reads.get(key, Layout.HEAD_BYTES) : found;
+    byte[] known = find(key, Layout.HEAD_BYTES);
+    if (known == null && stored) {
+      known = reads.get(key, SHORT_ENTRY_BYTES);
+      key.stored = known != null && known.length < SHORT_ENTRY_BYTES ? known : null;
+    }
     return known == Layer.DELETED || known == ReadTier.ABSENT ? null : known;
   }
 
@@ -259,7 +264,7 @@ final class SlotState {
   }
 
   private byte @Nullable [] readBelow(HashedKey key, Base base, int most) {
-    byte[] known = reads.get(key, most);
+    byte[] known = key.stored == null ? reads.get(key, most) : key.stored;
     if (known != null) {
       return known == ReadTier.ABSENT ? null : known;
     }

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import java.util.stream.IntStream;
 import static io.pika.node.store.StoreBench.bytes;
 import static java.util.stream.IntStream.range;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,6 +49,18 @@ class ReadTierTest {
     Layer layer = new Layer(new Pages(0));
     layer.put(HashedKey.of(key), value);
     slot.flushed(taken, layer);
+  }
+
+  @Test
+  void allThatIsMissingIsToldAheadHoweverFullTheIndexIs() {
+    long[] others = IntStream.range(-500, 0).mapToLong(number -> ReadTier.hash(slot.life(), key(number)))
+        .toArray();
+    for (int number = 0; number < 200; number++) {
+      slot.put(key(number), LONG, WHOLE);
+      // One may have the hash of another.
+      assertThat(tier.readAhead(others, others.length, new BitSet(), new int[others.length]))
+          .isGreaterThanOrEqualTo(others.length - 1);
+    }
   }
 
   @Test
