@@ -22,8 +22,6 @@ import java.util.function.LongSupplier;
  */
 final class TableSizes {
   private static final long ROUND_NANOS = 5_000_000_000L;
-  /** So old may sizes get that changed without a write: by compaction. */
-  private static final long OLD_NANOS = 600_000_000_000L;
   /** With each heartbeat: an idle node with many tables goes on counting, and that has to cost next to nothing. */
   private static final long MOMENT_NANOS = 2_000_000L;
   private static final int MOST_AT_ONCE = 500;
@@ -41,10 +39,12 @@ final class TableSizes {
   private long begunNanos;
   /** Of the round: tables are counted anew. */
   private boolean anew;
-  private long countedNanos;
+
   /** Where the log and the topology were when the last round that counted began. */
   private long countedPosition = -1;
   private long countedVersion = -1;
+  /** Of all files then: compactions change sizes without a write. */
+  private long countedBytes;
   /** By which the last round began to be told. */
   private long toldBy;
 
@@ -95,7 +95,7 @@ final class TableSizes {
   private void beginRound(long now) {
     begun = true;
     begunNanos = now;
-    anew = hasChanged(now);
+    anew = hasChanged();
     inRound = anew || toldBy != stream.getAsLong();
     if (inRound) {
       toldBy = stream.getAsLong();
@@ -111,15 +111,16 @@ final class TableSizes {
     }
   }
 
-  private boolean hasChanged(long now) {
+  private boolean hasChanged() {
+    long bytes = store.diskBytes();
     long position = store.log().endPosition();
     long version = topology.version();
-    if (position == countedPosition && version == countedVersion && now - countedNanos < OLD_NANOS) {
+    if (position == countedPosition && version == countedVersion && bytes == countedBytes) {
       return false;
     }
     countedPosition = position;
     countedVersion = version;
-    countedNanos = now;
+    countedBytes = bytes;
     return true;
   }
 

@@ -38,7 +38,7 @@ class TableSizesTest {
       TableSizes sizes = new TableSizes(store, topology, () -> stream, () -> now);
       TableSize empty = sizes.next(1).getFirst();
       assertThat(empty.getKeys()).isZero();
-      now += ROUND;
+      now += Duration.ofHours(1).toNanos();
       assertThat(sizes.next(1)).as("nothing is new").isEmpty();
       assertThat(sizes.known()).containsKey(TABLE);
       stream++;
