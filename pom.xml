@@ -37,7 +37,7 @@
     <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</errorprone.args>
     <!-- Most tests are over before code is worth optimising: only what runs very often is, such as hashes of passwords. -->
     <test.processes>1</test.processes>
-    <test.jvm.args>-Xmx1g -Dpika.hash.seed=1 -XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4CompileThreshold=60000 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <test.jvm.args>-Xmx1g -Dpika.hash.seed=1 -XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4CompileThreshold=60000 -XX:-UsePerfData -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 -XX:LoopOptsCount=5 -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
 
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>

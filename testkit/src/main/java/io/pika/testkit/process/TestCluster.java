@@ -37,7 +37,9 @@ public final class TestCluster implements AutoCloseable {
    * Processes that live for seconds: the optimising compiler costs more than it saves, but for what runs millions of times. Without it, to check a
    * password takes four times as long.
    */
-  private static final List<String> JVM = List.of("-XX:+UseSerialGC", "-XX:Tier4InvocationThreshold=50000",
+  private static final List<String> JVM = List.of("-XX:+UseSerialGC", "-XX:-UsePerfData",
+      "-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9", "-XX:LoopOptsCount=5",
+      "-Dio.netty.jfr.enabled=false", "-XX:Tier4InvocationThreshold=50000",
       "-XX:Tier4CompileThreshold=60000", "-XX:+ExitOnOutOfMemoryError", "--enable-native-access=ALL-UNNAMED",
       "--sun-misc-unsafe-memory-access=allow");
 
