@@ -297,17 +297,24 @@ final class EntryOrder {
 
   /** Where the key is or belongs, perhaps behind the last of a block. */
   private int placeOf(byte[] key) {
-    int block = blockOf(key);
-    if (block < blockCount && settle(block) > 0) {
-      block = blockOf(key);
-    }
+    int block = sortedBlockOf(key);
+    return block << BLOCK_SHIFT | placeIn(block, key);
+  }
+
+  /** @param block a sorted one, or the first one when there is none */
+  private int placeIn(int block, byte[] key) {
     if (block == blockCount) {
-      return block << BLOCK_SHIFT;
+      return 0;
     }
     if (blocks[block].learns(entries)) {
       bytes += WORDS_BYTES;
     }
-    return block << BLOCK_SHIFT | blocks[block].ceiling(key, entries);
+    return blocks[block].ceiling(key, entries);
+  }
+
+  private int sortedBlockOf(byte[] key) {
+    int block = blockOf(key);
+    return block < blockCount && settle(block) > 0 ? blockOf(key) : block;
   }
 
   /** The last block whose first key is not greater; the first one if there is none. */
@@ -317,14 +324,12 @@ final class EntryOrder {
 
   /** A key that is not there yet. */
   void add(byte[] key, int address) {
-    int unsortedBlock = unsortedOf(key);
-    if (unsortedBlock >= 0) {
-      append(unsortedBlock, address);
+    int block = blockOf(key);
+    if (block < blockCount && !blocks[block].isSorted()) {
+      append(block, address);
       return;
     }
-    int position = placeOf(key);
-    int block = position >>> BLOCK_SHIFT;
-    int place = position & PLACE_MASK;
+    int place = placeIn(block, key);
     if (block == blockCount) {
       insertBlock(block, new Block(new int[FIRST_BLOCK], 0));
     } else if (blocks[block].size == blocks[block].addresses.length) {
@@ -342,12 +347,6 @@ final class EntryOrder {
     } else if (place == 0) {
       firstKeys.changed(block);
     }
-  }
-
-  /** The block in which a key is or belongs, if it is not sorted; else -1. */
-  private int unsortedOf(byte[] key) {
-    int block = isSettled ? -1 : blockOf(key);
-    return block < 0 || blocks[block].isSorted() ? -1 : block;
   }
 
   private void append(int place, int address) {
@@ -407,16 +406,12 @@ final class EntryOrder {
 
   /** Another address for a key that is there. */
   void replace(byte[] key, int before, int address) {
-    int block = unsortedOf(key);
-    if (block >= 0) {
-      blocks[block].addresses[placeIn(blocks[block], before)] = address;
-    } else {
-      int position = placeOf(key);
-      blocks[position >>> BLOCK_SHIFT].addresses[position & PLACE_MASK] = address;
-    }
+    Block block = blocks[blockOf(key)];
+    block.addresses[placeOfAddress(block, before)] = address;
   }
 
-  private static int placeIn(Block block, int address) {
+  /** Sooner found than its key: addresses lie side by side. */
+  private static int placeOfAddress(Block block, int address) {
     int place = 0;
     while (block.addresses[place] != address) {
       place++;
@@ -434,10 +429,9 @@ final class EntryOrder {
   }
 
   /** A key that is there. */
-  void remove(byte[] key) {
-    int position = placeOf(key);
-    int block = position >>> BLOCK_SHIFT;
-    int place = position & PLACE_MASK;
+  void remove(byte[] key, int address) {
+    int block = sortedBlockOf(key);
+    int place = placeOfAddress(blocks[block], address);
     blocks[block].remove(place);
     if (blocks[block].size == 0) {
       removeBlock(block);

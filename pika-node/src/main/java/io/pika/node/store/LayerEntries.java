@@ -207,7 +207,7 @@ final class LayerEntries {
   private void remove(int place, byte[] key) {
     EntryOrder sorted = changingOrder();
     if (sorted != null) {
-      sorted.remove(key);
+      sorted.remove(key, index.address(place));
     }
     forget(index.address(place));
     index.remove(place);
