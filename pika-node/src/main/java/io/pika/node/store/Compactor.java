@@ -146,8 +146,12 @@ final class Compactor {
     if (asked.isEmpty()) {
       return worthIt(deleted);
     }
-    if (!stopped) {
-      flush.run();
+    try {
+      if (!stopped) {
+        flush.run();
+      }
+    } catch (StoreException e) {
+      LOG.warn("What was deleted lately is left out of this compaction: {}", e.getMessage());
     }
     return asked;
   }

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import org.rocksdb.WriteBatch;
 import static io.pika.node.store.StoreBench.bytes;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -87,6 +88,27 @@ class CompactorTest {
     }
     store.flush();
     await().untilAsserted(() -> assertThat(baseBytes()).isLessThan(before / 3));
+  }
+
+  @Test
+  void whatIsWantedIsCompactedThoughNothingCanBeFlushed(@TempDir Path other) throws Exception {
+    try (Base base = new Base(other, SMALL, null); WriteBatch batch = new WriteBatch()) {
+      batch.put(bytes("k"), bytes("v"));
+      base.write(batch);
+      base.flush();
+      batch.delete(bytes("k"));
+      base.write(batch);
+      Compactor compactor = new Compactor(base, MEMTABLE);
+      compactor.start(() -> {
+        throw new StoreException(StoreException.Kind.DISK, "the log is broken", new IllegalStateException());
+      });
+      try {
+        compactor.want(new Compactor.Range(bytes("a"), bytes("z")));
+        await().untilAsserted(() -> assertThat(base.fileBytes()).isZero());
+      } finally {
+        compactor.stop();
+      }
+    }
   }
 
   @Test
