@@ -18,7 +18,7 @@ final class LogReader {
   private static final int READ_BYTES = 64 << 10;
 
   private final InputStream in;
-  private final RequestParser parser = new RequestParser(RequestLimits.DEFAULT);
+  private final RequestParser parser = RequestParser.inPlace(RequestLimits.DEFAULT);
   private ByteBuf unread = Unpooled.buffer(READ_BYTES);
   private long offset;
   private boolean inCommand;

@@ -108,8 +108,8 @@ public final class Batch {
   }
 
   /** Under which a user's key has its entry. */
-  HashedKey metaKey(byte[] key) {
-    HashedKey known = prefetch == null ? null : prefetch.take(key);
+  HashedKey metaKey(SlotState slot, byte[] key) {
+    HashedKey known = prefetch == null ? null : prefetch.take(slot, key);
     return known == null ? HashedKey.of(Layout.meta(key)) : known;
   }
 

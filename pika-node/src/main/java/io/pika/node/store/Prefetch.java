@@ -68,12 +68,13 @@ public final class Prefetch {
 
   /** What was made of this very array, if it is its turn; else null. */
   @Nullable
-  HashedKey take(byte[] key) {
+  HashedKey take(SlotState slot, byte[] key) {
     int end = Math.min(lookups.size(), taken + MOST_SKIPPED + 2);
     for (int i = taken; i < end; i++) {
-      if (lookups.get(i).name == key) {
+      Lookup lookup = lookups.get(i);
+      if (lookup.name == key && lookup.slot == slot) {
         taken = i;
-        return lookups.get(i).key;
+        return lookup.key;
       }
     }
     return null;

@@ -107,7 +107,7 @@ final class SlotView implements KeySpace {
     if (key == lastKey) {
       return lastFound;
     }
-    byte[] found = batch.meter().read(slot.read(batch.metaKey(key), base));
+    byte[] found = batch.meter().read(slot.read(batch.metaKey(slot, key), base));
     lastKey = key;
     lastFound = found;
     return found;
@@ -115,7 +115,7 @@ final class SlotView implements KeySpace {
 
   /** Of an entry that is about to go: its value is not asked for. */
   private byte @Nullable [] readHead(byte[] key) {
-    return key == lastKey ? lastFound : batch.meter().read(slot.readHead(batch.metaKey(key), base));
+    return key == lastKey ? lastFound : batch.meter().read(slot.readHead(batch.metaKey(slot, key), base));
   }
 
   @Override
@@ -155,12 +155,12 @@ final class SlotView implements KeySpace {
     }
     if (before == null) {
       slot.keys++;
-      batch.add(slot, batch.metaKey(key), after);
+      batch.add(slot, batch.metaKey(slot, key), after);
     } else {
       if (!sameCollection(before, after)) {
         dropElements(before);
       }
-      batch.put(slot, batch.metaKey(key), after);
+      batch.put(slot, batch.metaKey(slot, key), after);
     }
     batch.heavyKeys().written(slot, key, before, after);
     slot.touch(key);
