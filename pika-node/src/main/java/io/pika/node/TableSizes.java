@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
  */
 final class TableSizes {
   private static final long ROUND_NANOS = 5_000_000_000L;
-  /** With each heartbeat: an idle node with many tables goes on counting, and that has to cost next to nothing. */
+  /** With each heartbeat: a node with many tables counts for long, and that has to cost next to nothing. */
   private static final long MOMENT_NANOS = 2_000_000L;
   private static final int MOST_AT_ONCE = 500;
 

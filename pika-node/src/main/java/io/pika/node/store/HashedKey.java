@@ -17,7 +17,6 @@ final class HashedKey {
   private HashedKey(byte[] bytes) {
     this.bytes = bytes;
     this.hash = KeyHash.of(bytes);
-
   }
 
   static HashedKey of(byte[] bytes) {
