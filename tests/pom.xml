@@ -54,8 +54,6 @@
           <reuseForks>true</reuseForks>
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
-            <!-- With the sign, since Maven makes nothing of a value that is only a name which it does not know. -->
-            <pika.test.process>+${surefire.forkNumber}</pika.test.process>
             <pika.full>${pika.full}</pika.full>
             <pika.test.start.caches>${project.build.directory}/start-caches</pika.test.start.caches>
           </systemPropertyVariables>

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdCluster implements AutoCloseable {
   private static final List<Path> PLACES = List.of(Path.of("/usr/bin/etcd"), Path.of("/usr/local/bin/etcd"));
   private static final Duration START = Duration.ofSeconds(60);
+  private static final int LAST_LINES = 3;
 
   private final List<Member> members = new ArrayList<>();
   private final String initial;
@@ -50,8 +51,13 @@ public final class EtcdCluster implements AutoCloseable {
   /** @param certificates clients have to show one of the same authority; null: neither TLS nor that */
   public static EtcdCluster start(Path directory, int size, @Nullable TestCertificates certificates) {
     EtcdCluster cluster = new EtcdCluster(directory, size, certificates);
-    cluster.members.forEach(Member::start);
-    cluster.members.forEach(Member::awaitListening);
+    try {
+      cluster.members.forEach(Member::start);
+      cluster.members.forEach(Member::awaitListening);
+    } catch (RuntimeException | AssertionError trouble) {
+      cluster.close();
+      throw trouble;
+    }
     return cluster;
   }
 
@@ -120,7 +126,7 @@ public final class EtcdCluster implements AutoCloseable {
       try {
         process = new ProcessBuilder(command)
             .redirectErrorStream(true).redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve(name + ".log").toFile()))
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
             .start();
       } catch (IOException trouble) {
         throw new UncheckedIOException(trouble);
@@ -130,7 +136,7 @@ public final class EtcdCluster implements AutoCloseable {
     private void awaitListening() {
       TestCluster.await(name + " listens", START, () -> {
         if (!running().isAlive()) {
-          throw new IllegalStateException(name + " has ended");
+          throw new IllegalStateException(name + " has ended; it said: " + lastWords());
         }
         try (Socket socket = new Socket()) {
           socket.connect(new InetSocketAddress("127.0.0.1", port), 1_000);
@@ -139,6 +145,20 @@ public final class EtcdCluster implements AutoCloseable {
           return false;
         }
       });
+    }
+
+    private Path log() {
+      return directory.resolve(name + ".log");
+    }
+
+    /** For the failure's text: the directory is gone when somebody reads that. */
+    private String lastWords() {
+      try {
+        List<String> lines = Files.readAllLines(log());
+        return String.join(" | ", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
+      } catch (IOException trouble) {
+        return "(not readable: " + trouble + ")";
+      }
     }
 
     private Process running() {

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,6 @@ import tools.jackson.databind.JsonNode;
  * goes away when the cluster is closed. Small heaps, so that several fit on a small machine.
  */
 public final class TestCluster implements AutoCloseable {
-  private static final Ports PORTS = new Ports(new Random(), Integer.getInteger("pika.test.process", 1));
   private static final String SECRET = "secret-of-a-cluster-under-test";
   private static final long MIB = 1 << 20;
   private static final String MANAGER = "io.pika.manager.ManagerMain";
@@ -167,11 +165,11 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private Member manager(Path dir, String name, Path secret) {
-      int rest = PORTS.free();
+      int rest = FreePort.any();
       Map<String, String> settings = new HashMap<>();
       settings.put("dir", dir.resolve(name).toString());
       settings.put("port", Integer.toString(rest));
-      settings.put("rpc-port", Integer.toString(PORTS.free()));
+      settings.put("rpc-port", Integer.toString(FreePort.any()));
       settings.put("cluster-secret-file", secret.toString());
       settings.put("default-table", "true");
       settings.put("min-nodes", Integer.toString(Math.max(1, nodes)));
@@ -190,11 +188,11 @@ public final class TestCluster implements AutoCloseable {
 
     private Member node(Path dir, int number, Path secret, List<Member> leaders) {
       String name = "node-" + number;
-      int admin = PORTS.free();
+      int admin = FreePort.any();
       Map<String, String> settings = new HashMap<>();
       settings.put("dir", dir.resolve(name).toString());
-      settings.put("port", Integer.toString(PORTS.free()));
-      settings.put("peer-port", Integer.toString(PORTS.free()));
+      settings.put("port", Integer.toString(FreePort.any()));
+      settings.put("peer-port", Integer.toString(FreePort.any()));
       settings.put("admin-port", Integer.toString(admin));
       settings.put("manager", leaders.stream().map(each -> "127.0.0.1:" + each.setting("rpc-port"))
           .collect(Collectors.joining(",")));
