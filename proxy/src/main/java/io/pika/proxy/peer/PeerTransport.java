@@ -13,7 +13,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.uring.IoUring;
-import io.netty.channel.uring.IoUringIoHandler;
+
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -62,7 +62,7 @@ public record PeerTransport(EventLoopGroup group, Class<? extends SocketChannel>
     DefaultThreadFactory factory = new DefaultThreadFactory(threadName, true);
     if (ioUring && IoUring.isAvailable()) {
       return new PeerTransport(
-          new MultiThreadIoEventLoopGroup(threads, factory, IoUringIoHandler.newFactory()),
+          FairUringLoop.group(threads, factory),
           IoUringSocketChannel.class, IoUringServerSocketChannel.class, ByteBufAllocator.DEFAULT);
     }
     return Epoll.isAvailable()

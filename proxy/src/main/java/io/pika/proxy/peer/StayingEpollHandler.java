@@ -2,7 +2,7 @@ package io.pika.proxy.peer;
 
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
-import io.netty.channel.IoHandlerContext;
+
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
@@ -16,11 +16,10 @@ import io.netty.util.concurrent.ThreadAwareExecutor;
  * there fails, and the connection is closed in the middle of a reply. This is so when a client has closed its side and has not
  * taken all replies. Such a socket waits for edges only, of which none but errors will come.
  */
-final class StayingEpollHandler implements IoHandler {
-  private final IoHandler epoll;
+final class StayingEpollHandler extends ForwardingIoHandler {
 
   private StayingEpollHandler(IoHandler epoll) {
-    this.epoll = epoll;
+    super(epoll);
   }
 
   static IoHandlerFactory factory() {
@@ -38,7 +37,7 @@ final class StayingEpollHandler implements IoHandler {
 
   @Override
   public IoRegistration register(IoHandle handle) throws Exception {
-    return new Staying(epoll.register(handle));
+    return new Staying(super.register(handle));
   }
 
   private static final class Staying implements IoRegistration {
@@ -70,35 +69,5 @@ final class StayingEpollHandler implements IoHandler {
     public boolean cancel() {
       return registration.cancel();
     }
-  }
-
-  @Override
-  public void initialize() {
-    epoll.initialize();
-  }
-
-  @Override
-  public int run(IoHandlerContext context) {
-    return epoll.run(context);
-  }
-
-  @Override
-  public void prepareToDestroy() {
-    epoll.prepareToDestroy();
-  }
-
-  @Override
-  public void destroy() {
-    epoll.destroy();
-  }
-
-  @Override
-  public void wakeup() {
-    epoll.wakeup();
-  }
-
-  @Override
-  public boolean isCompatible(Class<? extends IoHandle> type) {
-    return epoll.isCompatible(type);
   }
 }

@@ -1,0 +1,90 @@
+package io.pika.proxy.peer;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEvent;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.uring.IoUringIoHandle;
+import io.netty.channel.uring.IoUringIoHandler;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * An event loop on io_uring whose tasks do not wait until its sockets are quiet. Netty 4.2 (18 at least) goes round all sockets up to 64
+ * times before it runs one; but by tasks come the replies of the log, the disk and other nodes. Here they run between two events too.
+ * Decision: sockets and tasks take turns.
+ */
+final class FairUringLoop extends SingleThreadIoEventLoop {
+  /** Long enough for a batch of commands, or of requests to a peer, to come together. */
+  private static final long TURN_NANOS = 100_000;
+
+  /** False: the loop has had no event since it ran its tasks by itself, and may have slept. */
+  private boolean inTurn;
+  private long turnEndsNanos;
+
+  private FairUringLoop(IoEventLoopGroup parent, Executor thread, IoHandlerFactory uring) {
+    super(parent, thread, loop -> new ForwardingIoHandler(uring.newHandler(loop)) {
+      @Override
+      public IoRegistration register(IoHandle socket) throws Exception {
+        return super.register(new Yielding(socket, (FairUringLoop) loop));
+      }
+    });
+  }
+
+  static EventLoopGroup group(int threads, ThreadFactory factory) {
+    return new MultiThreadIoEventLoopGroup(threads, factory, IoUringIoHandler.newFactory()) {
+      @Override
+      protected IoEventLoop newChild(Executor thread, IoHandlerFactory uring, Object... unused) {
+        return new FairUringLoop(this, thread, uring);
+      }
+    };
+  }
+
+  @Override
+  protected int runIo() {
+    inTurn = false;
+    return super.runIo();
+  }
+
+  private void afterEvent() {
+    long now = System.nanoTime();
+    if (!inTurn) {
+      inTurn = true;
+      turnEndsNanos = now + TURN_NANOS;
+    } else if (now - turnEndsNanos >= 0 && !isShuttingDown()) {
+      runAllTasks(TURN_NANOS);
+      long after = System.nanoTime();
+      // Sockets get as much time as tasks have taken: there are long ones that come again and again.
+      turnEndsNanos = after + Math.max(TURN_NANOS, after - now);
+    }
+  }
+
+  /** A socket that tells its loop when it is through with an event: no handler is in the middle of anything then. */
+  private record Yielding(IoHandle socket, FairUringLoop loop) implements IoUringIoHandle {
+    @Override
+    public void handle(IoRegistration registration, IoEvent event) {
+      socket.handle(registration, event);
+      loop.afterEvent();
+    }
+
+    @Override
+    public void registered() {
+      socket.registered();
+    }
+
+    @Override
+    public void unregistered() {
+      socket.unregistered();
+    }
+
+    @Override
+    public void close() throws Exception {
+      socket.close();
+    }
+  }
+}
