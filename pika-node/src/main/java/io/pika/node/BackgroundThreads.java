@@ -23,10 +23,13 @@ final class BackgroundThreads implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundThreads.class);
   private static final Path THREADS = Path.of("/proc/self/task");
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
-  /** Compactions, copies for other nodes and from them, and what looks through all data. */
+  /**
+   * Compactions, copies for other nodes and from them, comparisons. None that does its work under the lock of a slot: while it waited
+   * for the processor, for up to a quarter of a second, clients would wait for it.
+   */
   private static final List<String> NAMES = List.of("rocksdb:low", "copy-", "store-compactor",
       "patient-flusher",
-      "compare-slots", "big-key-search", "early-classes");
+      "compare-slots", "early-classes");
   /** Of 19, with which a thread would get next to nothing: writers wait for compactions in the end. There are many of them together. */
   static final int NICENESS = 10;
   private static final int PRIO_PROCESS = 0;

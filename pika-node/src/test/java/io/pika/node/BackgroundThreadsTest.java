@@ -17,6 +17,7 @@ class BackgroundThreadsTest {
   void onlyThreadsInTheBackgroundAreNice() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
     Thread copier = start("copy-test", end);
+    Thread search = start("big-key-search", end);
     Thread loop = start("loop-test", end);
     try {
       int usual = niceness("loop-test");
@@ -24,10 +25,12 @@ class BackgroundThreadsTest {
       threads.lower(BackgroundThreads.setPriority());
       assertThat(niceness("copy-test")).isEqualTo(BackgroundThreads.NICENESS);
       assertThat(niceness("loop-test")).isEqualTo(usual);
+      assertThat(niceness("big-key-search")).as("who holds the locks of slots").isEqualTo(usual);
     } finally {
       end.countDown();
       copier.join();
       loop.join();
+      search.join();
     }
   }
 

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the big keys that were written before this process led their slots: what is written since tells of itself, see
- * {@link HeavyKeys}. It walks once over the keys of each slot that begins to be led here, page by page, and rests nineteen times as long
+ * {@link HeavyKeys}. It walks once over the keys of each slot that has some from before, page by page, and rests nineteen times as long
  * as it works: it takes a twentieth of one core, and of what one thread can read from the disk.
  */
 public final class BigKeySearch implements AutoCloseable {
@@ -124,6 +124,9 @@ public final class BigKeySearch implements AutoCloseable {
     byte @Nullable [][] next = new byte @Nullable [1][];
     long[] bytes = {0};
     executor.oneSlot().run(place.table(), place.slot(), epoch, (batch, keys) -> {
+      if (batch.isAllMadeHere(place.table(), place.slot(), epoch)) {
+        return true;
+      }
       next[0] = keys.walk(range, PAGE_KEYS, (key, entry) -> {
         if (bytes[0] > PAGE_BYTES) {
           return false;

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.node.history.History;
 import io.pika.node.log.SpareBuffers;
 import io.pika.node.log.LogException;
 import io.pika.node.log.RecordBuffer;
@@ -140,6 +141,12 @@ public final class Batch {
   /** The epoch of the newest record of a slot. A command of a smaller epoch must not run. */
   public long epoch(int table, int slot) {
     return view(table, slot).state().epoch;
+  }
+
+  /** Whether all records that a slot has ever had were made by this process, and at this epoch. */
+  public boolean isAllMadeHere(int table, int slot, long atEpoch) {
+    SlotState state = view(table, slot).state();
+    return state.made().records() == state.index && state.history.equals(History.NONE.with(atEpoch, 1));
   }
 
   /** Begins a command, or a transaction, on a slot. Its effects will be one record. */

@@ -89,6 +89,20 @@ class BigKeysTest {
   }
 
   @Test
+  void onlySlotsThatHaveSomethingFromBeforeAreSearched() throws Exception {
+    string(1, "old", 1 << 20);
+    engine.bench.reopen();
+    string(1, "small", 10);
+    string(2, "new", 1 << 20);
+    HeavyKeys heavy = engine.bench.store().heavyKeys();
+    heavy.of(TABLE).forEach(key -> heavy.forget(TABLE, key));
+
+    new BigKeySearch(engine.executor()).round();
+
+    assertThat(largest(10)).containsExactly("old");
+  }
+
+  @Test
   void aTableOfManyLargeKeysTakesBoundedMemoryAndKeepsTheLargest() {
     HeavyKeys heavy = new HeavyKeys();
     for (int i = 0; i < 6000; i++) {
