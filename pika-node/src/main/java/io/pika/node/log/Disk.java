@@ -17,6 +17,9 @@ public interface Disk {
   /** Opens for reading and writing; an absent file is created. */
   File open(Path path) throws IOException;
 
+  /** Creates an empty file that has room for so many bytes. False: there is no room, or no such thing here, and no file. */
+  boolean reserve(Path path, long bytes) throws IOException;
+
   void delete(Path path) throws IOException;
 
   /** Replaces what has the new name, atomically. */

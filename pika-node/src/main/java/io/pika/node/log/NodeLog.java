@@ -37,7 +37,7 @@ public final class NodeLog implements AutoCloseable {
 
   private final Disk disk;
   private final Path directory;
-  private final UUID storeId;
+  private final SegmentFiles files;
   private final byte[] salt;
   private final long segmentBytes;
   private volatile FsyncMode mode;
@@ -80,7 +80,7 @@ public final class NodeLog implements AutoCloseable {
   private NodeLog(Disk disk, Path directory, UUID storeId, LogOptions options) {
     this.disk = disk;
     this.directory = directory;
-    this.storeId = storeId;
+    this.files = new SegmentFiles(disk, directory, storeId, options.segmentBytes());
     this.salt = SegmentHeader.salt(storeId);
     this.segmentBytes = options.segmentBytes();
     this.mode = options.fsync();
@@ -156,9 +156,10 @@ public final class NodeLog implements AutoCloseable {
     }
     tailDirty = false;
     if (last == null || end - last.start >= segmentBytes) {
-      last = newSegment();
+      last = files.create(end);
       segments.add(last);
     }
+    files.filled(end - last.start);
     return last;
   }
 
@@ -172,20 +173,6 @@ public final class NodeLog implements AutoCloseable {
   private static LogException broken(IOException e) {
     return new LogException(LogException.Kind.BROKEN, "the log could not be synced to the disk (" + reason(e)
         + "); it is closed for writes until this node is restarted", e);
-  }
-
-  private Segment newSegment() throws IOException {
-    Path path = directory.resolve(SegmentHeader.fileName(end));
-    Disk.File file = disk.open(path);
-    try {
-      file.truncate(0);
-      file.write(0, new SegmentHeader(SegmentHeader.FORMAT_VERSION, storeId, end).encode());
-      return new Segment(end, path, file, false);
-    } catch (IOException e) {
-      file.close();
-      disk.delete(path);
-      throw e;
-    }
   }
 
   /** Cuts off what a failed write may have left; if that fails too, the next append does it first. */
@@ -205,7 +192,7 @@ public final class NodeLog implements AutoCloseable {
 
   /** Without the file's name, which a client has no business to see. */
   private static String reason(IOException e) {
-    String words = e instanceof FileSystemException files ? files.getReason() : e.getMessage();
+    String words = e instanceof FileSystemException system ? system.getReason() : e.getMessage();
     return words == null ? e.getClass().getSimpleName() : words;
   }
 
@@ -553,6 +540,7 @@ public final class NodeLog implements AutoCloseable {
     wake();
     appendLock.lock();
     try {
+      files.awaitSpare();
       for (Segment segment : segments) {
         if (segment.file != null) {
           segment.file.close();

@@ -34,6 +34,17 @@ public final class RealDisk implements Disk {
   }
 
   @Override
+  public boolean reserve(Path path, long bytes) throws IOException {
+    Files.createFile(path);
+    if (Preallocation.reserve(path, 0, bytes)) {
+      return true;
+    }
+    // It may have got a part, which others need.
+    Files.delete(path);
+    return false;
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     Files.deleteIfExists(path);
   }

@@ -44,6 +44,7 @@ final class Flusher {
   private static final int MOST_INCOMPLETE = 8;
   /** Of effects that nobody awaits. The log has them, and its length bounds recovery: all that their flush gives is room in the tier. */
   private static final int INTERVALS_UNTIL_OLD = 10;
+  private static final int TRIM_STEPS = 4;
 
   private final Base base;
   private final Compactor compactor;
@@ -58,6 +59,8 @@ final class Flusher {
   private int incomplete;
   /** What RocksDB has on its disk for sure: the log below is not needed. */
   private long durable;
+  /** From here up to {@link #durable} the log is still to be trimmed, step by step. */
+  private long trimmed;
   private long written;
 
   private final ReentrantLock waiting = new ReentrantLock();
@@ -87,6 +90,7 @@ final class Flusher {
     this.options = options;
     this.room = new TierRoom(options);
     this.durable = applied;
+    this.trimmed = applied;
     this.written = applied;
   }
 
@@ -251,8 +255,17 @@ final class Flusher {
   void goOn(NodeLog log) throws LogException, IOException {
     flush(log, options.roundBytes(), incomplete < MOST_INCOMPLETE ? PATIENCE_NANOS : FOR_EVER,
         () -> canWait(log.endPosition()));
-    if (written - durable >= options.logLagBytes()) {
-      makeDurable(log);
+    rounds.lock();
+    try {
+      if (written - durable >= options.logLagBytes()) {
+        flushBase();
+      }
+      // Deleting all of it takes as long as writers need to use up their room: the next round may have to come in between.
+      for (boolean hasTime = true; trimmed < durable && hasTime; hasTime = !isFull()) {
+        trim(log, Math.min(durable, trimmed + Math.ceilDiv(options.logLagBytes(), TRIM_STEPS)));
+      }
+    } finally {
+      rounds.unlock();
     }
   }
 
@@ -415,14 +428,24 @@ final class Flusher {
   void makeDurable(NodeLog log) throws IOException {
     rounds.lock();
     try {
-      long position = written;
-      base.flush();
-      durable = position;
-      log.trim(position);
-      forgetDrops(log.stats().startPosition());
+      flushBase();
+      trim(log, durable);
     } finally {
       rounds.unlock();
     }
+  }
+
+  /** Under the lock of rounds. What could have been trimmed since the time before goes with the first step. */
+  private void flushBase() {
+    base.flush();
+    trimmed = Math.max(durable, written - 2 * options.logLagBytes());
+    durable = written;
+  }
+
+  private void trim(NodeLog log, long below) throws IOException {
+    log.trim(below);
+    trimmed = below;
+    forgetDrops(log.stats().startPosition());
   }
 
   /** A drop's position matters while there are records of the table from before it in the log. */

@@ -156,6 +156,12 @@ public final class CrashDisk implements Disk {
   }
 
   @Override
+  public boolean reserve(Path path, long bytes) throws IOException {
+    open(path).close();
+    return true;
+  }
+
+  @Override
   public synchronized void delete(Path path) {
     files.remove(path);
   }

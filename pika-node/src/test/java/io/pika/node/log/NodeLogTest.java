@@ -80,6 +80,17 @@ class NodeLogTest {
   }
 
   @Test
+  void segmentsThatWereSparesOutliveAPowerLoss() throws Exception {
+    NodeLog log = open(disk, new LogOptions(FsyncMode.ALWAYS, SegmentFiles.LEAST_BYTES, false), 0);
+    write(log, 1, 40_000);
+    log.close();
+
+    open(disk.afterPowerLoss(new SplittableRandom(1)));
+
+    assertThat(recovered).isEqualTo(upTo(40_000));
+  }
+
+  @Test
   void recoveryHandsOutOnlyWhatLiesBehindThePosition() throws Exception {
     NodeLog log = open(disk);
     long middle = write(log, 1, 20);

@@ -1,0 +1,101 @@
+package io.pika.node.log;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the files of a log's segments, under its lock of appends.
+ *
+ * <p>To find room a file system may have to read from a busy disk, 135 ms were seen. So another thread has it found ahead, for an empty
+ * spare file, which becomes the next segment by a new name. Nobody waits for that, and nothing depends on it.
+ */
+final class SegmentFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentFiles.class);
+  static final String SPARE = "spare";
+  /** Smaller segments are not worth a thread. */
+  static final long LEAST_BYTES = 1 << 20;
+  private static final Duration LAST_WAIT = Duration.ofSeconds(5);
+
+  private final Disk disk;
+  private final Path directory;
+  private final UUID storeId;
+  private final long segmentBytes;
+  /** Null: no spare has been asked for since the last one. */
+  private @Nullable Thread reserving;
+  /** Written by that thread, read when it has ended. */
+  private boolean isReserved;
+
+  SegmentFiles(Disk disk, Path directory, UUID storeId, long segmentBytes) {
+    this.disk = disk;
+    this.directory = directory;
+    this.storeId = storeId;
+    this.segmentBytes = segmentBytes;
+  }
+
+  /** The last segment has so many bytes now. A hot path. */
+  void filled(long bytes) {
+    if (reserving == null && bytes > segmentBytes / 4 && segmentBytes >= LEAST_BYTES) {
+      isReserved = false;
+      reserving = Thread.ofPlatform().daemon().name("spare-segment").start(this::reserve);
+    }
+  }
+
+  private void reserve() {
+    try {
+      // What an earlier process has left may not be empty.
+      disk.delete(directory.resolve(SPARE));
+      isReserved = disk.reserve(directory.resolve(SPARE), SegmentHeader.BYTES + segmentBytes);
+    } catch (IOException e) {
+      LOG.debug("The next segment of the log gets its room as it grows: {}", e.toString());
+    }
+  }
+
+  /** One that has its header and no frame. */
+  Segment create(long start) throws IOException {
+    Path path = directory.resolve(SegmentHeader.fileName(start));
+    takeSpare(path);
+    Disk.File file = disk.open(path);
+    try {
+      // Even an empty file would lose its room by it.
+      if (file.size() > 0) {
+        file.truncate(0);
+      }
+      file.write(0, new SegmentHeader(SegmentHeader.FORMAT_VERSION, storeId, start).encode());
+      return new Segment(start, path, file, false);
+    } catch (IOException e) {
+      file.close();
+      disk.delete(path);
+      throw e;
+    }
+  }
+
+  private void takeSpare(Path as) {
+    if (reserving == null || reserving.isAlive()) {
+      return;
+    }
+    reserving = null;
+    try {
+      if (isReserved) {
+        disk.rename(directory.resolve(SPARE), as);
+      }
+    } catch (IOException e) {
+      LOG.info("The spare file of the log is of no use, another one is made: {}", e.toString());
+    }
+  }
+
+  /** Returns when nothing goes on in the directory any more, or after some seconds. */
+  void awaitSpare() {
+    try {
+      if (reserving != null) {
+        reserving.join(LAST_WAIT);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.pika.node.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@EnabledOnOs(OS.LINUX)
+class SegmentFilesTest {
+  @TempDir Path directory;
+
+  private SegmentFiles halfFull(long segmentBytes) {
+    SegmentFiles files = new SegmentFiles(new RealDisk(), directory, new UUID(1, 2), segmentBytes);
+    files.filled(segmentBytes / 2);
+    files.awaitSpare();
+    return files;
+  }
+
+  private Path spare() {
+    return directory.resolve(SegmentFiles.SPARE);
+  }
+
+  private static Path next(SegmentFiles files) throws IOException {
+    Segment segment = files.create(7);
+    Objects.requireNonNull(segment.file).close();
+    return segment.path;
+  }
+
+  @Test
+  void theSpareBecomesTheNextSegmentWithoutWhatAnEarlierOneHad() throws IOException {
+    Files.write(spare(), new byte[1000]);
+    SegmentFiles files = halfFull(SegmentFiles.LEAST_BYTES);
+    assertThat(spare()).isEmptyFile();
+
+    assertThat(next(files)).hasSize(SegmentHeader.BYTES);
+    assertThat(spare()).doesNotExist();
+  }
+
+  @Test
+  void aSpareThatSomebodyHasDeletedIsNotMissed() throws IOException {
+    SegmentFiles files = halfFull(SegmentFiles.LEAST_BYTES);
+    Files.delete(spare());
+
+    assertThat(next(files)).hasSize(SegmentHeader.BYTES);
+  }
+
+  @Test
+  void aSpareThatCannotBeMadeIsNotMissed() throws IOException {
+    Files.createDirectories(spare().resolve("in the way"));
+
+    assertThat(next(halfFull(SegmentFiles.LEAST_BYTES))).hasSize(SegmentHeader.BYTES);
+  }
+}
