@@ -71,7 +71,7 @@ final class LayerEntries {
   /** By their length in units: the record that went last. It has the one before it in the place of its value's length. */
   private int[] holes = NO_HOLES;
 
-  private final LayerIndex index = new LayerIndex();
+  private final LayerIndex index;
   /** Null: nobody has asked. Who reads what does not change any more may put another one there at any time. */
   private volatile @Nullable EntryOrder order;
   /** Changes that the order has seen since it was asked for. */
@@ -81,6 +81,7 @@ final class LayerEntries {
 
   LayerEntries(Pages pool) {
     this.pool = pool;
+    this.index = new LayerIndex(pool);
   }
 
   int size() {
@@ -365,6 +366,7 @@ final class LayerEntries {
 
   /** Nobody may look at these entries any more. */
   void close() {
+    index.close();
     giveBack(pages, pageCount);
     pages = new byte[0][];
     pageCount = 0;

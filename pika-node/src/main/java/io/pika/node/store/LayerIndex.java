@@ -13,8 +13,19 @@ final class LayerIndex {
   private static final int LEAST_PLACES = 16;
   private static final long FREE = 0;
 
+  private final Pages pool;
   private long[] places = new long[LEAST_PLACES];
   private int size;
+
+  LayerIndex(Pages pool) {
+    this.pool = pool;
+  }
+
+  /** Nobody may look here any more. */
+  void close() {
+    pool.giveIndex(places);
+    places = new long[0];
+  }
 
   int size() {
     return size;
@@ -101,7 +112,7 @@ final class LayerIndex {
 
   private void resize(int length) {
     long[] old = places;
-    places = new long[length];
+    places = pool.takeIndex(length);
     for (long entry : old) {
       if (entry != FREE) {
         int place = hashOf(entry) & length - 1;
@@ -111,6 +122,7 @@ final class LayerIndex {
         places[place] = entry;
       }
     }
+    pool.giveIndex(old);
   }
 
   private static long entry(int hash, int address) {

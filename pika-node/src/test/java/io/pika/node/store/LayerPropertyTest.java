@@ -27,7 +27,7 @@ class LayerPropertyTest {
     final long seed;
     final List<byte[]> keys;
     final boolean walks;
-    final Layer layer = new Layer(new Pages(Pages.BYTES));
+    final Layer layer = new Layer(new Pages(4 * Pages.BYTES));
     TreeMap<byte[], byte[]> entries = new TreeMap<>(Layout.ORDER);
     BitSet covered = new BitSet();
     final List<Undo> undos = new ArrayList<>();
@@ -193,7 +193,7 @@ class LayerPropertyTest {
   @Test
   void keysThatComeAtOneEndAreFoundAndTakenBack() {
     for (boolean up : new boolean[]{true, false}) {
-      Layer layer = new Layer(new Pages(Pages.BYTES));
+      Layer layer = new Layer(new Pages(4 * Pages.BYTES));
       TreeMap<byte[], byte[]> wanted = new TreeMap<>(Layout.ORDER);
       for (int i = 0; i < 1000; i++) {
         byte[] key = StoreBench.bytes("key:%04d".formatted(up ? i : 999 - i));
@@ -218,7 +218,7 @@ class LayerPropertyTest {
 
   @Test
   void growthThatIsToldIsTheMemoryInUse() {
-    Layer layer = new Layer(new Pages(Pages.BYTES));
+    Layer layer = new Layer(new Pages(4 * Pages.BYTES));
     SplittableRandom random = new SplittableRandom(7);
     long told = 0;
     for (int i = 0; i < 20_000; i++) {
@@ -232,7 +232,7 @@ class LayerPropertyTest {
 
   @Test
   void oneKeyThatIsWrittenAgainAndAgainTakesNoMoreMemory() {
-    Layer layer = new Layer(new Pages(Pages.BYTES));
+    Layer layer = new Layer(new Pages(4 * Pages.BYTES));
     for (int i = 0; i < 100_000; i++) {
       layer.put(HashedKey.of(StoreBench.bytes("counter")), new byte[i % 700]);
     }
@@ -241,14 +241,14 @@ class LayerPropertyTest {
 
   @Test
   void slotWithOneKeyTakesSomeHundredBytes() {
-    Layer layer = new Layer(new Pages(Pages.BYTES));
+    Layer layer = new Layer(new Pages(4 * Pages.BYTES));
     layer.put(HashedKey.of(StoreBench.bytes("key")), new byte[20]);
     assertThat(layer.bytes()).isLessThan(700);
   }
 
   @Test
   void memoryOfManySmallEntriesIsMostlyTheirBytes() {
-    Layer layer = new Layer(new Pages(Pages.BYTES));
+    Layer layer = new Layer(new Pages(4 * Pages.BYTES));
     for (int i = 0; i < 100_000; i++) {
       layer.put(HashedKey.of(StoreBench.bytes("key:%012d".formatted(i))), new byte[100]);
     }
