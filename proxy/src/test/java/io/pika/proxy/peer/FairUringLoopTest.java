@@ -26,8 +26,11 @@ class FairUringLoopTest {
     private final int[] overtakers = new int[100];
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) throws InterruptedException {
-      Thread.sleep(1);
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      long busyUntil = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1);
+      while (System.nanoTime() - busyUntil < 0) {
+        Thread.onSpinWait();
+      }
       int read = ++reads;
       context.executor().execute(() -> {
         if (read <= overtakers.length) {
