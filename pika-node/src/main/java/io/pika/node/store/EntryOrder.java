@@ -153,6 +153,11 @@ final class EntryOrder {
   /** @param addresses in any order; they are sorted */
   static EntryOrder settled(LayerEntries entries, int[] addresses) {
     KeySort.sort(entries, addresses);
+    return ofSorted(entries, addresses);
+  }
+
+  /** A settled one. @param addresses in the order of their keys */
+  static EntryOrder ofSorted(LayerEntries entries, int[] addresses) {
     int count = (addresses.length + FILL - 1) / FILL;
     Block[] blocks = new Block[Math.max(1, count)];
     for (int i = 0; i < count; i++) {

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import java.util.stream.IntStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -466,7 +467,7 @@ final class LayerEntries {
     return Arrays.copyOfRange(page, from, from + Math.min(length, most));
   }
 
-  /** For one thread at a time. */
+  /** For one thread at a time, unless it is settled and nothing changes. */
   EntryOrder order() {
     changes = 0;
     EntryOrder sorted = order;
@@ -496,16 +497,21 @@ final class LayerEntries {
     return compareKey(sorted.first(), from) >= 0 && compareKey(sorted.last(), to) < 0;
   }
 
-  /** Those of a range of keys, on their own. */
+  /** Those of a range of keys, on their own. Their order is settled: the snapshots that share them read at the same time. */
   LayerEntries part(byte[] from, byte[] to) {
     LayerEntries part = new LayerEntries(pool);
     if (size() > 0) {
       EntryOrder sorted = order();
+      IntStream.Builder addresses = IntStream.builder();
       int position = sorted.ceiling(from);
       for (int at = sorted.at(position); at != NONE && compareKey(at, to) < 0; at = sorted.at(position)) {
-        part.put(HashedKey.of(key(at)), value(at));
+        HashedKey key = HashedKey.of(key(at));
+        int copy = part.write(key.bytes(), value(at), 0);
+        part.insert(part.place(key), key, copy);
+        addresses.add(copy);
         position = sorted.next(position);
       }
+      part.order = EntryOrder.ofSorted(part, addresses.build().toArray());
     }
     return part;
   }
