@@ -65,6 +65,7 @@ public final class KeyFinder {
       case SORT, SORT_RO -> sortKeys(request, command);
       case MIGRATE -> migrateKeys(request);
       case GEORADIUS, GEORADIUSBYMEMBER -> geoRadiusKeys(request, command);
+      case XREAD, XREADGROUP -> streamKeys(request, command);
       case SET -> oneKey(setAccess(request));
       case BITFIELD -> oneKey(bitfieldAccess(request));
       default -> specifiedKeys(request, spec(request, command).keys());
@@ -214,6 +215,34 @@ public final class KeyFinder {
       }
     }
     return destination == null ? List.of(source) : List.of(source, destination);
+  }
+
+  /**
+   * XREADGROUP ... STREAMS key... id...: a group or a consumer may be named "streams" too. Redis 7.0 then checks the rights to other
+   * words than it reads as keys, which is not followed here. Of what is refused as malformed anyway, the keys are those that it names.
+   */
+  private static List<Key> streamKeys(Request request, Command command) {
+    List<Key> specified = specifiedKeys(request, command.keys());
+    boolean hasNames = false;
+    int at = 1;
+    for (; at < request.size() && !request.argIs(at, "STREAMS"); at++) {
+      if (request.argIs(at, "GROUP")) {
+        hasNames = true;
+        at += 2;
+      } else if (request.argIs(at, "COUNT") || request.argIs(at, "BLOCK")) {
+        at++;
+      } else if (!request.argIs(at, "NOACK")) {
+        return specified;
+      }
+    }
+    int words = request.size() - at - 1;
+    boolean lacksId = begin(request, command.keys().getFirst().begin()) == request.size() - 1;
+    if (words <= 0 || words % 2 != 0 || !hasNames && !lacksId) {
+      return specified;
+    }
+    KeyAccess access = hasNames ? KeyAccess.RO_ACCESS : KeyAccess.RO;
+    return IntStream.rangeClosed(at + 1, at + words / 2).mapToObj(position -> new Key(position, access))
+        .toList();
   }
 
   /** SET shows the old value only with GET. */

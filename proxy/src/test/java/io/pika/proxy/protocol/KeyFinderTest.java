@@ -61,6 +61,16 @@ class KeyFinderTest {
   }
 
   @Test
+  void streamsAreFoundBehindNamesThatAreTheSameWord() {
+    assertThat(positions("XREADGROUP", "COUNT", "1", "GROUP", "g", "streams", "STREAMS", "a", ">"))
+        .containsExactly(7);
+    assertThat(positions("XREADGROUP", "BLOCK", "1", "GROUP", "streams", "c", "STREAMS", "a", "b", ">", ">"))
+        .containsExactly(7, 8);
+    assertThat(positions("XREADGROUP", "STREAMS", "a", "b", "c", "0", "STREAMS", "0"))
+        .as("malformed, as Redis").containsExactly(2, 3, 4);
+  }
+
+  @Test
   void countThatIsNoneOrTooLargeFindsNothing() {
     assertThat(positions("EVAL", "x", "9223372036854775807", "a")).isEmpty();
     assertThat(positions("EVAL", "x", "-1", "a")).isEmpty();
