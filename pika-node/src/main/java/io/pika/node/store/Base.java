@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import java.util.function.LongSupplier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -142,10 +143,12 @@ final class Base implements AutoCloseable {
   private final Object flushing = new Object();
   /** Number of the newest write that a flush has made durable. */
   private long flushed = -1;
+  private final LongSupplier nanoTime;
   private volatile long usualReadNanos;
 
-  /** @param env null: the operating system's files */
+  /** @param env null: the operating system's files. Those of a simulation take no time, however busy the machine is. */
   Base(Path directory, StoreOptions bounds, @Nullable Env env) {
+    nanoTime = env == null ? System::nanoTime : () -> 0;
     unlogged = own(new WriteOptions().setDisableWAL(true));
     waiting = own(new FlushOptions().setWaitForFlush(true));
     Options options = options(bounds);
@@ -226,25 +229,25 @@ final class Base implements AutoCloseable {
   }
 
   byte @Nullable [] get(byte[] key) {
-    long before = System.nanoTime();
+    long before = nanoTime.getAsLong();
     try {
       return db.get(key);
     } catch (RocksDBException e) {
       throw trouble("reading from RocksDB failed", e);
     } finally {
-      took(1, System.nanoTime() - before);
+      took(1, nanoTime.getAsLong() - before);
     }
   }
 
   /** Null for a key that is not there. */
   List<byte[]> getAll(List<byte[]> keys) {
-    long before = System.nanoTime();
+    long before = nanoTime.getAsLong();
     try {
       return db.multiGetAsList(keys);
     } catch (RocksDBException e) {
       throw trouble("reading from RocksDB failed", e);
     } finally {
-      took(keys.size(), System.nanoTime() - before);
+      took(keys.size(), nanoTime.getAsLong() - before);
     }
   }
 
