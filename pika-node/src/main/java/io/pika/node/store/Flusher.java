@@ -325,6 +325,11 @@ final class Flusher {
         continue;
       }
       try {
+        if (slot.flushing != null) {
+          // Hurried back to the front while this round has its layer, which must be read until RocksDB has it.
+          left.add(slot);
+          continue;
+        }
         FlushRound.Part part = rotate(slot);
         if (part != null) {
           parts.add(part);

@@ -1,0 +1,70 @@
+package io.pika.node.store;
+
+import static io.pika.node.store.StoreBench.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pika.node.log.LogException;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FlusherTest {
+  private static final int TABLE = 1;
+
+  @TempDir Path directory;
+
+  @Test
+  void aSlotThatIsHurriedIntoTheRoundWhichHasItsLayerKeepsAllKeys() throws Exception {
+    try (StoreBench bench = new StoreBench(directory)) {
+      for (int slot = 0; slot < 4; slot++) {
+        set(bench, slot, "first", 1);
+      }
+      StripedLocks locks = bench.store().locks();
+      locks.lock(new int[]{locks.stripe(TABLE, 1), locks.stripe(TABLE, 2)});
+      Thread round = Thread.ofPlatform().daemon().start(bench.store()::flush);
+      Object atSlotOne = awaitLock(round, null);
+      set(bench, 0, "large", (int) StoreBench.TINY.largeSlotBytes());
+      locks.unlock(locks.stripe(TABLE, 1));
+      awaitLock(round, atSlotOne);
+      try {
+        assertThat(bench.keys(TABLE, 0)).containsExactly("first", "large");
+      } finally {
+        locks.unlock(locks.stripe(TABLE, 2));
+        round.join();
+      }
+
+      bench.store().log().sync();
+      bench.crash(bench.disk.afterPowerLoss(new SplittableRandom(1)));
+      assertThat(bench.keys(TABLE, 0)).containsExactly("first", "large");
+    }
+  }
+
+  @Test
+  void theLogIsTrimmedAsRoundsGoOnAndKeepsWhatRecoveryNeeds() throws Exception {
+    try (StoreBench bench = new StoreBench(directory)) {
+      Store store = bench.store();
+      for (int i = 0; i < 200; i++) {
+        set(bench, 0, "key" + i, 200);
+        store.flusher().goOn(store.log());
+        assertThat(store.log().endPosition() - store.log().stats().startPosition())
+            .isLessThan(StoreBench.TINY.logRetainBytes() + StoreBench.TINY_LOG.segmentBytes());
+      }
+
+      bench.crash(bench.disk.afterPowerLoss(new SplittableRandom(1)));
+      assertThat(bench.keys(TABLE, 0)).hasSize(200);
+    }
+  }
+
+  /** Returns the lock that the thread waits for, when it is another one than before. */
+  private static Object awaitLock(Thread thread, @Nullable Object before) {
+    return await().until(() -> LockSupport.getBlocker(thread), lock -> lock != null && lock != before);
+  }
+
+  private static void set(StoreBench bench, int slot, String key, int length) throws LogException {
+    bench.run(TABLE, slot, keys -> keys.put(bytes(key), Entry.string(new byte[length], 0)));
+  }
+}
