@@ -18,6 +18,7 @@ final class Pages {
   private static final int MOST_INDEXES = 256;
 
   private final long mostPages;
+  private final long mostPlaces;
   private final ArrayDeque<byte[]> free = new ArrayDeque<>();
   /** The oldest first, which go when there is no room: perhaps nobody needs their length any more. */
   private final ArrayDeque<long[]> indexes = new ArrayDeque<>();
@@ -26,7 +27,8 @@ final class Pages {
   /** @param bytes that are kept at most, a fifth of them of indexes */
   Pages(long bytes) {
     this.mostPages = (bytes - bytes / 5) / BYTES;
-    this.roomForPlaces = bytes / 5 / Long.BYTES;
+    this.mostPlaces = bytes / 5 / Long.BYTES;
+    this.roomForPlaces = mostPlaces;
   }
 
   /** Anything may be in it. */
@@ -66,7 +68,7 @@ final class Pages {
 
   /** Nobody may look at it any more. */
   synchronized void giveIndex(long[] index) {
-    if (index.length < LEAST_PLACES) {
+    if (index.length < LEAST_PLACES || index.length > mostPlaces) {
       return;
     }
     indexes.addLast(index);

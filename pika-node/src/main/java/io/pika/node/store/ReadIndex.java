@@ -24,7 +24,7 @@ final class ReadIndex implements AutoCloseable {
   private final int maxCapacity;
   private Arena arena;
   /** Replaced before what it was is freed. */
-  private MemorySegment table;
+  private volatile MemorySegment table;
   /** The same memory. */
   private LongBuffer entries;
   private int capacity;

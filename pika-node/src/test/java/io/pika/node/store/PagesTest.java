@@ -23,6 +23,15 @@ class PagesTest {
   }
 
   @Test
+  void anIndexThatCanNeverBeKeptDrivesNoneOut() {
+    long[] kept = new long[PLACES];
+    pool.giveIndex(kept);
+    pool.giveIndex(new long[4 * PLACES]);
+
+    assertThat(pool.takeIndex(PLACES)).isSameAs(kept);
+  }
+
+  @Test
   void theOldestIndexMakesRoom() {
     long[] old = new long[2 * PLACES];
     long[] recent = new long[PLACES];
