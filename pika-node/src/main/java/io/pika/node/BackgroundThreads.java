@@ -25,7 +25,7 @@ final class BackgroundThreads implements AutoCloseable {
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
   /**
    * Compactions, copies for other nodes and from them, comparisons. None that does its work under the lock of a slot: while it waited
-   * for the processor, for up to a quarter of a second, clients would wait for it.
+   * for the processor, for up to a quarter of a second, clients would wait for it. Copies and comparisons still take one for a moment.
    */
   private static final List<String> NAMES = List.of("rocksdb:low", "copy-", "store-compactor",
       "patient-flusher",

@@ -48,11 +48,19 @@ class BackgroundThreadsTest {
     return thread;
   }
 
+  private static String stat(Path thread) {
+    try {
+      return Files.readString(thread.resolve("stat"));
+    } catch (IOException ended) {
+      return "";
+    }
+  }
+
   /** The 19th field of proc(5)'s stat; the second is the name in brackets. */
   private static int niceness(String name) throws IOException {
     try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
       for (Path each : threads.toList()) {
-        String stat = Files.readString(each.resolve("stat"));
+        String stat = stat(each);
         if (stat.contains("(" + name + ")")) {
           return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ")[16]);
         }
