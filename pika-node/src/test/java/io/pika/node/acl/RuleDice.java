@@ -1,5 +1,7 @@
 package io.pika.node.acl;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Collections;
 import io.pika.proxy.protocol.Category;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Group;
@@ -104,7 +106,14 @@ final class RuleDice {
     while (words.size() < size) {
       words.add(one(ARGUMENTS));
     }
-    return words.stream().map(RuleDice::bytes).toList();
+    return isMisjudgedByRedis(alone, words) ? command() : words.stream().map(RuleDice::bytes).toList();
+  }
+
+  /** See {@link StricterThanRedisTest}. */
+  private static boolean isMisjudgedByRedis(@Nullable Command command, List<String> words) {
+    return command == Command.PFMERGE && words.size() == 2
+        || (command == Command.GEORADIUS || command == Command.GEORADIUSBYMEMBER)
+            && Collections.frequency(words, "STORE") > 1;
   }
 
   static byte[] bytes(String text) {

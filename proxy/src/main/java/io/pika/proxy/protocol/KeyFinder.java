@@ -5,7 +5,6 @@ import io.pika.proxy.protocol.KeySpec.Find;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the keys of a request by its command's key specifications, as getKeysFromCommand in db.c of Redis 7.0 does. A few
@@ -66,6 +65,8 @@ public final class KeyFinder {
       case MIGRATE -> migrateKeys(request);
       case GEORADIUS, GEORADIUSBYMEMBER -> geoRadiusKeys(request, command);
       case XREAD, XREADGROUP -> streamKeys(request, command);
+      case PFMERGE ->
+        request.size() == 2 ? oneKey(KeyAccess.RW_ACCESS_INSERT) : specifiedKeys(request, command.keys());
       case SET -> oneKey(setAccess(request));
       case BITFIELD -> oneKey(bitfieldAccess(request));
       default -> specifiedKeys(request, spec(request, command).keys());
@@ -201,20 +202,15 @@ public final class KeyFinder {
     return request.argIs(option, "AUTH2") ? 2 : 0;
   }
 
-  /** GEORADIUS key ... STORE|STOREDIST destination: the last one counts, but if both are there both do. */
+  /** GEORADIUS key ... STORE|STOREDIST destination: all destinations in the request's order. The last one is written. */
   private static List<Key> geoRadiusKeys(Request request, Command command) {
-    List<Key> specified = specifiedKeys(request, command.keys());
-    if (!specified.isEmpty()) {
-      return specified;
-    }
-    Key source = new Key(1, KeyAccess.RO_ACCESS);
-    @Nullable Key destination = null;
+    List<Key> keys = new ArrayList<>(oneKey(KeyAccess.RO_ACCESS));
     for (int i = command == Command.GEORADIUS ? 6 : 5; i + 1 < request.size(); i++) {
       if (request.argIs(i, "STORE") || request.argIs(i, "STOREDIST")) {
-        destination = new Key(++i, KeyAccess.OW_UPDATE);
+        keys.add(new Key(++i, KeyAccess.OW_UPDATE));
       }
     }
-    return destination == null ? List.of(source) : List.of(source, destination);
+    return keys;
   }
 
   /**

@@ -71,6 +71,14 @@ class KeyFinderTest {
   }
 
   @Test
+  void theDestinationThatIsWrittenComesLast() {
+    assertThat(positions("GEORADIUS", "s", "0", "0", "1", "m", "STOREDIST", "a", "STORE", "b"))
+        .containsExactly(1, 7, 9);
+    assertThat(positions("GEORADIUS", "s", "0", "0", "1", "m", "STORE", "storedist", "ASC"))
+        .containsExactly(1, 7);
+  }
+
+  @Test
   void countThatIsNoneOrTooLargeFindsNothing() {
     assertThat(positions("EVAL", "x", "9223372036854775807", "a")).isEmpty();
     assertThat(positions("EVAL", "x", "-1", "a")).isEmpty();
