@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds from where the log has to be read to get the records of some slots from some indexes on: goes over it backwards, segment by
- * segment, until it has come to all of them. Nothing is kept in memory for it while nobody asks.
+ * Finds from where the log has to be read to get the records of some slots from some indexes on: goes over it backwards, from one
+ * entry point to the one before, until it has come to all of them.
  */
 public final class LogSearch {
   /** A slot of a table. */
@@ -40,7 +40,7 @@ public final class LogSearch {
       throws IOException, LogCursor.GoneException {
     Map<Slot, Wanted> missing = new HashMap<>(wanted);
     Set<Slot> gone = new HashSet<>();
-    List<Long> starts = log.segmentStarts();
+    List<Long> starts = log.entryPoints();
     long position = log.endPosition();
     for (int i = starts.size() - 1; i >= 0 && !missing.isEmpty(); i--) {
       long end = i + 1 < starts.size() ? starts.get(i + 1) : log.endPosition();

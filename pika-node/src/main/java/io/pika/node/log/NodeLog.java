@@ -1,5 +1,6 @@
 package io.pika.node.log;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
@@ -34,6 +35,8 @@ public final class NodeLog implements AutoCloseable {
   private static final long EVERYSEC_NANOS = 1_000_000_000L;
   /** A moment in which nobody appends ends the waiting for more; what takes no longer is not worth it. */
   private static final long LULL_NANOS = 100_000;
+  /** Together they reach back as far as a segment is long. */
+  private static final int MARKS = 64;
 
   private final Disk disk;
   private final Path directory;
@@ -48,6 +51,9 @@ public final class NodeLog implements AutoCloseable {
   private final ReentrantLock appendLock = new ReentrantLock();
   /** All segments, oldest first; the last one is written to. */
   private final ArrayDeque<Segment> segments = new ArrayDeque<>();
+  /** Where some of the newest frames begin: who looks for what was appended a moment ago need not read a whole segment. */
+  private final ArrayDeque<Long> marks = new ArrayDeque<>();
+  private long nextMark;
   private volatile long end;
   /** A write failed and so did taking it back: the file is longer than the log. */
   private boolean tailDirty;
@@ -133,6 +139,9 @@ public final class NodeLog implements AutoCloseable {
         segment.write(before, frame, segmentBytes);
         end = after;
         appends++;
+        if (before >= nextMark) {
+          mark(before);
+        }
         if (before == synced.get()) {
           wake();
         }
@@ -146,6 +155,14 @@ public final class NodeLog implements AutoCloseable {
     } finally {
       appendLock.unlock();
     }
+  }
+
+  private void mark(long position) {
+    if (marks.size() == MARKS) {
+      marks.removeFirst();
+    }
+    marks.addLast(position);
+    nextMark = position + segmentBytes / MARKS;
   }
 
   /** The last segment, without leftovers behind its last frame; a new one when it is full. */
@@ -472,11 +489,15 @@ public final class NodeLog implements AutoCloseable {
     }
   }
 
-  /** Where the segments begin, ascending. */
-  List<Long> segmentStarts() {
+  /** Where a {@link LogCursor} may begin, ascending: at each segment, and near the end more often. */
+  List<Long> entryPoints() {
     appendLock.lock();
     try {
-      return segments.stream().map(segment -> segment.start).toList();
+      long first = segments.isEmpty() ? end : segments.getFirst().start;
+      return Stream
+          .concat(segments.stream().map(segment -> segment.start),
+              marks.stream().filter(mark -> mark > first))
+          .sorted().distinct().toList();
     } finally {
       appendLock.unlock();
     }

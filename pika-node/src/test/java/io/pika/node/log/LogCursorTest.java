@@ -177,6 +177,16 @@ class LogCursorTest {
   }
 
   @Test
+  void whatWasAppendedLastIsFoundWithoutTheRestOfItsSegment() throws Exception {
+    for (int i = 0; i < 200; i++) {
+      long before = log.endPosition();
+      append(1);
+      assertThat(LogSearch.find(log, Map.of(new LogSearch.Slot(TABLE, 1), new LogSearch.Wanted(i + 1, 0)))
+          .position()).isEqualTo(before);
+    }
+  }
+
+  @Test
   void whoWaitsIsWokenByAnAppend() throws Exception {
     try (LogCursor cursor = new LogCursor(log, 0)) {
       Thread waiter = Thread.ofPlatform().start(() -> {
