@@ -37,6 +37,12 @@ final class Epochs implements Following.Fence {
       }
 
       @Override
+      public boolean isLearner(Slot slot) {
+        SlotRange range = range(slot);
+        return range != null && range.learners().contains(follower);
+      }
+
+      @Override
       public boolean holdsLease() {
         return leadership.holdsLease();
       }

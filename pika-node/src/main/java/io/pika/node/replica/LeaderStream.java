@@ -39,14 +39,21 @@ final class LeaderStream implements AutoCloseable {
    * @param messageBytes of records after which a message ends
    * @param onTheWayBytes sent and not acknowledged: nothing more is read then
    * @param stepBytes of the log that are read in one go, whether or not the follower wants them
+   * @param historyBytes of the log in which the first record of a slot is looked for. For an empty learner an older one is copied: that goes
+   *     at the pace that clients bear, and slots in step do not wait while all the log is searched
    */
-  record Limits(int messageBytes, long onTheWayBytes, long stepBytes) {
-    static final Limits DEFAULT = new Limits(256 << 10, 8L << 20, 4L << 20);
+  record Limits(int messageBytes, long onTheWayBytes, long stepBytes, long historyBytes) {
+    static final Limits DEFAULT = new Limits(256 << 10, 8L << 20, 4L << 20, 64L << 20);
   }
 
   /** What this node leads; asked often. */
   interface Leading {
     boolean leads(Slot slot, long epoch);
+
+    /** Whether the follower's replica does not count yet, so that neither writes nor an election wait for it. */
+    default boolean isLearner(Slot slot) {
+      return false;
+    }
 
     /** Whether it is sure that nobody else leads now what this node leads. */
     default boolean holdsLease() {
@@ -277,7 +284,8 @@ final class LeaderStream implements AutoCloseable {
     for (Subscription each : waiting.values()) {
       SlotPosition here = slots.position(each.slot);
       if (here.newest().index() >= each.next()) {
-        missing.put(each.slot, each.wanted());
+        boolean isNew = each.next() == 1 && leading.isLearner(each.slot);
+        missing.put(each.slot, each.wanted(isNew ? log.endPosition() - limits.historyBytes : 0));
       }
       from = Math.min(from, here.logEnd());
     }

@@ -50,8 +50,9 @@ final class Subscription {
     return next > check.newest().index();
   }
 
-  LogSearch.Wanted wanted() {
-    return new LogSearch.Wanted(next, check.logStart());
+  /** @param behind position of the log up to which nothing is to be looked for */
+  LogSearch.Wanted wanted(long behind) {
+    return new LogSearch.Wanted(next, Math.max(behind, check.logStart()));
   }
 
   /** @param position of the log's end behind the record */

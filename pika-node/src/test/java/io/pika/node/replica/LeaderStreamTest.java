@@ -23,7 +23,7 @@ class LeaderStreamTest {
   private final SimNode node = new SimNode(1);
   private final List<Message> said = new ArrayList<>();
   private final LeaderStream stream = new LeaderStream(node.log, node, node,
-      new LeaderStream.Limits(100, 300, 1000), said::add);
+      new LeaderStream.Limits(100, 300, 1000, 20_000), said::add);
 
   private void lead(Slot slot, long epoch) {
     node.topology.put(slot, new Led(1, epoch, epoch));
@@ -138,6 +138,36 @@ class LeaderStreamTest {
     acknowledgeAll();
     assertThat(stream.acknowledged(OTHER)).isNotNegative();
     assertThat(stream.acknowledged(SLOT)).isNegative();
+  }
+
+  @Test
+  void aLongHistoryIsCopiedToANewReplicaAndShippedToOneThatWasAway() throws Exception {
+    lead(SLOT, 1);
+    Position first = node.write(SLOT, 1, new byte[50]).getKey().position();
+    SimNode.Replica away = node.replica(SLOT).copy();
+    for (int i = 0; i < 400; i++) {
+      node.write(SLOT, 1, new byte[50]);
+    }
+    wishFromTheBegin(SLOT);
+    pumpAll();
+    assertThat(said)
+        .containsExactly(new Message.TurnDown(List.of(new Refusal(SLOT, 1, Reason.LOG_TOO_SHORT, 0))));
+    said.clear();
+    wish(SLOT, 1, first, away.history, away.digest);
+    pumpAll();
+    assertThat(said).isNotEmpty().hasOnlyElementsOfType(Message.Records.class);
+  }
+
+  @Test
+  void anEmptyReplicaThatCountsIsShippedHoweverLongAHistory() throws Exception {
+    assertThat(node.isLearner(OTHER)).isFalse();
+    lead(OTHER, 1);
+    for (int i = 0; i < 400; i++) {
+      node.write(OTHER, 1, new byte[50]);
+    }
+    wishFromTheBegin(OTHER);
+    pumpAll();
+    assertThat(said).isNotEmpty().hasOnlyElementsOfType(Message.Records.class);
   }
 
   @Test

@@ -30,7 +30,7 @@ final class ReplicaSim {
   private static final int NODES = 3;
   private static final int SLOTS = 3;
   private static final int ROUNDS_TO_SETTLE = 5;
-  private static final LeaderStream.Limits LIMITS = new LeaderStream.Limits(150, 400, 300);
+  private static final LeaderStream.Limits LIMITS = new LeaderStream.Limits(150, 400, 300, 2000);
 
   private final SplittableRandom random;
   private final List<SimNode> nodes = new ArrayList<>();

@@ -135,6 +135,11 @@ final class SimNode implements Slots, LeaderStream.Leading, Fence {
   }
 
   @Override
+  public boolean isLearner(Slot slot) {
+    return slot.slot() == 0;
+  }
+
+  @Override
   public boolean leads(Slot slot, long epoch) {
     Led led = topology.get(slot);
     return led != null && led.leader() == id && led.epoch() == epoch && led.since() > registeredAt
