@@ -1,6 +1,5 @@
 package io.pika.node.store;
 
-import java.util.function.LongSupplier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,6 +66,7 @@ final class Base implements AutoCloseable {
   private static final int LOG_FILE_BYTES = 4 << 20;
   private static final int LARGE_VALUE_BYTES = 32 << 10;
   private static final int READS_REMEMBERED = 16;
+  private static final long SIMULATED_READ_NANOS = 5_000;
   private static final long CACHE_SHARD_BYTES = 16 << 20;
   private static final int CACHE_SHARD_BITS_MAX = 6;
 
@@ -143,12 +143,12 @@ final class Base implements AutoCloseable {
   private final Object flushing = new Object();
   /** Number of the newest write that a flush has made durable. */
   private long flushed = -1;
-  private final LongSupplier nanoTime;
+  private final boolean isSimulated;
   private volatile long usualReadNanos;
 
-  /** @param env null: the operating system's files. Those of a simulation take no time, however busy the machine is. */
+  /** @param env null: the operating system's files. Those of a simulation always take the same time, however busy the machine is. */
   Base(Path directory, StoreOptions bounds, @Nullable Env env) {
-    nanoTime = env == null ? System::nanoTime : () -> 0;
+    isSimulated = env != null;
     unlogged = own(new WriteOptions().setDisableWAL(true));
     waiting = own(new FlushOptions().setWaitForFlush(true));
     Options options = options(bounds);
@@ -229,25 +229,25 @@ final class Base implements AutoCloseable {
   }
 
   byte @Nullable [] get(byte[] key) {
-    long before = nanoTime.getAsLong();
+    long before = System.nanoTime();
     try {
       return db.get(key);
     } catch (RocksDBException e) {
       throw trouble("reading from RocksDB failed", e);
     } finally {
-      took(1, nanoTime.getAsLong() - before);
+      took(1, System.nanoTime() - before);
     }
   }
 
   /** Null for a key that is not there. */
   List<byte[]> getAll(List<byte[]> keys) {
-    long before = nanoTime.getAsLong();
+    long before = System.nanoTime();
     try {
       return db.multiGetAsList(keys);
     } catch (RocksDBException e) {
       throw trouble("reading from RocksDB failed", e);
     } finally {
-      took(keys.size(), nanoTime.getAsLong() - before);
+      took(keys.size(), System.nanoTime() - before);
     }
   }
 
@@ -258,7 +258,7 @@ final class Base implements AutoCloseable {
 
   /** How long it takes lately to look for one key. */
   long usualReadNanos() {
-    return usualReadNanos;
+    return isSimulated ? SIMULATED_READ_NANOS : usualReadNanos;
   }
 
   /** May take its time while compactions are behind. */
