@@ -129,7 +129,10 @@ public final class CommandReplies {
       if (!spec.hasArity(inner.size())) {
         return INVALID_COUNT;
       }
-      List<Key> keys = KeyFinder.keys(inner);
+      // Redis names no key of a PFMERGE without sources, though it writes one.
+      List<Key> keys = inner.command() == Command.PFMERGE && inner.size() == 2
+          ? List.of()
+          : KeyFinder.keys(inner);
       if (keys.isEmpty() && !spec.flags().contains(Flag.NO_MANDATORY_KEYS)) {
         return INVALID_ARGUMENTS;
       }
