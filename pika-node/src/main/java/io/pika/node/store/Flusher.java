@@ -315,7 +315,8 @@ final class Flusher {
     List<SlotState> left = new ArrayList<>();
     long bytes = 0;
     long until = end.getAsLong();
-    while (dirty.oldest() < until && bytes < most) {
+    // At the very end is a slot whose append has failed.
+    while (dirty.oldest() <= until && bytes < most) {
       SlotState slot = dirty.poll();
       if (slot == null) {
         break;

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -56,6 +57,19 @@ class FlusherTest {
 
       bench.crash(bench.disk.afterPowerLoss(new SplittableRandom(1)));
       assertThat(bench.keys(TABLE, 0)).hasSize(200);
+    }
+  }
+
+  /** Else it stays the oldest one, and rounds without anything to do follow each other for as long as the disk is full. */
+  @Test
+  void aSlotWhoseAppendFailedLeavesTheQueue() throws Exception {
+    try (StoreBench bench = new StoreBench(directory)) {
+      set(bench, 0, "taken", 1);
+      bench.disk.room(0);
+      assertThatThrownBy(() -> set(bench, 1, "refused", 1)).isInstanceOf(LogException.class);
+      bench.store().flusher().goOn(bench.store().log());
+
+      assertThat(bench.store().state(TABLE, 1).dirty).isFalse();
     }
   }
 
