@@ -80,7 +80,7 @@ public final class SlotExecutor {
     this.oneSlot = new OneSlot(store, leadership, gates, followers, answers);
   }
 
-  /** @param told of what happened to keys and what scripts publish, when it is safe, in the order of each slot; must not block */
+  /** @param told of what happened to keys and what scripts publish, when it is safe, in order within a batch; must not block */
   public void listen(Consumer<Announcement> told) {
     answers.listen(told);
   }
@@ -169,15 +169,15 @@ public final class SlotExecutor {
   /** The first tasks: as many as run together, or what of them is sent away. */
   private Ran runSome(List<SlotTask> tasks, Map<Slot, Verdict> refused, Home home) {
     SlotTask first = tasks.getFirst();
+    if (isRefused(first, refused)) {
+      refuse(first, refused);
+      return Ran.all(1);
+    }
     List<SlotTask> piece = part(tasks, 0, isLong(first) ? 1 : bounded(tasks));
     if (refused.isEmpty() && room.mustBeAwaited(piece)) {
       return room.await(piece, home);
     }
     if (isLong(first)) {
-      if (isRefused(first, refused)) {
-        refuse(first, refused);
-        return Ran.all(1);
-      }
       return sendAway(first, home);
     }
     Reply.Err noWrites = room.refusal(piece);

@@ -145,6 +145,22 @@ class LongCommandsTest {
   }
 
   @Test
+  void whatFollowsARefusedCommandDoesNotStandInLine() {
+    List<SlotTask> tasks = new ArrayList<>();
+    tasks.add(engine.task(HELD, EngineBench.GET, new EngineBench.Told(0, (_, _) -> {
+      engine.verdict = Verdict.LEADS;
+      hold(new Client());
+    }), "GET", "key"));
+    while (tasks.size() <= SlotExecutor.MAX_TASKS) {
+      tasks.add(set(HELD, "later"));
+    }
+    engine.verdict = Verdict.NOT_LEADER;
+
+    assertThat(executor.run(tasks, new Client()).away()).isEmpty();
+    assertThat(told).hasSize(SlotExecutor.MAX_TASKS).containsOnly("later NOT_LEADER");
+  }
+
+  @Test
   void shortWorkWaitsForOneLongCommandAtMost() {
     CountDownLatch end = hold(new Client());
     CountDownLatch secondBegun = new CountDownLatch(1);
