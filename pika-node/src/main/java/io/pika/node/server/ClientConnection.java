@@ -37,8 +37,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
   /** Requests under way at which reading stops. */
   private static final int MAX_PENDING = 2_048;
-  /** Bytes of replies that wait for an earlier one at which reading stops. */
-  private static final long MAX_HELD_BYTES = 8L << 20;
   private static final long PAUSE_CHECK_MS = 20;
   /** Up to here a buffer's length is what counts, beyond it all of what was reserved for it. */
   private static final int SMALL_INPUT = 64 << 10;
@@ -99,7 +97,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     this.parser = new RequestParser(server.limits().request());
     this.batch = batch;
     this.tally = new Tally(server.statistics(), server.nanoTime());
-    batch.whenBack(this::back);
+    batch.serve(replies::newestRequest, this::back);
     this.topology = topology;
   }
 
@@ -211,7 +209,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   }
 
   void endTurn() {
-    if (hasOutputRoom()) {
+    if (replies.hasRoomFor(batch.firstRequest())) {
       batch.run();
     }
     if (!batch.isEmpty()) {
@@ -222,7 +220,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
     replies.endTurn();
     // What has not been run yet needs nothing that comes later; for the next request perhaps all had to be answered.
-    if (stopped && !batch.isAway() && (batch.isEmpty() ? mayGoOn() : hasOutputRoom())) {
+    if (stopped && !batch.isAway()
+        && (batch.isEmpty() ? mayGoOn() : replies.hasRoomFor(batch.firstRequest()))) {
       scheduleResume(0);
     }
     account();
@@ -240,7 +239,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   }
 
   boolean hasOutputRoom() {
-    return replies.heldBytes() < MAX_HELD_BYTES && channel.isWritable();
+    return replies.hasRoom();
   }
 
   /** Dispatches what has been read, until there is no whole request any more or reason to stop. */

@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import java.util.function.LongSupplier;
 import io.pika.core.model.Table;
 import io.pika.node.engine.SlotJob;
 import io.pika.node.engine.Home;
@@ -44,6 +45,7 @@ final class CommandBatch implements LocalBatch, Home {
   private final SlotJobs jobs;
   private final Refused refused;
   private final Executor loop;
+  private LongSupplier newestRequest = () -> 0;
   private Runnable whenBack = () -> {};
   private List<SlotTask> tasks = new ArrayList<>();
   private long bytes;
@@ -60,8 +62,14 @@ final class CommandBatch implements LocalBatch, Home {
     this.loop = loop;
   }
 
-  /** @param then on the loop, when tasks that were away are back */
-  void whenBack(Runnable then) {
+  /**
+   * Makes it the batch of a connection.
+   *
+   * @param requests tells the number of the one that is being dispatched
+   * @param then on the loop, when tasks that were away are back
+   */
+  void serve(LongSupplier requests, Runnable then) {
+    newestRequest = requests;
     whenBack = then;
   }
 
@@ -72,6 +80,7 @@ final class CommandBatch implements LocalBatch, Home {
     final Request request;
     final int protocol;
     final ReplySink sink;
+    final long number = newestRequest.getAsLong();
 
     LocalTask(int table, int slot, Request request, int protocol, ReplySink sink) {
       this.table = table;
@@ -131,6 +140,11 @@ final class CommandBatch implements LocalBatch, Home {
    * when those have left.
    */
   boolean isHeldUp() { return heldUp || isAway(); }
+
+  /** Number of the request that the next task is, or is a part of; greater than all if there is no task. */
+  long firstRequest() {
+    return tasks.isEmpty() ? Long.MAX_VALUE : ((LocalTask) tasks.getFirst().reply()).number;
+  }
 
   /** Whether there is nothing to do before some commands are back. */
   boolean isAway() {

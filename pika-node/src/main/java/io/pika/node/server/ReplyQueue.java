@@ -24,6 +24,8 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int FIRST_BYTES = 512;
   private static final int MOST_AT_ONCE = 32;
+  /** Bytes of replies that wait for an earlier one at which no more are made. */
+  private static final long MAX_HELD_BYTES = 8L << 20;
 
   /** Told on the event loop. */
   interface Owner {
@@ -54,6 +56,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private final AtomicLong othersBytes = new AtomicLong();
   /** So many of the first replies are there for sure, and wait for the turn's end. */
   private int settled;
+  private long added;
   private boolean inTurn;
   private boolean closeAfterLast;
   private boolean closed;
@@ -69,6 +72,21 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
 
   void add(PendingReply place) {
     pending.add(place);
+    added++;
+  }
+
+  /** Requests are counted from 1. */
+  long newestRequest() {
+    return added;
+  }
+
+  boolean hasRoom() {
+    return heldBytes() < MAX_HELD_BYTES && channel.isWritable();
+  }
+
+  /** Replies that are held do not stand in the way of the one that they wait for. @param request see {@link #newestRequest} */
+  boolean hasRoomFor(long request) {
+    return hasRoom() || request <= added - pending.size() + 1 && channel.isWritable();
   }
 
   int size() {

@@ -85,7 +85,12 @@ final class WaitingHere implements LocalWaits {
 
       @Override
       public void back(List<SlotTask> notTaken) {
-        then.run();
+        if (notTaken.isEmpty()) {
+          then.run();
+        } else {
+          // It has only waited: for room, or for the disk.
+          run(notTaken.getFirst(), then);
+        }
       }
     });
     if (ran.away().isEmpty()) {
