@@ -17,7 +17,10 @@ public interface Disk {
   /** Opens for reading and writing; an absent file is created. */
   File open(Path path) throws IOException;
 
-  /** Creates an empty file that has room for so many bytes. False: there is no room, or no such thing here, and no file. */
+  /**
+   * Creates a file of so many zeros, which have their room on the disk and their pages in memory, but are not written. Takes a while.
+   * False: there is no room, or no such thing here, and no file.
+   */
   boolean reserve(Path path, long bytes) throws IOException;
 
   void delete(Path path) throws IOException;

@@ -136,7 +136,7 @@ public final class NodeLog implements AutoCloseable {
         ByteBuffer frame = records.frame(salt, end, synced.get());
         long before = end;
         long after = before + frame.remaining();
-        segment.write(before, frame, segmentBytes);
+        segment.write(before, frame, segmentBytes, mode);
         end = after;
         appends++;
         if (before >= nextMark) {
@@ -552,7 +552,24 @@ public final class NodeLog implements AutoCloseable {
     } catch (LogException e) {
       LOG.warn("The log is closed without a last sync: {}", e.getMessage());
     }
+    giveBackRoom();
     abandon();
+  }
+
+  /** What was taken ahead for frames that will not come; the next start would have to read it. */
+  private void giveBackRoom() {
+    appendLock.lock();
+    try {
+      Segment last = segments.peekLast();
+      if (failure == null && last != null && last.hasPages) {
+        last.cut(end);
+      }
+      files.close();
+    } catch (IOException e) {
+      LOG.info("The log keeps room that it does not need: {}", e.toString());
+    } finally {
+      appendLock.unlock();
+    }
   }
 
   /** Closes without a last sync, as a crash would. */

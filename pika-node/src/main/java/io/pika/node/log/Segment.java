@@ -26,6 +26,8 @@ final class Segment {
   Disk.@Nullable File file;
   /** A file that was not created by this process has nothing that is not synced: recovery did that. */
   volatile boolean nameSynced;
+  /** The file has had its full length and its pages from the start on: see {@link SegmentFiles}. */
+  boolean hasPages;
 
   /** Offset up to which no zeros are to be written. A log that stays small gets none. */
   private long zeroedTo = STEP_BYTES;
@@ -48,11 +50,12 @@ final class Segment {
    * @param fullBytes of frames, with which the next segment begins
    * @throws IOException a part may have been written: see {@link #cut}
    */
-  void write(long position, ByteBuffer frame, long fullBytes) throws IOException {
+  void write(long position, ByteBuffer frame, long fullBytes, FsyncMode mode) throws IOException {
     long from = offset(position);
     long to = from + frame.remaining();
-    // A long frame is a step of its own.
-    if (to > zeroedTo && frame.remaining() < STEP_BYTES / 2) {
+    // Only zeros that were written spare each sync the note of what is in use now. A long frame is a step of its own.
+    boolean zerosHelp = !hasPages || mode == FsyncMode.ALWAYS;
+    if (zerosHelp && to > zeroedTo && frame.remaining() < STEP_BYTES / 2) {
       long step = (to - 1) / STEP_BYTES * STEP_BYTES;
       zeroedTo = step + STEP_BYTES;
       if (zeroedTo - SegmentHeader.BYTES <= fullBytes) {

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the files of a log's segments, under its lock of appends.
  *
- * <p>To find room a file system may have to read from a busy disk, 135 ms were seen. So another thread has it found ahead, for an empty
- * spare file, which becomes the next segment by a new name. Nobody waits for that, and nothing depends on it.
+ * <p>To find room a file system may have to read from a busy disk, 135 ms were seen. To find pages takes the kernel up to 2 ms for each MB.
+ * So another thread has both found ahead, for a spare file of zeros, which becomes the next segment by a new name. Nobody waits for that, and nothing depends on it.
  */
 final class SegmentFiles {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentFiles.class);
@@ -58,15 +58,16 @@ final class SegmentFiles {
   /** One that has its header and no frame. */
   Segment create(long start) throws IOException {
     Path path = directory.resolve(SegmentHeader.fileName(start));
-    takeSpare(path);
+    boolean wasSpare = takeSpare(path);
     Disk.File file = disk.open(path);
     try {
-      // Even an empty file would lose its room by it.
-      if (file.size() > 0) {
+      if (!wasSpare && file.size() > 0) {
         file.truncate(0);
       }
       file.write(0, new SegmentHeader(SegmentHeader.FORMAT_VERSION, storeId, start).encode());
-      return new Segment(start, path, file, false);
+      Segment segment = new Segment(start, path, file, false);
+      segment.hasPages = wasSpare;
+      return segment;
     } catch (IOException e) {
       file.close();
       disk.delete(path);
@@ -74,17 +75,28 @@ final class SegmentFiles {
     }
   }
 
-  private void takeSpare(Path as) {
+  private boolean takeSpare(Path as) {
     if (reserving == null || reserving.isAlive()) {
-      return;
+      return false;
     }
     reserving = null;
     try {
       if (isReserved) {
         disk.rename(directory.resolve(SPARE), as);
       }
+      return isReserved;
     } catch (IOException e) {
       LOG.info("The spare file of the log is of no use, another one is made: {}", e.toString());
+      return false;
+    }
+  }
+
+  /** Gives back the room of the spare, if there is one. */
+  void close() throws IOException {
+    if (reserving != null) {
+      awaitSpare();
+      reserving = null;
+      disk.delete(directory.resolve(SPARE));
     }
   }
 

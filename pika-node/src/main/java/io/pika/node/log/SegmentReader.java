@@ -1,5 +1,6 @@
 package io.pika.node.log;
 
+import java.util.Arrays;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the frames of one segment file, through a window so that small frames do not cost a call each. */
 final class SegmentReader {
   private static final int WINDOW_BYTES = 1 << 20;
+  private static final byte[] ZEROS = new byte[4096];
 
   private final Disk.File file;
   /** Bytes that are there to be read. */
@@ -70,7 +72,7 @@ final class SegmentReader {
     while (fileSize - at >= Frame.HEADER_BYTES) {
       int start = load(at, Frame.HEADER_BYTES);
       if (window.getInt(start) != Frame.MAGIC) {
-        at++;
+        at = skipZeros(at + 1);
         continue;
       }
       Found found = frameAt(at);
@@ -86,13 +88,22 @@ final class SegmentReader {
 
   /** Whether there is nothing but zeros from a place to the end. */
   boolean isZeroFrom(long offset) throws IOException {
-    for (long at = offset; at < fileSize; at++) {
-      int place = load(at, 1);
-      if (window.get(place) != 0) {
-        return false;
+    return skipZeros(offset) >= fileSize;
+  }
+
+  /** The next place that has something else, as the first byte of a frame is, or the end. Most of a segment may be zeros. */
+  private long skipZeros(long offset) throws IOException {
+    long at = offset;
+    while (at < fileSize) {
+      int from = load(at, 1);
+      int length = Math.min(ZEROS.length, window.limit() - from);
+      int other = Arrays.mismatch(window.array(), from, from + length, ZEROS, 0, length);
+      if (other >= 0) {
+        return at + other;
       }
+      at += length;
     }
-    return true;
+    return at;
   }
 
   private long positionOf(long offset) {

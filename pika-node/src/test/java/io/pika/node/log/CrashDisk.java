@@ -157,7 +157,9 @@ public final class CrashDisk implements Disk {
 
   @Override
   public boolean reserve(Path path, long bytes) throws IOException {
-    open(path).close();
+    try (File file = open(path)) {
+      file.write(0, ByteBuffer.allocate((int) bytes));
+    }
     return true;
   }
 

@@ -90,6 +90,52 @@ class NodeLogTest {
     assertThat(recovered).isEqualTo(upTo(40_000));
   }
 
+  /** Appends until a segment has just begun that was a spare; nobody waits for one. Returns the count of records. */
+  private int writeIntoASpare(NodeLog log) throws LogException {
+    for (int index = 1; index < 500; index++) {
+      int segments = log.stats().segments();
+      long start = log.endPosition();
+      log.append(record(index, 100_000));
+      if (log.stats().segments() > segments
+          && disk.content(DIR.resolve(SegmentHeader.fileName(start))).length > SegmentFiles.LEAST_BYTES) {
+        return index;
+      }
+      log.sync();
+    }
+    throw new AssertionError("no spare was taken");
+  }
+
+  @Test
+  void theZerosOfASpareHideNothingAndAreNoTornTail() throws Exception {
+    LogOptions options = new LogOptions(FsyncMode.EVERYSEC, SegmentFiles.LEAST_BYTES, false);
+    NodeLog log = open(disk, options, 0);
+    int written = writeIntoASpare(log);
+    assertThat(NodeLog.open(disk.copy(), DIR, STORE, options, 0, (_, _) -> {}).report())
+        .isEqualTo(new LogReport(written, 0, List.of()));
+    for (int seed = 0; seed < 10; seed++) {
+      open(disk.afterPowerLoss(new SplittableRandom(seed)), options, 0);
+      assertThat(recovered).isIn(upTo(written - 1), upTo(written));
+    }
+    log.sync();
+    write(log, written + 1, written + 1);
+    Path last = disk.paths().getLast();
+    byte[] damaged = disk.content(last);
+    Arrays.fill(damaged, SegmentHeader.BYTES, 100_000, (byte) 0);
+    disk.content(last, damaged);
+    assertThatThrownBy(() -> open(disk, options, 0)).isInstanceOf(DamagedLogException.class);
+  }
+
+  @Test
+  void aLogThatIsClosedKeepsNothingButItsFrames() throws Exception {
+    NodeLog log = open(disk, new LogOptions(FsyncMode.EVERYSEC, SegmentFiles.LEAST_BYTES, false), 0);
+    int written = writeIntoASpare(log);
+    log.append(record(written + 1, 400_000));
+    long end = write(log, written + 2, written + 2);
+    log.close();
+    assertThat(disk.paths().stream().mapToLong(path -> disk.content(path).length - SegmentHeader.BYTES).sum())
+        .isEqualTo(end);
+  }
+
   @Test
   void recoveryHandsOutOnlyWhatLiesBehindThePosition() throws Exception {
     NodeLog log = open(disk);

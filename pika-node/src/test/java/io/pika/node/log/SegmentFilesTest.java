@@ -35,11 +35,11 @@ class SegmentFilesTest {
 
   @Test
   void theSpareBecomesTheNextSegmentWithoutWhatAnEarlierOneHad() throws IOException {
-    Files.write(spare(), new byte[1000]);
+    Files.writeString(spare(), "left over");
     SegmentFiles files = halfFull(SegmentFiles.LEAST_BYTES);
-    assertThat(spare()).isEmptyFile();
-
-    assertThat(next(files)).hasSize(SegmentHeader.BYTES);
+    int full = SegmentHeader.BYTES + (int) SegmentFiles.LEAST_BYTES;
+    assertThat(Files.readAllBytes(spare())).isEqualTo(new byte[full]);
+    assertThat(next(files)).hasSize(full);
     assertThat(spare()).doesNotExist();
   }
 
