@@ -115,6 +115,9 @@ final class Execution {
         return Executed.nothing(cold);
       }
       Ran ran = runAll(tasks, refused, replies, batch, turn, noWrites, refusals);
+      if (noWrites == null && followers.areAsked()) {
+        confirmInherited(tasks, replies, batch);
+      }
       long position;
       try {
         position = batch.commit();
@@ -132,6 +135,20 @@ final class Execution {
       if (!done) {
         batch.undo();
         turn.takeBack();
+      }
+    }
+  }
+
+  /**
+   * That followers have what an earlier leader wrote does not make it safe: a replica with a record of an epoch in between would win the next
+   * election without it (Ongaro and Ousterhout 2014, figure 8). So replies wait for a record of this epoch.
+   */
+  private void confirmInherited(List<SlotTask> tasks, @Nullable Reply[] replies, Batch batch) {
+    for (int i = 0; i < replies.length; i++) {
+      SlotTask task = tasks.get(i);
+      if (replies[i] != null && batch.mayHaveRivals(task.table(), task.slot(), task.epoch())
+          && followers.mustHave(task.table(), task.slot(), Long.MAX_VALUE)) {
+        batch.confirm(task.table(), task.slot(), task.epoch());
       }
     }
   }

@@ -149,6 +149,19 @@ public final class Batch {
     return state.made().records() == state.index && state.history.equals(History.NONE.with(atEpoch, 1));
   }
 
+  /** Whether another leader may have come between a slot's newest record and this epoch, with records that are not here. */
+  public boolean mayHaveRivals(int table, int slot, long atEpoch) {
+    SlotState state = view(table, slot).state();
+    return state.index > 0 && state.epoch + 1 < atEpoch;
+  }
+
+  /** Adds a record without effects: whoever has it is ahead of all whose records are of earlier epochs. */
+  public void confirm(int table, int slot, long atEpoch) {
+    begin(table, slot, atEpoch);
+    record(running().state());
+    end();
+  }
+
   /** Begins a command, or a transaction, on a slot. Its effects will be one record. */
   public KeySpace begin(int table, int slot, long atEpoch) {
     if (current != null) {

@@ -86,8 +86,9 @@ final class SlotState {
     this.copied = header.copied();
   }
 
-  /** One more record. */
+  /** One more record. Also one without effects leaves a layer, with which the header is flushed. */
   void advance(long recordEpoch, int checksum) {
+    writable();
     index++;
     digest = Digest.after(digest, checksum);
     if (epoch != recordEpoch) {

@@ -196,7 +196,7 @@ public final class SlotTwin implements AutoCloseable {
       }
       effects.addAll(record.effects());
     }
-    if (!effects.isEmpty()) {
+    if (!at.equals(now.summary)) {
       long own = now.own + countOwn(effects, now.own);
       rebuild.change(effects);
       progress = new Progress(at, own, closed);

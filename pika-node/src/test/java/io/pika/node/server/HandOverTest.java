@@ -1,5 +1,8 @@
 package io.pika.node.server;
 
+import io.pika.node.log.LogSearch.Slot;
+import io.pika.node.history.Position;
+import io.pika.node.store.Following;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.Acks;
@@ -466,6 +469,28 @@ class HandOverTest {
     for (int i = 0; i < 50; i++) {
       assertThat(client.call("SET", "key" + i, "2")).hasToString("OK");
     }
+  }
+
+  /** Else a replica with a record of epoch 2, which nobody else has, would win the next election, and what was read would be gone. */
+  @Test
+  void whatIsInheritedIsToldWhenAFollowerHasARecordOfThisEpoch() throws Exception {
+    awaitFollowersOf(1);
+    RespConnection client = cluster.connect(1);
+    assertThat(client.call("SADD", "key", "x").number()).isEqualTo(1);
+    Arrays.fill(epochs, 3);
+    put();
+    assertThat(client.call("SADD", "key", "x").number()).isZero();
+    assertThat(List.of(newest(2, "key"), newest(3, "key"))).contains(new Position(3, 2));
+    assertThat(client.call("SCARD", "key").number()).isEqualTo(1);
+    Arrays.fill(epochs, 4);
+    put();
+    assertThat(client.call("SCARD", "key").number()).isEqualTo(1);
+    assertThat(newest(1, "key")).as("nobody has led in between").isEqualTo(new Position(3, 2));
+  }
+
+  private Position newest(int node, String key) {
+    Slot slot = new Slot(0, SlotHash.slot(key.getBytes(StandardCharsets.US_ASCII), SLOTS));
+    return new Following(cluster.store(node)).position(slot).newest();
   }
 
   @Test

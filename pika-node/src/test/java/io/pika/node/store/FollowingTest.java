@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import java.util.function.Consumer;
 import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -90,6 +91,25 @@ class FollowingTest {
 
   private List<Outcome> take(ByteBuffer records, End... ends) throws Exception {
     return new Following(follower).take(records, List.of(ends), (slot, epoch) -> epoch > 1).outcomes();
+  }
+
+  @Test
+  void aRecordWithoutEffectsIsTakenRecoveredAndFlushed() throws Exception {
+    int stripe = leader.locks().stripe(FIRST.table(), FIRST.slot());
+    leader.locks().lock(stripe);
+    try {
+      Batch batch = leader.batch();
+      batch.confirm(FIRST.table(), FIRST.slot(), 3);
+      batch.commit();
+    } finally {
+      leader.locks().unlock(stripe);
+    }
+    assertThat(take(records(leader, 0), end(leader, FIRST, 3))).containsExactly(Outcome.TAKEN);
+    for (Consumer<Store> stop : List.<Consumer<Store>>of(Store::abandon, Store::close)) {
+      stop.accept(follower);
+      follower = Store.open(directory.resolve("follower"), StoreOptions.DEFAULT, CLOCK);
+      assertThat(at(follower, FIRST)).isEqualTo(at(leader, FIRST));
+    }
   }
 
   @Test
