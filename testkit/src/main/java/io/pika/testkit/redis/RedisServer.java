@@ -66,10 +66,15 @@ public final class RedisServer implements AutoCloseable {
    */
   public static RedisServer start(Path directory, String... settings) {
     Path program = program().orElseThrow(() -> new IllegalStateException("redis-server is not installed"));
+    return start(List.of(program.toString(), "--save", "", "--appendonly", "no"), directory, settings);
+  }
+
+  /** The same of any program that takes its settings as redis-server does. @param program with its first arguments */
+  public static RedisServer start(List<String> program, Path directory, String... settings) {
     int port = FreePort.any();
-    List<String> command = new ArrayList<>(
-        List.of(program.toString(), "--port", Integer.toString(port), "--bind",
-            "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", directory.toString()));
+    List<String> command = new ArrayList<>(program);
+    command.addAll(
+        List.of("--port", Integer.toString(port), "--bind", "127.0.0.1", "--dir", directory.toString()));
     for (int i = 0; i < settings.length; i += 2) {
       command.addAll(List.of("--" + settings[i], settings[i + 1]));
     }

@@ -1,6 +1,7 @@
 package io.pika.tests.bench;
 
-import io.pika.testkit.redis.RedisServer;
+import io.pika.tests.bench.server.Kvrocks;
+import io.pika.tests.bench.server.Rival;
 import io.pika.tests.bench.report.Markdown;
 import io.pika.tests.bench.report.Report;
 import io.pika.tests.bench.run.Case;
@@ -30,14 +31,13 @@ final class Duel {
   }
 
   Report beside() throws IOException, InterruptedException {
-    List<String> facts = facts("fsync " + plan.against().fsync() + " against " + plan.against().redisName());
-    surroundings.err().println("starting a node and a redis-server");
+    Rival rival = plan.against();
+    List<String> facts = facts("fsync " + rival.fsync() + " against "
+        + (rival == Rival.KVROCKS ? Kvrocks.version() : rival.title()));
+    surroundings.err().println("starting a node and " + rival.title());
     try (Workplace workplace = Workplace.in(surroundings.root())) {
-      PikaServers pika = pika(workplace);
-      RedisServer redis = workplace
-          .keep(RedisServer.start(workplace.directory("redis"), plan.against().redisSettings()));
-      return compare("A node beside " + plan.against().redisName(), facts, pika.target("Pika", 1),
-          new Target("Redis", redis.port(), List.of(redis.pid())));
+      return compare("A node beside " + rival.title(), facts, pika(workplace).target("Pika", 1),
+          rival.start(workplace, memory));
     }
   }
 

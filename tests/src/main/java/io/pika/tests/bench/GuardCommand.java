@@ -5,7 +5,7 @@ import io.pika.tests.bench.report.Report;
 import io.pika.tests.bench.run.Floors;
 import io.pika.tests.bench.run.RunPlan;
 import io.pika.tests.bench.run.Workload;
-import io.pika.tests.bench.server.Durability;
+import io.pika.tests.bench.server.Rival;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ final class GuardCommand implements Callable<Integer> {
     Path file = surroundings.root().resolve("build-config/bench-floors.txt");
     Floors floors = Floors.parse(Files.readAllLines(file));
     RunPlan plan = new RunPlan(WATCHED, PIPELINES, List.of(RunPlan.USUAL_VALUE_BYTES), CONNECTIONS, KEYS,
-        Distribution.UNIFORM, Math.max(1, rounds), Duration.ofSeconds(1), WARM_UP_TURNS, Durability.NONE,
+        Distribution.UNIFORM, Math.max(1, rounds), Duration.ofSeconds(1), WARM_UP_TURNS, Rival.NONE,
         RunPlan.Pacing.FULL);
     Report found = new Duel(surroundings, plan, MEMORY).beside();
     if (!found.failures().isEmpty()) {

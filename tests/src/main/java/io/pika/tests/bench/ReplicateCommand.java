@@ -9,7 +9,7 @@ import io.pika.tests.bench.run.Lag;
 import io.pika.tests.bench.run.Measurement;
 import io.pika.tests.bench.run.RunPlan;
 import io.pika.tests.bench.run.Workload;
-import io.pika.tests.bench.server.Durability;
+import io.pika.tests.bench.server.Rival;
 import io.pika.tests.bench.server.PikaServers;
 import io.pika.tests.bench.server.RedisReplicas;
 import io.pika.tests.bench.server.Target;
@@ -62,7 +62,7 @@ final class ReplicateCommand extends MeasuringCommand {
     check(seconds >= 1 && seconds <= 3600, "--duration must be from 1 to 3600");
     check(acks.matches("[0-2]|majority"), "--acks must be 0, 1, 2 or majority");
     RunPlan plan = new RunPlan(List.of(Workload.SET), pipelines, List.of(valueBytes), connections, KEYS,
-        Distribution.UNIFORM, rounds, Duration.ofSeconds(seconds), WARM_UP, Durability.NONE,
+        Distribution.UNIFORM, rounds, Duration.ofSeconds(seconds), WARM_UP, Rival.NONE,
         RunPlan.Pacing.FULL);
     List<String> facts = new ArrayList<>(Machine.facts());
     facts.add(String.format(Locale.ROOT,

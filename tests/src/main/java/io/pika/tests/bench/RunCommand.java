@@ -6,7 +6,7 @@ import io.pika.tests.bench.report.Markdown;
 import io.pika.tests.bench.report.Report;
 import io.pika.tests.bench.run.RunPlan;
 import io.pika.tests.bench.run.Workload;
-import io.pika.tests.bench.server.Durability;
+import io.pika.tests.bench.server.Rival;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
             "  ./pika bench run                                    everything",
             "  ./pika bench run --commands set,get --pipelines 16 --value 100,4096",
             "  ./pika bench run --against always --commands set    every write on the disk before it is answered",
+            "  ./pika bench run --quick --against kvrocks          beside another database on RocksDB",
             "  ./pika bench run --quick --rate half                latency when there is time to spare",
             "  ./pika bench run --quick --through other            what the way through another node costs",
             "  ./pika bench run --commands set --pipelines 16 --rounds 1 --duration 600s"})
@@ -63,8 +64,9 @@ final class RunCommand extends MeasuringCommand {
   @Option(names = "--warm-up", paramLabel = "N", description = "Seconds of load with each command before it is measured, at most: it ends when the server gets no faster. Default: 30, or 15"
       + " with --quick.") private @Nullable Integer warmUp;
 
-  @Option(names = "--against", paramLabel = "MODE", defaultValue = "none", description = "What redis-server keeps on disk: ${COMPLETION-CANDIDATES}. The node's fsync is always against always, else everysec."
-      + " Default: ${DEFAULT-VALUE}.") private Durability against = Durability.NONE;
+  @Option(names = "--against", paramLabel = "MODE", defaultValue = "none", description = "none, everysec or always: what redis-server keeps on disk. kvrocks: the Kvrocks on the PATH in its place."
+      + " The node's fsync is always against always, else everysec."
+      + " Default: ${DEFAULT-VALUE}.") private Rival against = Rival.NONE;
 
   @Option(names = "--memory", paramLabel = "MB", defaultValue = "4096", description = "What the node is given. With the default all data of this benchmark fits into it, as redis-server has it in memory."
       + " Default: ${DEFAULT-VALUE}.") private int memory;

@@ -1,7 +1,7 @@
 package io.pika.tests.bench.run;
 
 import io.pika.tests.bench.load.Distribution;
-import io.pika.tests.bench.server.Durability;
+import io.pika.tests.bench.server.Rival;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record RunPlan(List<Workload> workloads, List<Integer> pipelines, List<Integer> valueSizes,
     int connections,
-    int keys, Distribution distribution, int rounds, Duration turn, int warmUpTurns, Durability against,
+    int keys, Distribution distribution, int rounds, Duration turn, int warmUpTurns, Rival against,
     Pacing pacing) {
   public static final int USUAL_VALUE_BYTES = 100;
   static final Duration WARM_UP_TURN = Duration.ofSeconds(1);

@@ -3,7 +3,7 @@ package io.pika.tests.bench.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.tests.bench.load.Distribution;
-import io.pika.tests.bench.server.Durability;
+import io.pika.tests.bench.server.Rival;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,6 +39,6 @@ class WorkloadTest {
   private static RunPlan plan(List<Workload> workloads, List<Integer> sizes, int keys) {
     return new RunPlan(workloads, List.of(1, 16), sizes, 50, keys, Distribution.UNIFORM, 5,
         Duration.ofSeconds(1), 3,
-        Durability.NONE, RunPlan.Pacing.FULL);
+        Rival.NONE, RunPlan.Pacing.FULL);
   }
 }
