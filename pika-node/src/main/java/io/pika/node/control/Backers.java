@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Has other nodes {@linkplain Backing back} this one while the manager does not answer, so that its lease lasts as long as the manager
- * has granted it. One thread, which sleeps as long as the manager answers.
+ * has granted it. One thread, which sleeps as long as the manager answers, or no table has followers.
  */
 public final class Backers implements AutoCloseable {
   /** One answer is enough; the next ones are asked in the next round. */
@@ -44,11 +44,13 @@ public final class Backers implements AutoCloseable {
     try {
       while (true) {
         long backedMs = lease.backedMs();
-        if (lease.wantsBacking()) {
+        boolean isNeeded = !topology.replicatedTables().isEmpty();
+        if (isNeeded && lease.wantsBacking()) {
           ask(Math.max(SHORTEST_PAUSE_MS, backedMs / 2));
         }
         TimeUnit.MILLISECONDS
-            .sleep(Math.max(SHORTEST_PAUSE_MS, Math.max(lease.backedForMs(), backedMs / ROUNDS)));
+            .sleep(Math.max(SHORTEST_PAUSE_MS,
+                Math.max(lease.backedForMs(), backedMs / (isNeeded ? ROUNDS : 2))));
       }
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();

@@ -86,6 +86,7 @@ public final class ControlPlane implements AutoCloseable {
     }
     CountDownLatch first = new CountDownLatch(1);
     topology.listen(change -> first.countDown());
+    topology.listen(change -> membership.wake());
     topology.listen(sweeper);
     topology.listen(slotSweeper);
     sweeper.start();
@@ -163,6 +164,11 @@ public final class ControlPlane implements AutoCloseable {
     @Override
     public List<SlotsAsked> letGo() {
       return promises.leaderless(topology, identity.identity().nodeId());
+    }
+
+    @Override
+    public boolean hasFollowers() {
+      return !topology.replicatedTables().isEmpty();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.pika.node.control;
 
+import java.util.concurrent.Semaphore;
 import io.pika.core.rpc.CompareOrder;
 import io.pika.core.rpc.HeartbeatReply;
 import io.pika.core.rpc.HeartbeatRequest;
@@ -43,6 +44,9 @@ public final class Membership implements AutoCloseable {
 
     /** Slots that nobody serves, since the node has let go of them and knows no other leader yet. */
     List<SlotsAsked> letGo();
+
+    /** Whether any table of the cluster has. */
+    boolean hasFollowers();
   }
 
   private final ManagerClient manager;
@@ -53,7 +57,11 @@ public final class Membership implements AutoCloseable {
   private final long startedAtMs;
   private final LongSupplier nanoTime;
   private final CountDownLatch stop = new CountDownLatch(1);
+  private final HeartbeatPace pace = new HeartbeatPace();
+  private final Semaphore news = new Semaphore(0);
   private volatile int heartbeatMs = 1_000;
+  /** Until the next heartbeat, after one that was answered. */
+  private volatile long pauseMs = heartbeatMs;
   private volatile boolean registered;
   private volatile long announcedVersion;
   private volatile Consumer<Map<Integer, Long>> comparing = orders -> {};
@@ -87,6 +95,7 @@ public final class Membership implements AutoCloseable {
         .build());
     keep(identity, reply);
     heartbeatMs = Math.max(10, reply.getHeartbeatMs());
+    pauseMs = heartbeatMs;
     lease.registeredAt(reply.getTopologyVersion());
     lease.extend(sentAt, reply.getLeaseMs(), reply.getBackedMs());
     registered = true;
@@ -130,18 +139,31 @@ public final class Membership implements AutoCloseable {
     return announcedVersion;
   }
 
+  /** Whether it leaves heartbeats out, see {@link HeartbeatPace}. */
+  boolean isResting() {
+    return pauseMs > heartbeatMs && trouble == null;
+  }
+
   /** Why heartbeats do not get through, or null when they do. */
   public @Nullable String trouble() {
     return trouble;
   }
 
+  /** The topology has changed: a node that rests says at once that it has heard. Any thread. */
+  void wake() {
+    news.release();
+  }
+
   private void run() {
     long retryMs = RETRY_FIRST_MS;
     try {
-      while (true) {
+      while (stop.getCount() > 0) {
+        news.drainPermits();
         boolean answered = registered ? beat() : tryToRegister();
         retryMs = answered ? RETRY_FIRST_MS : Math.min(retryMs * 2, RETRY_LONGEST_MS);
-        if (stop.await(answered ? heartbeatMs : Math.min(retryMs, registered ? heartbeatMs : retryMs),
+        if (isResting()) {
+          boolean _ = news.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
+        } else if (stop.await(answered ? heartbeatMs : Math.min(retryMs, registered ? heartbeatMs : retryMs),
             TimeUnit.MILLISECONDS)) {
           return;
         }
@@ -168,10 +190,13 @@ public final class Membership implements AutoCloseable {
   private boolean beat() {
     long sentAt = nanoTime.getAsLong();
     try {
-      HeartbeatReply reply = manager.heartbeat(heartbeat(),
+      HeartbeatRequest sent = heartbeat();
+      HeartbeatReply reply = manager.heartbeat(sent,
           Duration.ofMillis(Math.max(SHORTEST_PATIENCE_MS, 2L * heartbeatMs)));
       lease.extend(sentAt, reply.getLeaseMs(), reply.getBackedMs());
       announcedVersion = reply.getTopologyVersion();
+      pauseMs = pace.after(sent, heartbeatMs, reply.getLeaseMs(),
+          !facts.hasFollowers() && announcedVersion == sent.getAppliedVersion());
       comparing.accept(reply.getCompareList().stream()
           .collect(Collectors.toMap(CompareOrder::getTable, CompareOrder::getNumber)));
       if (trouble != null) {

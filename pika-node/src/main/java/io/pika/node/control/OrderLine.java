@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
 final class OrderLine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OrderLine.class);
   private static final long TICK_MS = 500;
+  private static final long RESTING_TICK_MS = 2_000;
   private static final long ANSWER_MS = 2_000;
   private static final long FIRST_PAUSE_MS = 50;
   private static final long LONGEST_PAUSE_MS = 1_000;
@@ -117,7 +118,7 @@ final class OrderLine implements AutoCloseable {
       while (!stopped && address.equals(manager.address())) {
         Order order;
         try {
-          order = line.read(TICK_MS, TimeUnit.MILLISECONDS);
+          order = line.read(membership.isResting() ? RESTING_TICK_MS : TICK_MS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException quiet) {
           continue;
         }

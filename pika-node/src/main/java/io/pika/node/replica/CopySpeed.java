@@ -10,6 +10,9 @@ import java.util.function.Supplier;
 
 /** How fast copies go from here and to here: as fast as the operator allows and clients bear. Any thread. */
 final class CopySpeed {
+  /** Taken as one while there are neither copies nor requests. */
+  private static final int IDLE_STEPS = 4;
+
   private final CopyRate given = new CopyRate(0, System::nanoTime);
   private final CopyRate taken = new CopyRate(0, System::nanoTime);
   private final CopyThrottle throttle = new CopyThrottle();
@@ -30,16 +33,25 @@ final class CopySpeed {
 
   /** Looks from now on. @param copied bytes of slots, to here and from here, since the start */
   void start(PeerTimer timer, LongSupplier copied, Supplier<CopyThrottle.Requests> requests) {
-    timer.after(CopyThrottle.STEP_MS, () -> {
-      if (look(copied.getAsLong(), requests.get())) {
-        start(timer, copied, requests);
+    lookAfter(1, timer, copied, requests);
+  }
+
+  private void lookAfter(int steps, PeerTimer timer, LongSupplier copied,
+      Supplier<CopyThrottle.Requests> requests) {
+    timer.after(steps * CopyThrottle.STEP_MS, () -> {
+      long bytes = copied.getAsLong();
+      CopyThrottle.Requests seen = requests.get();
+      boolean wasIdle = bytes == copiedBefore && seen.answered() == 0;
+      if (look(bytes, seen, steps)) {
+        lookAfter(wasIdle ? IDLE_STEPS : 1, timer, copied, requests);
       }
     });
   }
 
-  private synchronized boolean look(long copied, CopyThrottle.Requests requests) {
+  private synchronized boolean look(long copied, CopyThrottle.Requests requests, int steps) {
     if (!mayCost.isZero()) {
-      throttle.step(copied - copiedBefore, requests, TimeUnit.NANOSECONDS.toMicros(mayCost.toNanos()));
+      throttle.step((copied - copiedBefore) / steps, requests,
+          TimeUnit.NANOSECONDS.toMicros(mayCost.toNanos()));
     }
     copiedBefore = copied;
     apply();

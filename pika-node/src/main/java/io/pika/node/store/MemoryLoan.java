@@ -10,6 +10,8 @@ import java.util.function.LongSupplier;
  */
 public final class MemoryLoan {
   private static final long LOOK_MS = 250;
+  /** While the read tier is far from using it. */
+  private static final long UNUSED_LOOK_MS = 2_000;
   /** Of the memory, so much may be in use before anything is given back. */
   private static final int USUALLY_USED = 8;
 
@@ -33,6 +35,6 @@ public final class MemoryLoan {
 
   public void start() {
     reads.keepLent(bytes - bytes / USUALLY_USED - used.getAsLong());
-    timer.after(LOOK_MS, this::start);
+    timer.after(reads.mayNeedLoan() ? LOOK_MS : UNUSED_LOOK_MS, this::start);
   }
 }

@@ -33,7 +33,7 @@ final class ReadTier implements AutoCloseable {
   private final long lentBytes;
   private ReadTierStats ended = ReadTierStats.NONE;
   private final AtomicLong lives = new AtomicLong();
-  /** Written by {@link Prefetch} and {@link #readAhead}, so that no compiler leaves out what it reads. */
+  /** Written by {@link LookAhead} and {@link #readAhead}, so that no compiler leaves out what it reads. */
   long seenAhead;
 
   /**
@@ -73,6 +73,12 @@ final class ReadTier implements AutoCloseable {
         grown = true;
       }
     }
+  }
+
+  /** False: it has next to nothing. Hashes spread keys evenly, so one segment stands for all. */
+  boolean mayNeedLoan() {
+    ReadSegment[] now = segments;
+    return now[0].stats().usedBytes() * now.length > ownBytes / 8;
   }
 
   /** Those who still have the one before find it closed, and come again. */

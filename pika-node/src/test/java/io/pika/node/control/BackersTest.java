@@ -1,5 +1,8 @@
 package io.pika.node.control;
 
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.TableState;
+import io.pika.core.model.Table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +36,9 @@ class BackersTest {
 
   BackersTest() {
     topology.apply(new TopologyChange(1, false,
-        IntStream.rangeClosed(1, 6).mapToObj(id -> new NodeInfo(id, "host", 1, 2, 3, "")).toList(), List.of(),
+        IntStream.rangeClosed(1, 6).mapToObj(id -> new NodeInfo(id, "host", 1, 2, 3, "")).toList(),
+        List.of(new Table(0, "t", 1, TableState.READY, false, "",
+            List.of(new SlotRange(0, 0, 1, 1, List.of(1, 2))))),
         List.of(), List.of()));
   }
 
