@@ -23,6 +23,9 @@ public interface Disk {
    */
   boolean reserve(Path path, long bytes) throws IOException;
 
+  /** Nobody is likely to read the file, if it is still there: it need not stay in memory. */
+  void evict(Path path);
+
   void delete(Path path) throws IOException;
 
   /** Replaces what has the new name, atomically. */

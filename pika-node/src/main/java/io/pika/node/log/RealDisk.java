@@ -38,7 +38,7 @@ public final class RealDisk implements Disk {
   @Override
   public boolean reserve(Path path, long bytes) throws IOException {
     Files.createFile(path);
-    if (Preallocation.reserve(path, 0, bytes)) {
+    if (FileHints.reserve(path, 0, bytes)) {
       takePages(path, bytes);
       return true;
     }
@@ -56,6 +56,11 @@ public final class RealDisk implements Disk {
         file.readFully(zeros, 0, (int) Math.min(left, zeros.length));
       }
     }
+  }
+
+  @Override
+  public void evict(Path path) {
+    FileHints.evict(path);
   }
 
   @Override
@@ -126,7 +131,7 @@ public final class RealDisk implements Disk {
     public void write(long at, ByteBuffer from) throws IOException {
       if (at >= room) {
         long next = (at / ROOM_BYTES + 1) * ROOM_BYTES;
-        room = Preallocation.reserve(path, at, next - at) ? next : Long.MAX_VALUE;
+        room = FileHints.reserve(path, at, next - at) ? next : Long.MAX_VALUE;
       }
       long to = at;
       int limit = from.limit();

@@ -1,5 +1,7 @@
 package io.pika.node.log;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,12 +21,16 @@ final class SegmentFiles {
   static final String SPARE = "spare";
   /** Smaller segments are not worth a thread. */
   static final long LEAST_BYTES = 1 << 20;
+  /** So many of the newest stay in the system's memory, for followers. The pages of older ones are of more use to RocksDB and the next spare. */
+  static final int CACHED = 6;
   private static final Duration LAST_WAIT = Duration.ofSeconds(5);
 
   private final Disk disk;
   private final Path directory;
   private final UUID storeId;
   private final long segmentBytes;
+  /** Those that were made here and not evicted, the oldest first. */
+  private final Queue<Path> cached = new ConcurrentLinkedQueue<>();
   /** Null: no spare has been asked for since the last one. */
   private @Nullable Thread reserving;
   /** Written by that thread, read when it has ended. */
@@ -46,6 +52,9 @@ final class SegmentFiles {
   }
 
   private void reserve() {
+    while (cached.size() > CACHED) {
+      disk.evict(cached.remove());
+    }
     try {
       // What an earlier process has left may not be empty.
       disk.delete(directory.resolve(SPARE));
@@ -67,6 +76,9 @@ final class SegmentFiles {
       file.write(0, new SegmentHeader(SegmentHeader.FORMAT_VERSION, storeId, start).encode());
       Segment segment = new Segment(start, path, file, false);
       segment.hasPages = wasSpare;
+      if (segmentBytes >= LEAST_BYTES) {
+        cached.add(path);
+      }
       return segment;
     } catch (IOException e) {
       file.close();

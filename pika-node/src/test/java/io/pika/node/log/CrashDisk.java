@@ -1,5 +1,6 @@
 package io.pika.node.log;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.random.RandomGenerator;
  * as before.
  */
 public final class CrashDisk implements Disk {
+  final List<Path> evicted = new CopyOnWriteArrayList<>();
   private static final int SECTOR = 64;
 
   private final TreeMap<Path, Content> files = new TreeMap<>();
@@ -153,6 +155,11 @@ public final class CrashDisk implements Disk {
   public synchronized File open(Path path) {
     openFiles++;
     return new OpenFile(files.computeIfAbsent(path, key -> new Content()));
+  }
+
+  @Override
+  public void evict(Path path) {
+    evicted.add(path);
   }
 
   @Override

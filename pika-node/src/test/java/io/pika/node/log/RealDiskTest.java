@@ -19,7 +19,7 @@ final class RealDiskTest {
   @Test
   void takesRoomAheadOfWhatIsWritten() throws IOException, InterruptedException {
     Path probe = Files.createFile(directory.resolve("probe"));
-    assumeThat(Preallocation.reserve(probe, 0, MB)).as("this file system can").isTrue();
+    assumeThat(FileHints.reserve(probe, 0, MB)).as("this file system can").isTrue();
     Path path = directory.resolve("log");
     try (Disk.File file = new RealDisk().open(path)) {
       file.write(0, ByteBuffer.allocate(MB));

@@ -1,5 +1,7 @@
 package io.pika.node.log;
 
+import java.util.ArrayList;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -41,6 +43,19 @@ class SegmentFilesTest {
     assertThat(Files.readAllBytes(spare())).isEqualTo(new byte[full]);
     assertThat(next(files)).hasSize(full);
     assertThat(spare()).doesNotExist();
+  }
+
+  @Test
+  void allButTheNewestSegmentsLeaveTheMemory() throws IOException {
+    CrashDisk disk = new CrashDisk();
+    SegmentFiles files = new SegmentFiles(disk, directory, new UUID(1, 2), SegmentFiles.LEAST_BYTES);
+    List<Path> made = new ArrayList<>();
+    for (int start = 0; start < SegmentFiles.CACHED + 2; start++) {
+      made.add(files.create(start).path);
+      files.filled(SegmentFiles.LEAST_BYTES);
+      files.awaitSpare();
+    }
+    assertThat(disk.evicted).isEqualTo(made.subList(0, 2));
   }
 
   @Test

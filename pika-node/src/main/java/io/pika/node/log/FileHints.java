@@ -10,17 +10,15 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Takes room on the disk for a file before it is written. Else the file system looks for some when the pages go to the disk, and
- * whoever writes to the file meanwhile waits: up to 200 ms were seen where others write much. The JDK has nothing for it.
- */
-final class Preallocation {
-  private static final Logger LOG = LoggerFactory.getLogger(Preallocation.class);
+/** What Linux can be told about a file, and the JDK has nothing for. Nothing depends on it. */
+final class FileHints {
+  private static final Logger LOG = LoggerFactory.getLogger(FileHints.class);
   private static final int O_WRONLY = 1;
   private static final int FALLOC_FL_KEEP_SIZE = 1;
+  private static final int POSIX_FADV_DONTNEED = 4;
   private static final boolean LINUX = "Linux".equals(System.getProperty("os.name"));
 
-  private Preallocation() {}
+  private FileHints() {}
 
   /** Looked up when it is needed first, which takes a moment. */
   private static final class Native {
@@ -28,6 +26,8 @@ final class Preallocation {
         FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT));
     static final MethodHandle FALLOCATE = find("fallocate", FunctionDescriptor.of(ValueLayout.JAVA_INT,
         ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG));
+    static final MethodHandle FADVISE = find("posix_fadvise", FunctionDescriptor.of(ValueLayout.JAVA_INT,
+        ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT));
     static final MethodHandle CLOSE = find("close",
         FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
@@ -37,8 +37,28 @@ final class Preallocation {
     }
   }
 
-  /** The file's size stays as it is. False: there is no room, or the file system or this system has no such thing. */
+  /** Returns 0 if it has worked. */
+  private interface Call {
+    int on(int descriptor) throws Throwable;
+  }
+
+  /**
+   * Takes room on the disk before it is written. Else the file system looks for some when the pages go to the disk, and whoever writes to the
+   * file meanwhile waits: up to 200 ms were seen where others write much. The file's size stays as it is.
+   *
+   * @return false: there is no room, or the file system or this system has no such thing
+   */
   static boolean reserve(Path file, long from, long bytes) {
+    return tell(file,
+        descriptor -> (int) Native.FALLOCATE.invokeExact(descriptor, FALLOC_FL_KEEP_SIZE, from, bytes));
+  }
+
+  /** Its pages that are on the disk leave the memory. */
+  static void evict(Path file) {
+    tell(file, descriptor -> (int) Native.FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_DONTNEED));
+  }
+
+  private static boolean tell(Path file, Call call) {
     if (!LINUX) {
       return false;
     }
@@ -48,11 +68,11 @@ final class Preallocation {
       if (descriptor < 0) {
         return false;
       }
-      int failed = (int) Native.FALLOCATE.invokeExact(descriptor, FALLOC_FL_KEEP_SIZE, from, bytes);
+      int failed = call.on(descriptor);
       int _ = (int) Native.CLOSE.invokeExact(descriptor);
       return failed == 0;
     } catch (Throwable e) {
-      LOG.info("No room is taken for the log before it is written: {}", e.toString());
+      LOG.info("The system takes no hints about the files of the log: {}", e.toString());
       return false;
     }
   }
