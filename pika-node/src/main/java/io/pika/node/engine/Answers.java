@@ -1,5 +1,6 @@
 package io.pika.node.engine;
 
+import java.util.Arrays;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Announcement;
 import io.pika.node.store.Store;
@@ -71,6 +72,21 @@ final class Answers {
       }
       executed.served().forEach(waiter -> answer(waiter.task, Parking.reply(waiter), unknown, led));
     });
+  }
+
+  /** See {@link StreakExecutor#whenSafe}. No follower needs to have what a streak did. */
+  void whenSafe(Streak streak, Consumer<Reply.@Nullable Err> then) {
+    store.log().whenSafe(streak.position, failure -> {
+      if (failure != null) {
+        then.accept(SlotExecutor.misconf(failure));
+      } else {
+        then.accept(leadership.holds(streak.lease) || !needsLease(streak) ? null : SlotExecutor.NO_LEASE);
+      }
+    });
+  }
+
+  private boolean needsLease(Streak streak) {
+    return Arrays.stream(streak.slots).anyMatch(slot -> leadership.needsLease(streak.table(), slot));
   }
 
   /** What followers need not have is told at once, whoever shares a batch with it. */

@@ -35,8 +35,6 @@ final class Execution {
    */
   private static final long EFFECT_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 64L << 20,
       256L << 20);
-  /** What a record takes beside what the request says. */
-  private static final int RECORD_BYTES = 64;
   private static final Reply.Err CHANGES_TOO_MUCH = Reply.error(
       "ERR this command changes more than " + EFFECT_BYTES + " bytes; nothing was changed");
 
@@ -109,7 +107,7 @@ final class Execution {
     boolean done = false;
     try {
       batch.bound(steps);
-      batch.expect(expectedBytes(tasks));
+      batch.expect(tasks.size(), requestBytes(tasks));
       ColdKeys cold = prefetch(tasks, refused, batch);
       if (cold != null && !tasks.getFirst().waits()) {
         return Executed.nothing(cold);
@@ -171,10 +169,10 @@ final class Execution {
     }
   }
 
-  private static long expectedBytes(List<SlotTask> tasks) {
+  private static long requestBytes(List<SlotTask> tasks) {
     long bytes = 0;
     for (SlotTask task : tasks) {
-      bytes += RECORD_BYTES + task.request().rawLength();
+      bytes += task.request().rawLength();
     }
     return bytes;
   }

@@ -1,5 +1,6 @@
 package io.pika.node.engine;
 
+import io.pika.proxy.protocol.StreakRequests;
 import io.pika.core.bytes.Bytes;
 import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.Reply;
@@ -59,8 +60,7 @@ public final class HotKeys {
   }
 
   private static final class Cell {
-    final int table;
-    final int slot;
+    final Slot slot;
     final int hash;
     final int nameBytes;
     final byte[] name;
@@ -69,17 +69,16 @@ public final class HotKeys {
     /** What the cell had been given for others. */
     double inherited;
 
-    Cell(SlotTask task, int hash, byte[] name, double inherited) {
-      this.table = task.table();
-      this.slot = task.slot();
+    Cell(Slot slot, int hash, byte[] name, double inherited) {
+      this.slot = slot;
       this.hash = hash;
       this.nameBytes = name.length;
       this.name = name.length > NAME_BYTES ? Arrays.copyOf(name, NAME_BYTES) : name;
       this.inherited = inherited;
     }
 
-    boolean isOf(SlotTask task, int otherHash, byte[] other) {
-      return hash == otherHash && table == task.table() && slot == task.slot() && nameBytes == other.length
+    boolean isOf(Slot otherSlot, int otherHash, byte[] other) {
+      return hash == otherHash && slot.equals(otherSlot) && nameBytes == other.length
           && Arrays.equals(name, 0, name.length, other, 0, name.length);
     }
 
@@ -115,6 +114,16 @@ public final class HotKeys {
     }
   }
 
+  /** The same of the commands of a streak that have run. */
+  void saw(Streak streak, StreakRequests requests) {
+    for (int at = random.applyAsInt(ONE_IN); at < streak.size(); at += ONE_IN) {
+      int request = streak.from + at;
+      count(new Slot(streak.table(), streak.slots[at]),
+          Arrays.copyOfRange(requests.bytes(), requests.keyFrom(request), requests.keyTo(request)), 1,
+          requests.command(request).spec().mayWrite());
+    }
+  }
+
   /** One key stands for all of the request's, and one command for all of a transaction's. */
   private void look(SlotTask task) {
     Request request = task.request();
@@ -126,18 +135,18 @@ public final class HotKeys {
     int[] keys = KeyFinder.keyPositions(request);
     if (keys.length > 0) {
       byte[] name = request.arg(keys[random.applyAsInt(keys.length)]);
-      count(task, name, stands * keys.length, request.mayWrite());
+      count(Slot.of(task), name, stands * keys.length, request.mayWrite());
     }
   }
 
-  private void count(SlotTask task, byte[] name, int times, boolean writes) {
-    int hash = 31 * (31 * Arrays.hashCode(name) + task.table()) + task.slot();
+  private void count(Slot slot, byte[] name, int times, boolean writes) {
+    int hash = 31 * (31 * Arrays.hashCode(name) + slot.table()) + slot.slot();
     if (!lock.tryLock()) {
       return;
     }
     try {
       double weight = times * weightNow();
-      Cell cell = cell(task, hash, name);
+      Cell cell = cell(slot, hash, name);
       if (writes) {
         cell.writes += weight;
       } else {
@@ -148,13 +157,13 @@ public final class HotKeys {
     }
   }
 
-  private Cell cell(SlotTask task, int hash, byte[] name) {
+  private Cell cell(Slot slot, int hash, byte[] name) {
     int first = Math.floorMod(hash * 0x9E3779B9, GROUPS) * WAYS;
     int least = first;
     double leastWeight = Double.MAX_VALUE;
     for (int i = first; i < first + WAYS; i++) {
       Cell cell = cells[i];
-      if (cell != null && cell.isOf(task, hash, name)) {
+      if (cell != null && cell.isOf(slot, hash, name)) {
         return cell;
       }
       double weight = cell == null ? 0 : cell.weight();
@@ -163,7 +172,7 @@ public final class HotKeys {
         leastWeight = weight;
       }
     }
-    Cell made = new Cell(task, hash, name, leastWeight);
+    Cell made = new Cell(slot, hash, name, leastWeight);
     cells[least] = made;
     return made;
   }
@@ -195,7 +204,7 @@ public final class HotKeys {
 
   /** Of one table. */
   public List<HotKey> hottest(int table, int most) {
-    return hottest(cell -> cell.table == table, most);
+    return hottest(cell -> cell.slot.table() == table, most);
   }
 
   private List<HotKey> hottest(Predicate<Cell> wanted, int most) {
@@ -208,7 +217,7 @@ public final class HotKeys {
       double perSecond = ONE_IN / (known * weightNow());
       for (Cell cell : cells) {
         if (cell != null && wanted.test(cell)) {
-          all.add(new HotKey(cell.table, cell.slot, Bytes.of(cell.name), cell.nameBytes,
+          all.add(new HotKey(cell.slot.table(), cell.slot.slot(), Bytes.of(cell.name), cell.nameBytes,
               cell.reads * perSecond, cell.writes * perSecond));
         }
       }

@@ -144,6 +144,12 @@ final class Parking {
     return shares.count();
   }
 
+  /** Under the slot's lock. */
+  boolean hasWaiters(int table, int slot) {
+    Places own = places.isEmpty() ? null : places.get(new Place(table, slot));
+    return own != null && !own.byTicket.isEmpty();
+  }
+
   Turn turn() {
     return new Turn();
   }

@@ -102,6 +102,20 @@ public final class SlotExecutor {
     return leadership;
   }
 
+  Gates gates() {
+    return gates;
+  }
+
+  WriteRoom room() {
+    return room;
+  }
+
+  /** Under the slot's lock: whether it is led here at this epoch, nobody waits in it, and its replies wait for no follower. */
+  boolean needsNothingMore(int table, int slot, long epoch) {
+    return leadership.check(table, slot, epoch) == Verdict.LEADS && !parking.hasWaiters(table, slot)
+        && !(followers.areAsked() && followers.mustHave(table, slot, Long.MAX_VALUE));
+  }
+
   /** For what is no command's batch. */
   public OneSlot oneSlot() {
     return oneSlot;
@@ -432,25 +446,12 @@ public final class SlotExecutor {
     return Reply.error("MISCONF Errors writing to the log: " + failure.getMessage());
   }
 
-  /** Ascending, each once: sorted by a bit for each stripe. */
   private int[] stripes(List<SlotTask> tasks) {
-    long[] bits = new long[StripedLocks.STRIPES / Long.SIZE];
+    StripeSet stripes = new StripeSet();
     for (SlotTask task : tasks) {
-      int stripe = stripe(task);
-      bits[stripe / Long.SIZE] |= 1L << stripe;
+      stripes.add(stripe(task));
     }
-    int count = 0;
-    for (long word : bits) {
-      count += Long.bitCount(word);
-    }
-    int[] stripes = new int[count];
-    int next = 0;
-    for (int i = 0; i < bits.length; i++) {
-      for (long rest = bits[i]; rest != 0; rest &= rest - 1) {
-        stripes[next++] = i * Long.SIZE + Long.numberOfTrailingZeros(rest);
-      }
-    }
-    return stripes;
+    return stripes.ascending();
   }
 
   private int stripe(SlotTask task) {

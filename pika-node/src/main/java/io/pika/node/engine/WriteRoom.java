@@ -17,6 +17,11 @@ final class WriteRoom {
     this.store = store;
   }
 
+  /** Whether a write need neither wait nor be refused. */
+  boolean isThere() {
+    return !store.room().isWorthWaiting() && refusal() == null;
+  }
+
   boolean mustBeAwaited(List<SlotTask> tasks) {
     return store.room().isWorthWaiting() && mayWrite(tasks);
   }

@@ -32,6 +32,10 @@ public final class KeyEvents {
     classes = now;
   }
 
+  public boolean areOn() {
+    return classes.isOn();
+  }
+
   /** The same command, whose changes are told of. */
   public KeyHandler observed(KeyHandler handler) {
     return (args, keys) -> {

@@ -88,8 +88,16 @@ public final class RecordBuffer {
   }
 
   public void put(byte[] key, byte[] value) {
-    room(9L + key.length + value.length);
-    bytes.put(PUT).putInt(key.length).put(key).putInt(value.length).put(value);
+    put(key, 0, key.length, value, 0, value.length);
+  }
+
+  /** The same of ranges of arrays. */
+  public void put(byte[] key, int keyFrom, int keyTo, byte[] value, int valueFrom, int valueTo) {
+    int keyLength = keyTo - keyFrom;
+    int valueLength = valueTo - valueFrom;
+    room(9L + keyLength + valueLength);
+    bytes.put(PUT).putInt(keyLength).put(key, keyFrom, keyLength).putInt(valueLength).put(value, valueFrom,
+        valueLength);
   }
 
   public void delete(byte[] key) {

@@ -1,7 +1,6 @@
 package io.pika.node.server;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -15,9 +14,7 @@ import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.ProtocolException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
-import io.pika.proxy.protocol.RequestCumulator;
 import io.pika.proxy.protocol.RequestLimits;
-import io.pika.proxy.protocol.RequestParser;
 import io.pika.proxy.protocol.SubCommand;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,8 +35,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   /** Requests under way at which reading stops. */
   private static final int MAX_PENDING = 2_048;
   private static final long PAUSE_CHECK_MS = 20;
-  /** Up to here a buffer's length is what counts, beyond it all of what was reserved for it. */
-  private static final int SMALL_INPUT = 64 << 10;
   /** What a client may send while it waits. */
   private static final int WAITING_INPUT = 1 << 20;
   private static final String NO_MEMORY = "ERR this node holds too many bytes of requests (maxmemory-clients)";
@@ -52,7 +47,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private final ReplyQueue replies;
   private final OutputWatch outputWatch;
   private final MessageQueue messages = new MessageQueue();
-  private final RequestParser parser;
+  private final ClientInput input = new ClientInput();
+  private final ClientStreaks streaks;
   private final CommandBatch batch;
   private final Tally tally;
   /** A command that may be waiting at its slot's leader; null: none is. */
@@ -60,9 +56,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private final Topology topology;
   /** The session's table as the commands in the batch know it. */
   private @Nullable Table batchTable;
-  private ByteBuf input = Unpooled.EMPTY_BUFFER;
-  /** A request that was read and cannot be dispatched yet. */
-  private @Nullable Request held;
   /** Until everything under way has been answered: a command that later ones must not overtake. */
   private boolean barrier;
   /** The session's table is paused; looked at again by a scheduled {@link #resume}. */
@@ -94,7 +87,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     this.session = new Session(Addresses.isLoopback(channel.remoteAddress()));
     this.replies = new ReplyQueue(channel, session, this);
     this.outputWatch = new OutputWatch(server, this, replies::isFetchHeldUp);
-    this.parser = new RequestParser(server.limits().request());
+    this.streaks = new ClientStreaks(server, this, input);
     this.batch = batch;
     this.tally = new Tally(server.statistics(), server.nanoTime());
     batch.serve(replies::newestRequest, this::back);
@@ -121,9 +114,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     server.statistics().bytesIn.add(read.readableBytes());
     lastActiveNanos = server.nanoTime().getAsLong();
     try {
-      input = RequestCumulator.DOUBLING.cumulate(context.alloc(), input, read);
+      input.add(context.alloc(), read);
     } catch (OutOfMemoryError full) {
-      // Netty's own bound of memory outside the heap, not the machine's.
       LOG.warn("disconnecting client {}: no memory for its request: {}", address(), full.getMessage());
       read.release(read.refCnt());
       refuse(NO_MEMORY);
@@ -132,7 +124,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     // What was published before these requests came leaves before their replies.
     writeMessages();
     replies.beginTurn();
-    process();
+    if (streaks.isDue() || !stopped && replies.isEmpty() && streaks.await()) {
+      stopped = true;
+    } else {
+      process();
+    }
     account();
   }
 
@@ -208,6 +204,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     resume();
   }
 
+  /** Dispatches what was left lying for streaks, and is not taken by them. */
+  void afterStreaks() {
+    if (streaks.isDue()) {
+      process();
+    }
+  }
+
   void endTurn() {
     if (replies.hasRoomFor(batch.firstRequest())) {
       batch.run();
@@ -227,7 +230,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     account();
     // Who waits may go away, which only reading tells.
     boolean waits = waiting != null || batch.isAway();
-    boolean wanted = !inputEnded && (ending || !stopped || waits && input.readableBytes() < WAITING_INPUT);
+    boolean wanted = !inputEnded
+        && (ending || !stopped || waits && input.unread().readableBytes() < WAITING_INPUT);
     if (channel.config().isAutoRead() != wanted) {
       channel.config().setAutoRead(wanted);
     }
@@ -245,19 +249,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   /** Dispatches what has been read, until there is no whole request any more or reason to stop. */
   private void process() {
     stopped = true;
-    parser.limits(
+    streaks.giveUp();
+    input.limits(
         server.dispatcher().admits(session) ? server.limits().request() : RequestLimits.UNAUTHENTICATED);
     Dispatcher.Next next = Dispatcher.Next.GO_ON;
     try {
       while (!ending && mayGoOn() && !batch.isHeldUp()) {
         barrier = false;
-        Request request = held == null ? parser.next(input) : held;
-        held = null;
+        Request request = input.next();
         if (request == null) {
           stopped = false;
-          if (!input.isReadable()) {
-            dropInput();
-          }
           if (inputEnded) {
             end();
           }
@@ -288,12 +289,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         yield false;
       }
       case WHEN_ALL_ANSWERED -> {
-        held = request;
+        input.hold(request);
         barrier = true;
         yield false;
       }
       case WHEN_NOT_PAUSED -> {
-        held = request;
+        input.hold(request);
         paused = true;
         scheduleResume(PAUSE_CHECK_MS);
         yield false;
@@ -421,7 +422,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   /** No more requests; what is under way is answered, then the connection closes. */
   private void end() {
     ending = true;
-    dropInput();
+    input.drop();
   }
 
   /** Closes now; nothing more is sent. Any thread. */
@@ -446,8 +447,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     if (!channel.isOpen()) {
       return;
     }
-    long now = (input.readableBytes() > SMALL_INPUT ? input.capacity() : input.readableBytes())
-        + pendingBytes + session.channels().bytes() + session.transactionBytes();
+    long now = input.size() + pendingBytes + session.channels().bytes() + session.transactionBytes();
     inputBytes = now;
     boolean fits = server.inputBudget().change(accounted, now);
     accounted = now;
@@ -464,7 +464,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private void refuse(String error) {
     server.statistics().connectionsCut.increment();
     ending = true;
-    dropInput();
+    input.drop();
     if (replies.isFetching()) {
       // The client would take the error for an item of the reply.
       cut();
@@ -501,15 +501,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     server.observe(this, pending, reply, tally);
   }
 
-  private void dropInput() {
-    input.release();
-    input = Unpooled.EMPTY_BUFFER;
-    if (held != null) {
-      held.release();
-      held = null;
-    }
-  }
-
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     ending = true;
@@ -518,7 +509,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     messages.close();
     batch.discard();
     Subscribing.leave(server.subscriptions(), this);
-    dropInput();
+    input.drop();
     replies.close();
     server.inputBudget().change(accounted, 0);
     accounted = 0;
@@ -546,6 +537,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       batchTable = topology.table(session.table());
     }
     return batchTable;
+  }
+
+  ClientStreaks streaks() {
+    return streaks;
   }
 
   CommandBatch batch() {

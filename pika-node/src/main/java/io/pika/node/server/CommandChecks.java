@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import io.pika.core.model.Table;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.SortRights;
 import io.pika.node.acl.User;
@@ -50,6 +51,13 @@ final class CommandChecks {
 
   boolean admits(Session session) {
     return access.refusal(session) == null;
+  }
+
+  /** The session's table, if no command on one key would be refused to it or queued; else null. */
+  @Nullable
+  Table tableIfUnchecked(Session session) {
+    boolean isPlain = session.user() == null && session.queue() == null && !session.isSubscriber();
+    return isPlain && admits(session) ? access.find(session.table()) : null;
   }
 
   /** Why the request is not carried out; null when nothing is against it. A hot path. */

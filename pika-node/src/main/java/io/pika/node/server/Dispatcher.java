@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import org.jspecify.annotations.Nullable;
 import io.pika.proxy.protocol.Support;
 import io.pika.proxy.protocol.Flag;
 import io.pika.core.model.Table;
@@ -63,11 +64,14 @@ final class Dispatcher {
   private final Transactions transactions;
   private final WaitingCommands waiting;
   private final BooleanSupplier messagesBusy;
+  private final BooleanSupplier keyEventsOn;
   private final Map<Command, SessionHandler> handlers = new EnumMap<>(Command.class);
 
   /** @param messagesBusy whether a publisher should wait for the answers to what it has published before */
   Dispatcher(CommandChecks checks, Pauses pauses, Statistics statistics, KeyCommands keys,
-      Transactions transactions, WaitingCommands waiting, BooleanSupplier messagesBusy) {
+      Transactions transactions, WaitingCommands waiting, BooleanSupplier messagesBusy,
+      BooleanSupplier keyEventsOn) {
+    this.keyEventsOn = keyEventsOn;
     this.checks = checks;
     this.pauses = pauses;
     this.statistics = statistics;
@@ -100,6 +104,14 @@ final class Dispatcher {
   /** Whether the session may use its table; until then its requests are short. */
   boolean admits(Session session) {
     return checks.admits(session);
+  }
+
+  /** The session's table, if its commands may run as streaks, past everything here; else null. */
+  @Nullable
+  Table tableOfStreaks(Session session) {
+    return session.sendsReplies() && !keyEventsOn.getAsBoolean() && !pauses.holds(session.table(), true)
+        ? checks.tableIfUnchecked(session)
+        : null;
   }
 
   /**

@@ -104,6 +104,8 @@ public final class NodeAdmin implements AutoCloseable {
             statistics.protocolErrors::sum)
         .counter("pika.passwords.refused", "Logins refused", statistics.passwordsRefused::sum)
         .counter("pika.commands.denied", "Commands that a user may not run", statistics.commandsDenied::sum)
+        .counter("pika.commands.in.streaks", "GETs, SETs and INCRs that took the short way",
+            statistics.commandsInStreaks::sum)
         .counter("pika.copies.read", "Reads of READONLY connections that were answered from a copy here",
             statistics.copyReads::sum)
         .counter("pika.received.bytes", "Bytes of requests", statistics.bytesIn::sum)

@@ -155,7 +155,7 @@ public final class NodeServer implements AutoCloseable {
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock);
     InputBudget budget = new InputBudget(inputLimit(settings));
     this.context = new ServerContext(connections, statistics, slowLog, budget, pubSub.subscriptions(),
-        dispatcher(), new Turns(parts.executor), limits(settings),
+        dispatcher(), new Turns(parts.self, parts.executor), limits(settings),
         parts.clock, parts.nanoTime);
     this.clients = new ClientServer(parts.transport.group(), context);
     this.load = new LoadMeter(statistics, parts.nanoTime);
@@ -231,7 +231,7 @@ public final class NodeServer implements AutoCloseable {
         .report(keyCounts, keyCountsByType);
     Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics, this::route,
-        transactions, new WaitingCommands(waits()), pubSub::isBusy);
+        transactions, new WaitingCommands(waits()), pubSub::isBusy, keyEvents::areOn);
     dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
         .on(Command.WATCH, transactions::watch).on(Command.UNWATCH, transactions::unwatch)
         .on(Command.EXEC,

@@ -288,7 +288,10 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
 
   /** Small replies share a buffer; a big one gets its own, and one that came encoded goes out as it is. */
   private void write(Reply reply, long size) {
-    if (size < CHUNK_BYTES) {
+    if (reply instanceof Reply.Raw(ByteBuf bytes) && (size >= CHUNK_BYTES || isAllThereIs(bytes))) {
+      writeOut();
+      channel.write(bytes, channel.voidPromise());
+    } else if (size < CHUNK_BYTES) {
       if (out == null) {
         // As it looks, for all that is there.
         out = channel.alloc()
@@ -298,15 +301,17 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
       if (out.readableBytes() >= CHUNK_BYTES) {
         writeOut();
       }
-    } else if (reply instanceof Reply.Raw raw) {
-      writeOut();
-      channel.write(raw.bytes(), channel.voidPromise());
     } else {
       writeOut();
       out = channel.alloc().directBuffer((int) Math.min(size + FIRST_BYTES, Integer.MAX_VALUE - 8));
       ReplyEncoder.write(reply, session.protocol(), out);
       writeOut();
     }
+  }
+
+  /** A slice would keep all that a peer has sent with it for as long as this client takes. */
+  private boolean isAllThereIs(ByteBuf encoded) {
+    return out == null && pending.isEmpty() && encoded.unwrap() == null;
   }
 
   private void writeOut() {

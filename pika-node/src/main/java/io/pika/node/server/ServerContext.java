@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import io.pika.proxy.protocol.Request;
 import io.pika.node.pubsub.Subscriptions;
 import io.pika.node.settings.OutputLimit;
 import io.pika.proxy.protocol.Command;
@@ -55,17 +56,23 @@ final class ServerContext {
     Command command = pending.request().command();
     String code = reply.errorCode();
     if (code != null) {
-      statistics.node().error(code);
-      statistics.of(pending.table()).error(code);
+      statistics.error(pending.table(), code);
     }
     if (command == null) {
       return;
     }
     long micros = tally.ran(pending, command, code != null);
-    if (slowLog.isSlow(micros) && !command.has(Flag.BLOCKING) && !mayHoldAPassword(command)) {
-      slowLog.add(pending.table(), pending.request(), micros, clock.millis(), connection.address(),
-          connection.session().name());
+    if (isSlow(micros) && !command.has(Flag.BLOCKING) && !mayHoldAPassword(command)) {
+      noteSlow(connection, pending.table(), pending.request(), micros);
     }
+  }
+
+  boolean isSlow(long micros) {
+    return slowLog.isSlow(micros);
+  }
+
+  void noteSlow(ClientConnection connection, int table, Request request, long micros) {
+    slowLog.add(table, request, micros, clock.millis(), connection.address(), connection.session().name());
   }
 
   private static boolean mayHoldAPassword(Command command) {

@@ -20,6 +20,7 @@ final class Statistics {
   final LongAdder protocolErrors = new LongAdder();
   final LongAdder passwordsRefused = new LongAdder();
   final LongAdder commandsDenied = new LongAdder();
+  final LongAdder commandsInStreaks = new LongAdder();
   final LongAdder copyReads = new LongAdder();
   final LongAdder bytesIn = new LongAdder();
   final LongAdder bytesOut = new LongAdder();
@@ -45,6 +46,12 @@ final class Statistics {
   void failed(int table, Command command) {
     node.failed(command);
     of(table).failed(command);
+  }
+
+  /** @param code the first word of an error that was answered */
+  void error(int table, String code) {
+    node.error(code);
+    of(table).error(code);
   }
 
   void forEachTable(BiConsumer<Integer, Counters> visitor) {

@@ -1,5 +1,10 @@
 package io.pika.node.server;
 
+import io.pika.node.engine.StreakExecutor;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+import java.util.Deque;
+import java.util.ArrayDeque;
 import io.pika.node.engine.SlotExecutor;
 import io.pika.node.engine.SlotTask;
 import java.util.ArrayList;
@@ -19,10 +24,13 @@ final class Turns {
   private static final int MOST_TOGETHER = 128;
   private static final long MOST_BYTES = 256 << 10;
 
+  private final int self;
   private final SlotExecutor executor;
   private final ConcurrentHashMap<Executor, Loop> loops = new ConcurrentHashMap<>();
 
-  Turns(SlotExecutor executor) {
+  /** @param self this node's id */
+  Turns(int self, SlotExecutor executor) {
+    this.self = self;
     this.executor = executor;
   }
 
@@ -41,6 +49,8 @@ final class Turns {
     private int commands;
     /** Their turns end when the loop comes past all sockets. */
     private boolean isDue;
+    /** Null: there was no streak yet. */
+    private @Nullable StreakExecutor streaks;
 
     Loop(Executor loop) {
       this.loop = loop;
@@ -48,7 +58,7 @@ final class Turns {
 
     void add(ClientConnection connection) {
       if (ready.add(connection)) {
-        commands += connection.batch().size();
+        commands += connection.batch().size() + connection.streaks().commands();
       }
       if (commands >= MOST_TOGETHER) {
         // They are in the processor's caches now. Behind all that other sockets bring they would not be any more.
@@ -76,6 +86,8 @@ final class Turns {
       Set<ClientConnection> turn = ready;
       ready = new LinkedHashSet<>();
       try {
+        runStreaks(turn);
+        turn.forEach(connection -> guarded(connection, ClientConnection::afterStreaks));
         if (turn.size() > 1) {
           runTogether(turn);
         }
@@ -84,7 +96,37 @@ final class Turns {
         turn.forEach(connection -> failed(connection, e));
         return;
       }
-      turn.forEach(Turns::endTurn);
+      turn.forEach(connection -> guarded(connection, ClientConnection::endTurn));
+    }
+
+    private void runStreaks(Set<ClientConnection> turn) {
+      Deque<ClientStreaks> due = new ArrayDeque<>();
+      for (ClientConnection connection : turn) {
+        if (connection.streaks().isDue()) {
+          due.add(connection.streaks());
+        }
+      }
+      while (!due.isEmpty()) {
+        streaks = streaks == null ? new StreakExecutor(self, executor) : streaks;
+        runSome(due, streaks);
+      }
+    }
+  }
+
+  /** As many as there is room for. Who has more comes behind the others. */
+  private static void runSome(Deque<ClientStreaks> due, StreakExecutor streaks) {
+    List<ClientStreaks> added = new ArrayList<>();
+    while (!due.isEmpty() && streaks.hasRoom()) {
+      ClientStreaks client = due.remove();
+      if (client.add(streaks)) {
+        added.add(client);
+      }
+    }
+    streaks.run();
+    for (ClientStreaks client : added) {
+      if (client.end(streaks)) {
+        due.add(client);
+      }
     }
   }
 
@@ -92,9 +134,9 @@ final class Turns {
     connection.channel().pipeline().fireExceptionCaught(why);
   }
 
-  private static void endTurn(ClientConnection connection) {
+  private static void guarded(ClientConnection connection, Consumer<ClientConnection> step) {
     try {
-      connection.endTurn();
+      step.accept(connection);
     } catch (RuntimeException | Error e) {
       failed(connection, e);
     }

@@ -19,6 +19,8 @@ public final class Batch {
   public static final long UNBOUNDED = WorkMeter.UNBOUNDED;
   /** Leaves 44 bits for the index of the record: a million records a second for half a year, in one slot. */
   private static final int COLLECTION_BITS = 20;
+  /** What a record takes beside what the request says. */
+  private static final int RECORD_BYTES = 64;
   private static final long MOST_EXPECTED = 1 << 20;
   private static final int COLLECTIONS_MAX = 1 << COLLECTION_BITS;
 
@@ -59,6 +61,13 @@ public final class Batch {
     }
   }
 
+  private record UndoInPlace(Layer layer, Overwritten overwritten) implements Undo {
+    @Override
+    public void run() {
+      overwritten.restore(layer);
+    }
+  }
+
   private record UndoRange(Layer layer, Layer.Removed removed) implements Undo {
     @Override
     public void run() {
@@ -96,9 +105,9 @@ public final class Batch {
     meter.bound(steps);
   }
 
-  /** The requests of the commands to come have so many bytes together, which is about what their records will have. */
-  public void expect(long requestBytes) {
-    records.expect(Math.min(requestBytes, MOST_EXPECTED));
+  /** So many commands are to come, whose requests have so many bytes together: their records will have little more. */
+  public void expect(int commands, long requestBytes) {
+    records.expect(Math.min((long) RECORD_BYTES * commands + requestBytes, MOST_EXPECTED));
   }
 
   /** Begins to tell what commands are about to look up: they get it sooner then. @param keys about how many */
@@ -106,6 +115,21 @@ public final class Batch {
     views.expect(keys);
     prefetch = new Prefetch(store, this, keys);
     return prefetch;
+  }
+
+  /**
+   * For a batch of nothing but commands on strings.
+   *
+   * @param bytes in which their keys lie
+   * @param keys how many at most
+   * @param overwritten this batch's until it has ended
+   */
+  public StringsInPlace inPlace(byte[] bytes, int keys, StringsInPlace.Admission admission,
+      Overwritten overwritten) {
+    views.expect(keys);
+    undos.ensureCapacity(keys);
+    overwritten.clear();
+    return new StringsInPlace(this, store.reads(), bytes, keys, admission, overwritten);
   }
 
   /** Under which a user's key has its entry. */
@@ -164,10 +188,13 @@ public final class Batch {
 
   /** Begins a command, or a transaction, on a slot. Its effects will be one record. */
   public KeySpace begin(int table, int slot, long atEpoch) {
+    return begin(view(table, slot), atEpoch);
+  }
+
+  KeySpace begin(SlotView view, long atEpoch) {
     if (current != null) {
       throw new IllegalStateException("the command before has not ended");
     }
-    SlotView view = view(table, slot);
     current = view;
     epoch = atEpoch;
     changed = false;
@@ -299,6 +326,11 @@ public final class Batch {
     undos.add(new UndoEntry(layer, key, layer.add(key, value)));
   }
 
+  /** What was kept last is about to be written over in this layer. */
+  void overwrites(Layer layer, Overwritten kept) {
+    undos.add(new UndoInPlace(layer, kept));
+  }
+
   private Layer recordPut(SlotState slot, HashedKey key, byte[] value) {
     meter.step(value);
     record(slot).put(key.bytes(), value);
@@ -330,7 +362,8 @@ public final class Batch {
     effectLimit = effectBytes;
   }
 
-  private RecordBuffer record(SlotState slot) {
+  /** To which an effect of the running command is added. */
+  RecordBuffer record(SlotState slot) {
     checkLimit();
     if (current == null || current.state() != slot) {
       throw new IllegalStateException("a key space is written outside its command");

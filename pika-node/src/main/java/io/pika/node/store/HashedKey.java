@@ -14,13 +14,13 @@ final class HashedKey {
   /** Its whole value below the layers, which holds where none of them says anything; null: not known. See {@link SlotReads}. */
   byte @Nullable [] stored;
 
-  private HashedKey(byte[] bytes) {
+  HashedKey(byte[] bytes, long hash) {
     this.bytes = bytes;
-    this.hash = KeyHash.of(bytes);
+    this.hash = hash;
   }
 
   static HashedKey of(byte[] bytes) {
-    return new HashedKey(bytes);
+    return new HashedKey(bytes, KeyHash.of(bytes));
   }
 
   byte[] bytes() {

@@ -22,23 +22,27 @@ final class KeyHash {
   private KeyHash() {}
 
   static long of(byte[] key) {
-    int length = key.length;
-    long hash = SEED ^ length;
-    for (int at = 0; at < length - Long.BYTES; at += Long.BYTES) {
-      hash = mix(hash, (long) LONG.get(key, at));
+    return of(key, 0, key.length);
+  }
+
+  static long of(byte[] bytes, int from, int to) {
+    long hash = SEED ^ to - from;
+    for (int at = from; at < to - Long.BYTES; at += Long.BYTES) {
+      hash = mix(hash, (long) LONG.get(bytes, at));
     }
-    return mix(hash, lastWord(key, length));
+    return mix(hash, lastWord(bytes, from, to));
   }
 
   /** Of a long key the last eight bytes, some of which may have been taken already. */
-  private static long lastWord(byte[] key, int length) {
+  private static long lastWord(byte[] bytes, int from, int to) {
+    int length = to - from;
     if (length >= Long.BYTES) {
-      return (long) LONG.get(key, length - Long.BYTES);
+      return (long) LONG.get(bytes, to - Long.BYTES);
     }
     if (length >= Integer.BYTES) {
-      return (long) (int) INT.get(key, 0) << Integer.SIZE ^ (int) INT.get(key, length - Integer.BYTES);
+      return (long) (int) INT.get(bytes, from) << Integer.SIZE ^ (int) INT.get(bytes, to - Integer.BYTES);
     }
-    return length == 0 ? 0 : key[0] << 16 ^ key[length >> 1] << 8 ^ key[length - 1];
+    return length == 0 ? 0 : bytes[from] << 16 ^ bytes[from + (length >> 1)] << 8 ^ bytes[to - 1];
   }
 
   /** The halves of a product of 128 bits, folded. */

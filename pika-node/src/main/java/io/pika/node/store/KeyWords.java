@@ -16,7 +16,7 @@ final class KeyWords {
 
   /** Words for each of keys that lie far apart and share little: beyond the number of a collection, and into the name of its element. */
   private static final int WIDE = 3;
-  private static final int WORDS_IN_LINE = Prefetch.LINE_BYTES / Long.BYTES;
+  private static final int WORDS_IN_LINE = LookAhead.LINE_BYTES / Long.BYTES;
 
   private final Keys keys;
   /** Words for each key. */

@@ -105,7 +105,31 @@ final class LayerEntries {
     return at == NONE ? null : value(at, most);
   }
 
-  /** For {@link Prefetch}. */
+  /** The length of the value that lies in a record, if it is of this key, which is a range of an array; else negative. */
+  static int inlineLength(byte[] page, int at, byte[] bytes, int from, int to) {
+    int keyFrom = offset(at) + RECORD_HEADER_BYTES;
+    return Arrays.equals(page, keyFrom, keyFrom + (int) INT.get(page, offset(at) + KEY_LENGTH), bytes, from,
+        to)
+            ? (int) INT.get(page, offset(at) + VALUE_LENGTH)
+            : DELETED_LENGTH;
+  }
+
+  static int valueOffset(int at, int keyLength) {
+    return offset(at) + RECORD_HEADER_BYTES + keyLength;
+  }
+
+  /** The value that lies in the record gets another length. False: there is no room for that. */
+  boolean resize(int at, int length) {
+    if (length > room(at) || length >= LARGE_VALUE_BYTES) {
+      return false;
+    }
+    live -= neededBytes(at);
+    INT.set(page(at), offset(at) + VALUE_LENGTH, length);
+    live += neededBytes(at);
+    return true;
+  }
+
+  /** For {@link LookAhead}. */
   LayerIndex index() {
     return index;
   }
@@ -121,7 +145,7 @@ final class LayerEntries {
         + ((int) INT.get(page, offset + ROOM) & ~ADDED);
   }
 
-  /** Has the processor fetch the keys at some addresses side by side; see {@link Prefetch}. */
+  /** Has the processor fetch the keys at some addresses side by side; see {@link LookAhead}. */
   void touch(int[] addresses, int from, int to) {
     int sum = 0;
     for (int i = from; i < to; i++) {

@@ -35,7 +35,7 @@ final class LayerIndex {
     return (long) places.length * Long.BYTES;
   }
 
-  /** Reads where a search for the hash begins; see {@link Prefetch}. */
+  /** Reads where a search for the hash begins; see {@link LookAhead}. */
   long touch(int hash) {
     return places[hash & places.length - 1];
   }

@@ -62,7 +62,7 @@ final class Layout {
   private static final byte COPIED_HEADER_VERSION = 3;
   private static final int COPIED_BYTES = 1 + 2 * 8;
   private static final int HEADER_BYTES = 1 + 4 * 8;
-  private static final int ENTRY_HEADER_BYTES = 9;
+  static final int ENTRY_HEADER_BYTES = 9;
   /** Of an entry: all that there is of a collection's, and of a string's when it goes. */
   static final int HEAD_BYTES = ENTRY_HEADER_BYTES + 2 * Long.BYTES;
   private static final int ELEMENT_HEADER_BYTES = 9;
@@ -240,11 +240,15 @@ final class Layout {
   }
 
   static byte[] encode(Entry entry) {
-    byte[] value = entry.value();
-    byte[] bytes = new byte[ENTRY_HEADER_BYTES + value.length];
-    bytes[0] = entry.type();
-    LONG.set(bytes, 1, entry.expireAtMs());
-    System.arraycopy(value, 0, bytes, ENTRY_HEADER_BYTES, value.length);
+    return encode(entry.type(), entry.expireAtMs(), entry.value(), 0, entry.value().length);
+  }
+
+  /** An entry whose value lies in a range of an array. */
+  static byte[] encode(byte type, long expireAtMs, byte[] value, int from, int to) {
+    byte[] bytes = new byte[ENTRY_HEADER_BYTES + to - from];
+    bytes[0] = type;
+    LONG.set(bytes, 1, expireAtMs);
+    System.arraycopy(value, from, bytes, ENTRY_HEADER_BYTES, to - from);
     return bytes;
   }
 
@@ -254,7 +258,18 @@ final class Layout {
 
   /** The expiry instant in an encoded entry, without decoding the rest. */
   static long expireAt(byte[] entryBytes) {
-    return (long) LONG.get(entryBytes, 1);
+    return expireAt(entryBytes, 0);
+  }
+
+  /** @param from where the entry begins */
+  static long expireAt(byte[] bytes, int from) {
+    return (long) LONG.get(bytes, from + 1);
+  }
+
+  /** @param from where the entry begins */
+  static boolean isLiveString(byte[] bytes, int from, long nowMs) {
+    long at = expireAt(bytes, from);
+    return bytes[from] == Entry.STRING && (at == 0 || at > nowMs);
   }
 
   static boolean expired(byte[] entryBytes, long nowMs) {

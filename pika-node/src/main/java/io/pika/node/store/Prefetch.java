@@ -7,20 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings into the processor's caches what the commands of a batch are about to look up. A look-up among millions of keys waits for
- * main memory several times, each time for an address that the wait before has brought. Here all keys of a batch take each of
- * these steps side by side, so they wait together; what is read is not used. Valkey 8 does the same for pipelines. A hot path, under the
- * locks of the slots.
- *
- * <p>A step that waits is a loop of its own that does nothing else: the processor looks ahead by some hundred instructions, and not past
- * a branch that it has guessed wrong.
+ * The keys that the commands of a batch are about to look up: they are {@linkplain LookAhead brought near}, or found to be on the disk
+ * only. A hot path, under the locks of the slots.
  *
  * <p>Elements of collections come after their keys, whose entries say where they are.
  */
 public final class Prefetch {
-  static final int LINE_BYTES = 64;
-  /** Of longer entries the processor fetches the rest when it reads them from the start on. */
-  static final int SHORT_BYTES = 512;
   /** Of waiting for the disk: with more, it is worth to hand it to other threads. */
   static final long LONG_NANOS = 50_000;
   /** So many keys in a row may have been told that no command asks for, as with wrong arguments. */
@@ -96,76 +88,13 @@ public final class Prefetch {
   }
 
   private void touch() {
-    List<Lookup> below = touchLayers(touchLayers(lookups, slot -> slot.active), slot -> slot.flushing);
-    if (!below.isEmpty()) {
-      touchReadTier(below);
+    LookAhead ahead = new LookAhead(store.reads(), lookups.size());
+    for (int i = 0; i < lookups.size(); i++) {
+      Lookup lookup = lookups.get(i);
+      ahead.add(i, lookup.slot, lookup.key.hash(), lookup.isRead, lookup.mayBeStored);
     }
-  }
-
-  /** Returns those that are not in this layer of their slots. */
-  private List<Lookup> touchLayers(List<Lookup> wanted, Function<SlotState, @Nullable Layer> layerOf) {
-    List<Lookup> missing = new ArrayList<>();
-    Lookup[] asked = new Lookup[wanted.size()];
-    LayerEntries[] layers = new LayerEntries[asked.length];
-    int[] hashes = new int[asked.length];
-    int count = 0;
-    for (int i = 0; i < asked.length; i++) {
-      Lookup lookup = wanted.get(i);
-      Layer layer = layerOf.apply(lookup.slot);
-      if (layer == null) {
-        missing.add(lookup);
-      } else {
-        asked[count] = lookup;
-        layers[count] = layer.entries();
-        hashes[count++] = (int) lookup.key.hash();
-      }
-    }
-    long sum = 0;
-    for (int i = 0; i < count; i++) {
-      sum += layers[i].index().touch(hashes[i]);
-    }
-    byte[][] pages = new byte[count][];
-    int[] offsets = new int[count];
-    int found = 0;
-    for (int i = 0; i < count; i++) {
-      LayerIndex index = layers[i].index();
-      int place = index.search(hashes[i], hashes[i]);
-      int at = index.address(place);
-      if (at == LayerEntries.NONE) {
-        missing.add(asked[i]);
-      } else {
-        asked[i].key.place = place;
-        pages[found] = layers[i].page(at);
-        offsets[found++] = LayerEntries.offset(at);
-      }
-    }
-    for (int i = 0; i < found; i++) {
-      sum += pages[i][offsets[i]];
-    }
-    for (int i = 0; i < found; i++) {
-      byte[] page = pages[i];
-      int last = Math.min(LayerEntries.recordBytes(page, offsets[i]), 3 * LINE_BYTES) - 1;
-      sum += page[offsets[i] + last / 3] + page[offsets[i] + last - last / 3] + page[offsets[i] + last];
-    }
-    store.reads().seenAhead = sum;
-    return missing;
-  }
-
-  private void touchReadTier(List<Lookup> wanted) {
-    wanted.removeIf(lookup -> !lookup.mayBeStored);
-    long[] hashes = new long[wanted.size()];
-    BitSet read = new BitSet(hashes.length);
-    for (int i = 0; i < hashes.length; i++) {
-      hashes[i] = wanted.get(i).tierHash();
-      read.set(i, wanted.get(i).isRead);
-    }
-    int[] nowhere = new int[hashes.length];
-    int missing = store.reads().readAhead(hashes, hashes.length, read, nowhere);
-    for (int i = 0; i < missing; i++) {
-      Lookup lookup = wanted.get(nowhere[i]);
-      if (lookup.slot.reads.mayBeStored(lookup.key)) {
-        cold.add(lookup);
-      }
+    for (int number : ahead.run()) {
+      cold.add(lookups.get(number));
     }
   }
 

@@ -92,7 +92,7 @@ final class ReadIndex implements AutoCloseable {
   }
 
   /**
-   * The entry where the probe for a hash begins; 0: none. For {@link Prefetch}: any thread, within {@link LooseReads}.
+   * The entry where the probe for a hash begins; 0: none. For {@link LookAhead}: any thread, within {@link LooseReads}.
    */
   long firstEntry(int hash) {
     MemorySegment now = table;

@@ -191,9 +191,10 @@ final class ReadSegment implements AutoCloseable {
     if (whole && length >= 0 && (length & CUT) != 0) {
       return ReadTier.NOWHERE;
     }
-    long last = address + Math.clamp(size(RawMemory.getInt(address)), HEADER_BYTES, Prefetch.SHORT_BYTES) - 1;
+    long last = address + Math.clamp(size(RawMemory.getInt(address)), HEADER_BYTES, LookAhead.SHORT_BYTES)
+        - 1;
     long sum = RawMemory.getByte(last);
-    for (long line = address + Prefetch.LINE_BYTES; line < last; line += Prefetch.LINE_BYTES) {
+    for (long line = address + LookAhead.LINE_BYTES; line < last; line += LookAhead.LINE_BYTES) {
       sum += RawMemory.getByte(line);
     }
     return sum;
@@ -501,7 +502,7 @@ final class ReadSegment implements AutoCloseable {
 
   private ByteBuffer reserveChunk(int number) {
     // With what touchRest may read behind an entry that is not there any more.
-    MemorySegment memory = arena.allocate(chunkMask + 1L + Prefetch.SHORT_BYTES, Long.BYTES);
+    MemorySegment memory = arena.allocate(chunkMask + 1L + LookAhead.SHORT_BYTES, Long.BYTES);
     ByteBuffer chunk = memory.asByteBuffer().order(ByteOrder.nativeOrder()).limit(chunkMask + 1);
     chunks[number] = chunk;
     addresses[number] = memory.address();

@@ -66,12 +66,12 @@ final class SlotReads {
   byte @Nullable [] get(HashedKey key, int most) {
     long hash = key.hash();
     byte[] known = tier.get(this, ReadTier.hash(now.life(), hash), key.bytes(), most);
-    return known == null && !mayBeStored(key) ? ReadTier.ABSENT : known;
+    return known == null && !mayBeStored(hash) ? ReadTier.ABSENT : known;
   }
 
-  /** False: RocksDB does not have it. */
-  boolean mayBeStored(HashedKey key) {
-    return stored.mayHave(ReadTier.hash(NO_LIFE, key.hash()));
+  /** False: RocksDB does not have the key. @param hash see {@link KeyHash} */
+  boolean mayBeStored(long hash) {
+    return stored.mayHave(ReadTier.hash(NO_LIFE, hash));
   }
 
   /**

@@ -136,6 +136,11 @@ final class SlotState {
   /** Null: nobody. */
   @Nullable KeyListener listener;
 
+  /** Whether anybody has to be told which keys are {@linkplain #touch written}. */
+  boolean isObserved() {
+    return listener != null || watchLog() != null;
+  }
+
   /** The record that is being made writes a key. */
   void touch(byte[] key) {
     if (listener != null) {
@@ -208,6 +213,15 @@ final class SlotState {
   /** Whether a layer says anything of a key, be it that it is deleted. */
   boolean isInLayers(HashedKey key) {
     return find(key, 0) != null;
+  }
+
+  /** The value of a key, or so many bytes of it at least; no bytes: there is no such key; null: only the disk knows. */
+  byte @Nullable [] known(HashedKey key, int most) {
+    byte[] found = find(key, most);
+    if (found != null) {
+      return found;
+    }
+    return stored ? reads.get(key, most) : ReadTier.ABSENT;
   }
 
   /** The head of a key's entry, or more of it, if it is there and known without the disk. */

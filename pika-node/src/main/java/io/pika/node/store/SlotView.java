@@ -20,6 +20,9 @@ final class SlotView implements KeySpace {
   /** Bound of the steps that look for a live key among expired ones. */
   private static final int RANDOM_TRIES = 128;
 
+  /** No epoch. */
+  static final long NOT_ADMITTED = -1;
+
   private final Batch batch;
   private final Base base;
   private final SlotState slot;
@@ -36,6 +39,10 @@ final class SlotView implements KeySpace {
   /** The last metadata key read and what was found: a command that reads a key and writes it looks once. */
   private byte @Nullable [] lastKey;
   private byte @Nullable [] lastFound;
+  /** The epoch at which {@link StringsInPlace} may work here. */
+  long admittedAt = NOT_ADMITTED;
+  /** It has written here otherwise than in place: records may have moved since it looked ahead. */
+  boolean isRearranged;
 
   SlotView(Batch batch, Base base, SlotState slot) {
     this.batch = batch;
@@ -144,6 +151,11 @@ final class SlotView implements KeySpace {
   }
 
   private void write(byte[] key, byte @Nullable [] before, byte[] after) {
+    write(key, batch.metaKey(slot, key), before, after);
+  }
+
+  /** @param before the key's entry, or the head of it; null: it has none */
+  void write(byte[] key, HashedKey metaKey, byte @Nullable [] before, byte[] after) {
     long dueBefore = before == null ? 0 : Layout.expireAt(before);
     long dueAfter = Layout.expireAt(after);
     if (dueBefore != 0 && dueBefore != dueAfter) {
@@ -155,12 +167,12 @@ final class SlotView implements KeySpace {
     }
     if (before == null) {
       slot.keys++;
-      batch.add(slot, batch.metaKey(slot, key), after);
+      batch.add(slot, metaKey, after);
     } else {
       if (!sameCollection(before, after)) {
         dropElements(before);
       }
-      batch.put(slot, batch.metaKey(slot, key), after);
+      batch.put(slot, metaKey, after);
     }
     batch.heavyKeys().written(slot, key, before, after);
     slot.touch(key);

@@ -41,7 +41,11 @@ final class EngineBench implements AutoCloseable, Leadership {
   long lease = 1;
 
   EngineBench(Path directory) {
-    bench = new StoreBench(directory);
+    this(new StoreBench(directory));
+  }
+
+  EngineBench(StoreBench bench) {
+    this.bench = bench;
   }
 
   SlotExecutor executor() {

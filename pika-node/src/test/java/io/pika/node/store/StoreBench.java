@@ -34,14 +34,14 @@ public final class StoreBench implements AutoCloseable {
     this(directory, TINY);
   }
 
-  StoreBench(Path directory, StoreOptions options) {
+  public StoreBench(Path directory, StoreOptions options) {
     this.directory = directory;
     this.options = options;
     this.store = open();
   }
 
   /** Room in memory for next to nothing, or for some of what a simulation has, or for all of it. */
-  static StoreOptions tiny(SplittableRandom random) {
+  public static StoreOptions tiny(SplittableRandom random) {
     return new StoreOptions(TINY_LOG, 1 << random.nextInt(9, 20), (1 << random.nextInt(8, 18)) - 1, 0,
         1 << random.nextInt(8, 21), 1 << random.nextInt(16, 21), random.nextInt(16, 65), Duration.ZERO,
         Duration.ZERO, 3000);

@@ -6,7 +6,7 @@ import java.util.Locale;
 /** Numbers as Redis reads and writes them (util.c of 7.0). */
 public final class Numbers {
   /** Most bytes of a whole number: sign and 19 digits. */
-  static final int LONGEST = 20;
+  public static final int LONGEST = 20;
   private static final int EXACT_DIGITS = 15;
 
   /** Counters are mostly small: their texts are made once. */

@@ -1,5 +1,6 @@
 package io.pika.proxy.protocol;
 
+import java.util.Arrays;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.math.BigDecimal;
@@ -17,6 +18,7 @@ public final class ReplyEncoder {
   private static final byte[] NULL_ARRAY = ascii("*-1\r\n");
   private static final byte[] NULL = ascii("_\r\n");
   private static final byte[] OK = ascii("+OK\r\n");
+  private static final long OK_WORD = ShortLines.word(Arrays.copyOf(OK, Long.BYTES), 0);
   private static final long[] POWERS_OF_TEN = powersOfTen();
 
   private ReplyEncoder() {}
@@ -127,14 +129,24 @@ public final class ReplyEncoder {
   }
 
   public static void writeBulk(byte[] bytes, ByteBuf out) {
-    writeNumber('$', bytes.length, out);
-    out.writeBytes(bytes);
+    writeBulk(bytes, 0, bytes.length, out);
+  }
+
+  public static void writeBulk(byte[] bytes, int from, int to, ByteBuf out) {
+    writeNumber('$', to - from, out);
+    out.writeBytes(bytes, from, to - from);
     out.writeShort(LINE_END);
+  }
+
+  public static void writeOk(ByteBuf out) {
+    out.ensureWritable(Long.BYTES);
+    int at = out.writerIndex();
+    out.setLongLE(at, OK_WORD).writerIndex(at + OK.length);
   }
 
   private static void writeSimple(Reply.Simple simple, ByteBuf out) {
     if (simple == Reply.OK) {
-      out.writeBytes(OK);
+      writeOk(out);
       return;
     }
     out.writeByte('+');

@@ -274,6 +274,15 @@ public final class RequestParser {
   }
 
   /** Ends a request: the reader index goes behind it. */
+  /** Somebody else has read whole requests at the reader index: it is behind them then. */
+  public void skip(ByteBuf in, int bytes) {
+    if (shortRequests != null) {
+      shortRequests.forget();
+    }
+    position = bytes;
+    skip(in);
+  }
+
   private void skip(ByteBuf in) {
     in.skipBytes(position);
     position = 0;

@@ -20,11 +20,7 @@ final class ShortRequests {
   private static final int WINDOW_BYTES = 2 * LONGEST;
   /** An argument without any bytes: its length and two ends of lines. */
   private static final int LEAST_ARGUMENT_BYTES = 6;
-  private static final int NONE = -1;
-  private static final int LINE_END = '\n' << Byte.SIZE | '\r';
   private static final byte[] NOTHING = {};
-  private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class,
-      ByteOrder.LITTLE_ENDIAN);
 
   /** From {@link #at} to {@link #end}, what follows the buffer's reader index. Eight more bytes may be read, and mean nothing. */
   private byte[] window = NOTHING;
@@ -80,7 +76,7 @@ final class ShortRequests {
     for (int i = 0; i < count; i++) {
       int length = readNumber('$');
       int to = at + length;
-      if (length == NONE || to + 2 > limit || !isLineEnd(word(to))) {
+      if (length == ShortLines.NONE || to + 2 > limit || !ShortLines.isEnd(ShortLines.word(window, to))) {
         return null;
       }
       arguments[i] = i == 0 ? name(to) : Arrays.copyOfRange(window, at, to);
@@ -97,40 +93,10 @@ final class ShortRequests {
     return name;
   }
 
-  /** Of a line with a type and one to three digits, without a leading zero; else {@link #NONE}. */
+  /** See {@link ShortLines#number}. */
   private int readNumber(char type) {
-    long line = word(at);
-    int number = digit(line >>> 8);
-    if ((byte) line != type || number > 9) {
-      return NONE;
-    }
-    if (isLineEnd(line >>> 16)) {
-      at += 4;
-      return number;
-    }
-    int second = digit(line >>> 16);
-    if (number == 0 || second > 9) {
-      return NONE;
-    }
-    if (isLineEnd(line >>> 24)) {
-      at += 5;
-      return number * 10 + second;
-    }
-    int third = digit(line >>> 24);
-    at += 6;
-    return third > 9 || !isLineEnd(line >>> 32) ? NONE : number * 100 + second * 10 + third;
-  }
-
-  private long word(int from) {
-    return (long) LONG.get(window, from);
-  }
-
-  /** Of the lowest byte; more than 9: it is none. */
-  private static int digit(long bytes) {
-    return (int) bytes - '0' & 0xff;
-  }
-
-  private static boolean isLineEnd(long bytes) {
-    return (char) bytes == LINE_END;
+    int number = ShortLines.number(ShortLines.word(window, at), type);
+    at += ShortLines.bytes(number);
+    return number;
   }
 }

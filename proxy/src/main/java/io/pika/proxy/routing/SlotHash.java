@@ -29,18 +29,16 @@ public final class SlotHash {
    * @param slots 1 to 16384
    */
   public static int slot(byte[] key, int slots) {
-    int from = 0;
-    int to = key.length;
-    int open = indexOf(key, '{', 0);
-    if (open >= 0) {
-      int close = indexOf(key, '}', open + 1);
-      if (close > open + 1) {
-        from = open + 1;
-        to = close;
-      }
-    }
+    return slot(key, 0, key.length, slots);
+  }
+
+  /** The same of a key that lies in a range of an array. */
+  public static int slot(byte[] bytes, int from, int to, int slots) {
+    int open = indexOf(bytes, '{', from, to);
+    int close = open < 0 ? open : indexOf(bytes, '}', open + 1, to);
+    boolean hasTag = close > open + 1;
     int mask = Integer.highestOneBit(2 * slots - 1) - 1;
-    int slot = crc16(key, from, to) & mask;
+    int slot = crc16(bytes, hasTag ? open + 1 : from, hasTag ? close : to) & mask;
     return slot < slots ? slot : slot & mask >> 1;
   }
 
@@ -50,12 +48,12 @@ public final class SlotHash {
     return keys.stream().allMatch(key -> slot(key, slots) == common) ? common : SEVERAL;
   }
 
-  private static int indexOf(byte[] key, char wanted, int from) {
+  private static int indexOf(byte[] key, char wanted, int from, int to) {
     int at = from;
-    while (key.length - at >= Long.BYTES && !has((long) LONG.get(key, at), wanted)) {
+    while (at < to && key.length - at >= Long.BYTES && !has((long) LONG.get(key, at), wanted)) {
       at += Long.BYTES;
     }
-    for (; at < key.length; at++) {
+    for (; at < to; at++) {
       if (key[at] == wanted) {
         return at;
       }

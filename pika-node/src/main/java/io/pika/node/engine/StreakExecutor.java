@@ -1,0 +1,211 @@
+package io.pika.node.engine;
+
+import io.netty.buffer.ByteBuf;
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.Table;
+import io.pika.node.log.LogException;
+import io.pika.node.store.Batch;
+import io.pika.node.store.Overwritten;
+import io.pika.node.store.Store;
+import io.pika.node.store.StoreException;
+import io.pika.node.store.StringsInPlace;
+import io.pika.node.store.TableGoneException;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.StreakRequests;
+import io.pika.proxy.routing.SlotHash;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs streaks, those of several clients as one batch of the store: from the bytes of requests to the bytes of replies, without an object for a
+ * command. Locks, records and what replies wait for are as with the {@link SlotExecutor}.
+ *
+ * <p>It knows one way out of everything else: the streak ends before that command, which has done nothing and goes the general way with all behind
+ * it. So it refuses nothing and waits for nothing. For one event loop; a hot path. Decision: streaks run in place.
+ */
+public final class StreakExecutor {
+  private static final Logger LOG = LoggerFactory.getLogger(StreakExecutor.class);
+  /** Fewer in front of other commands are better off in one batch with those. */
+  private static final int LEAST_OF_MORE = 8;
+  /** Of one streak: it ends behind the command that makes them longer. */
+  private static final int REPLY_BYTES = 256 << 10;
+
+  private final int self;
+  private final SlotExecutor general;
+  private final Store store;
+  private final Leadership leadership;
+  private final StreakRequests requests = new StreakRequests();
+  private final Overwritten overwritten = new Overwritten();
+  private final int[] slots = new int[StreakRequests.MOST];
+  private final long[] epochs = new long[StreakRequests.MOST];
+  private final List<Streak> streaks = new ArrayList<>();
+
+  /** @param self this node's id */
+  public StreakExecutor(int self, SlotExecutor general) {
+    this.self = self;
+    this.general = general;
+    this.store = general.store();
+    this.leadership = general.leadership();
+  }
+
+  /** Whether another streak may be added before those that have been are run. */
+  public boolean hasRoom() {
+    return requests.hasRoom() && requests.size() < SlotExecutor.MAX_TASKS;
+  }
+
+  /**
+   * Reads what a client has sent, as far as it is for slots that are led here. The reader index does not move.
+   *
+   * @param buffers makes one for the replies to so many commands
+   * @return null: there is no streak
+   */
+  public @Nullable Streak add(Table table, int protocol, ByteBuf in, IntFunction<ByteBuf> buffers) {
+    int from = requests.size();
+    int to = from;
+    requests.open(in);
+    while (requests.next() && route(table, to)) {
+      to++;
+    }
+    requests
+        .keep(from == to || to - from < LEAST_OF_MORE && bytes(from, to) < in.readableBytes() ? from : to);
+    if (requests.size() == from) {
+      return null;
+    }
+    Streak streak = new Streak(table, protocol, buffers.apply(to - from), from, to);
+    streaks.add(streak);
+    return streak;
+  }
+
+  private boolean route(Table table, int request) {
+    int slot = SlotHash.slot(requests.bytes(), requests.keyFrom(request), requests.keyTo(request),
+        table.slots());
+    SlotRange range = table.range(slot);
+    slots[request] = slot;
+    epochs[request] = range.epoch();
+    return range.leader() == self;
+  }
+
+  private int bytes(int from, int to) {
+    return requests.from(to) - requests.from(from);
+  }
+
+  /** Runs all that have been added, each as far as it goes. */
+  public void run() {
+    boolean ran = false;
+    try {
+      ran = !streaks.isEmpty() && lockAndRun();
+    } finally {
+      for (Streak streak : streaks) {
+        streak.to = ran ? streak.to : streak.from;
+        end(streak);
+      }
+      streaks.clear();
+      requests.keep(0);
+    }
+  }
+
+  private boolean lockAndRun() {
+    StripeSet wanted = new StripeSet();
+    for (Streak streak : streaks) {
+      for (int i = streak.from; i < streak.to; i++) {
+        wanted.add(store.locks().stripe(streak.table(), slots[i]));
+      }
+    }
+    int[] stripes = wanted.ascending();
+    boolean mayWrite = general.room().isThere();
+    if (general.gates().lock(stripes) != Gates.OPEN) {
+      return false;
+    }
+    try {
+      return runLocked(mayWrite);
+    } finally {
+      store.locks().unlock(stripes);
+    }
+  }
+
+  /** False: nothing has happened. */
+  private boolean runLocked(boolean mayWrite) {
+    long lease = leadership.lease();
+    Batch batch = store.batch();
+    boolean done = false;
+    try {
+      batch.expect(requests.size(), bytes(0, requests.size()));
+      StringsInPlace strings = batch.inPlace(requests.bytes(), requests.size(), general::needsNothingMore,
+          overwritten);
+      streaks.forEach(streak -> enter(streak, strings, mayWrite));
+      strings.lookAhead();
+      StreakCommands commands = new StreakCommands(requests, strings);
+      streaks.forEach(streak -> run(streak, commands));
+      long position = batch.commit();
+      done = true;
+      for (Streak streak : streaks) {
+        streak.position = position;
+        streak.lease = lease;
+      }
+    } catch (LogException | StoreException | TableGoneException e) {
+      LOG.debug("Streaks go the general way, which tells what is wrong: {}", e.getMessage());
+    } catch (RuntimeException | OutOfMemoryError bug) {
+      LOG.error("Streaks failed, and go the general way: a bug", bug);
+    } finally {
+      if (!done) {
+        batch.undo();
+      }
+    }
+    return done;
+  }
+
+  private void enter(Streak streak, StringsInPlace strings, boolean mayWrite) {
+    int table = streak.table();
+    for (int i = streak.from; i < streak.to; i++) {
+      Command command = requests.command(i);
+      if (!mayWrite && command != Command.GET || !strings.enter(i, table, slots[i], epochs[i])) {
+        streak.to = i;
+        return;
+      }
+      strings.add(i, requests.keyFrom(i), requests.keyTo(i), command != Command.SET);
+    }
+  }
+
+  private static void run(Streak streak, StreakCommands commands) {
+    int next = streak.from;
+    while (next < streak.to && streak.replies.writerIndex() < REPLY_BYTES
+        && commands.run(next, streak.protocol, streak.replies)) {
+      next++;
+    }
+    streak.to = next;
+  }
+
+  /** It gets what is to be known of it when the columns are another one's. */
+  private void end(Streak streak) {
+    if (streak.size() == 0) {
+      streak.replies.release();
+      return;
+    }
+    streak.requestBytes = bytes(streak.from, streak.to);
+    streak.slots = Arrays.copyOfRange(slots, streak.from, streak.to);
+    int first = streak.from;
+    for (int i = first + 1; i <= streak.to; i++) {
+      if (i == streak.to || requests.command(i) != requests.command(first)) {
+        streak.runs.add(new Streak.Run(requests.command(first), i - first));
+        first = i;
+      }
+    }
+    general.hotKeys().saw(streak, requests);
+  }
+
+  /**
+   * Calls back when the replies of a streak that has run may be sent, at once or on the log's thread.
+   *
+   * @param then gets null, or what each of its commands is answered instead
+   */
+  public void whenSafe(Streak streak, Consumer<Reply.@Nullable Err> then) {
+    general.answers().whenSafe(streak, then);
+  }
+}

@@ -1,0 +1,28 @@
+package io.pika.node.engine;
+
+import io.pika.node.store.StripedLocks;
+
+/** The locks that some commands need, sorted by a bit for each. A hot path. */
+final class StripeSet {
+  private final long[] bits = new long[StripedLocks.STRIPES / Long.SIZE];
+
+  void add(int stripe) {
+    bits[stripe / Long.SIZE] |= 1L << stripe;
+  }
+
+  /** Each once. */
+  int[] ascending() {
+    int count = 0;
+    for (long word : bits) {
+      count += Long.bitCount(word);
+    }
+    int[] stripes = new int[count];
+    int next = 0;
+    for (int i = 0; i < bits.length; i++) {
+      for (long rest = bits[i]; rest != 0; rest &= rest - 1) {
+        stripes[next++] = i * Long.SIZE + Long.numberOfTrailingZeros(rest);
+      }
+    }
+    return stripes;
+  }
+}

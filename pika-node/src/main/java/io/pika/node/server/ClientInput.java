@@ -1,0 +1,73 @@
+package io.pika.node.server;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.pika.proxy.protocol.ProtocolException;
+import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.RequestCumulator;
+import io.pika.proxy.protocol.RequestLimits;
+import io.pika.proxy.protocol.RequestParser;
+import org.jspecify.annotations.Nullable;
+
+/** What a client has sent and was not taken yet. On the connection's event loop. */
+final class ClientInput {
+  /** Up to here a buffer's length is what counts, beyond it all of what was reserved for it. */
+  private static final int SMALL = 64 << 10;
+
+  private final RequestParser parser = new RequestParser(RequestLimits.UNAUTHENTICATED);
+  private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
+  /** A request that was read and cannot be dispatched yet. */
+  private @Nullable Request held;
+
+  /** @throws OutOfMemoryError Netty's own bound of memory outside the heap is reached */
+  void add(ByteBufAllocator allocator, ByteBuf read) {
+    bytes = RequestCumulator.DOUBLING.cumulate(allocator, bytes, read);
+  }
+
+  void limits(RequestLimits limits) {
+    parser.limits(limits);
+  }
+
+  /** Null: more bytes are needed. */
+  @Nullable
+  Request next() throws ProtocolException {
+    Request request = held == null ? parser.next(bytes) : held;
+    held = null;
+    if (request == null && !bytes.isReadable()) {
+      drop();
+    }
+    return request;
+  }
+
+  /** It is the next one again. */
+  void hold(Request request) {
+    held = request;
+  }
+
+  /** To be looked at only, and not while a request is held. */
+  ByteBuf unread() {
+    return bytes;
+  }
+
+  /** Takes whole requests past the parser. The caller releases them. */
+  ByteBuf take(int length) {
+    ByteBuf taken = bytes.retainedSlice(bytes.readerIndex(), length);
+    parser.skip(bytes, length);
+    return taken;
+  }
+
+  /** Of memory that it takes. */
+  long size() {
+    return bytes.readableBytes() > SMALL ? bytes.capacity() : bytes.readableBytes();
+  }
+
+  void drop() {
+    bytes.release();
+    bytes = Unpooled.EMPTY_BUFFER;
+    if (held != null) {
+      held.release();
+      held = null;
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.pika.node.store;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings into the processor's caches what is about to be looked up. A look-up among millions of keys waits for main memory several times,
+ * each time for an address that the wait before has brought. Here many keys take each of these steps side by side, so they wait together;
+ * what is read is not used. Valkey 8 does the same for pipelines. A hot path, under the locks of the slots.
+ *
+ * <p>A step that waits is a loop of its own that does nothing else: the processor looks ahead by some hundred instructions, and not past
+ * a branch that it has guessed wrong.
+ */
+final class LookAhead {
+  static final int LINE_BYTES = 64;
+  /** Of longer entries the processor fetches the rest when it reads them from the start on. */
+  static final int SHORT_BYTES = 512;
+  /** What a key needs, as bits: its whole value; a look below the layers. */
+  private static final byte VALUE = 1;
+  private static final byte STORED = 2;
+
+  private final ReadTier reads;
+  private final SlotState[] slots;
+  private final long[] hashes;
+  private final byte[] needs;
+  /** The first {@link #missing} are the numbers of the keys that have not been found so far. */
+  private final int[] wanted;
+  private int missing;
+  private final byte[] @Nullable [] pages;
+  private final int[] addresses;
+
+  /** @param keys at most */
+  LookAhead(ReadTier reads, int keys) {
+    this.reads = reads;
+    this.slots = new SlotState[keys];
+    this.hashes = new long[keys];
+    this.needs = new byte[keys];
+    this.wanted = new int[keys];
+    this.pages = new byte[keys][];
+    this.addresses = new int[keys];
+  }
+
+  /**
+   * @param number of the key, each once
+   * @param hash see {@link KeyHash}
+   * @param isRead its value is, and not only written over
+   */
+  void add(int number, SlotState slot, long hash, boolean isRead, boolean mayBeStored) {
+    slots[number] = slot;
+    hashes[number] = hash;
+    needs[number] = (byte) ((isRead ? VALUE : 0) | (mayBeStored ? STORED : 0));
+    wanted[missing++] = number;
+  }
+
+  long hash(int number) {
+    return hashes[number];
+  }
+
+  /** After {@link #run}, until the slot gets another record: where the key may lie in its active layer. Null: nowhere. */
+  byte @Nullable [] page(int number) {
+    return pages[number];
+  }
+
+  /** In that layer. */
+  int address(int number) {
+    return addresses[number];
+  }
+
+  /** Returns the numbers of the keys of which RocksDB may have more than is in memory. */
+  int[] run() {
+    touchLayers(slot -> slot.active, pages, addresses);
+    if (missing > 0) {
+      touchLayers(slot -> slot.flushing, new byte[slots.length][], new int[slots.length]);
+      touchReadTier();
+    }
+    return Arrays.copyOf(wanted, missing);
+  }
+
+  /** Notes for each key where the first record with its hash lies. */
+  private void touchLayers(Function<SlotState, @Nullable Layer> layerOf, byte[] @Nullable [] inPages,
+      int[] atAddresses) {
+    int[] asked = new int[missing];
+    LayerEntries[] layers = new LayerEntries[asked.length];
+    int count = 0;
+    missing = 0;
+    for (int i = 0; i < asked.length; i++) {
+      Layer layer = layerOf.apply(slots[wanted[i]]);
+      if (layer == null) {
+        wanted[missing++] = wanted[i];
+      } else {
+        asked[count] = wanted[i];
+        layers[count++] = layer.entries();
+      }
+    }
+    long sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += layers[i].index().touch((int) hashes[asked[i]]);
+    }
+    byte[][] found = new byte[count][];
+    int[] offsets = new int[count];
+    int hits = 0;
+    for (int i = 0; i < count; i++) {
+      LayerIndex index = layers[i].index();
+      int hash = (int) hashes[asked[i]];
+      int at = index.address(index.search(hash, hash));
+      if (at == LayerEntries.NONE) {
+        wanted[missing++] = asked[i];
+      } else {
+        found[hits] = layers[i].page(at);
+        inPages[asked[i]] = found[hits];
+        atAddresses[asked[i]] = at;
+        offsets[hits++] = LayerEntries.offset(at);
+      }
+    }
+    reads.seenAhead = sum + touchRecords(found, offsets, hits);
+  }
+
+  private static long touchRecords(byte[][] pages, int[] offsets, int count) {
+    long sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += pages[i][offsets[i]];
+    }
+    for (int i = 0; i < count; i++) {
+      byte[] page = pages[i];
+      int last = Math.min(LayerEntries.recordBytes(page, offsets[i]), 3 * LINE_BYTES) - 1;
+      sum += page[offsets[i] + last / 3] + page[offsets[i] + last - last / 3] + page[offsets[i] + last];
+    }
+    return sum;
+  }
+
+  private void touchReadTier() {
+    int[] asked = new int[missing];
+    long[] tierHashes = new long[missing];
+    BitSet whole = new BitSet(missing);
+    int count = 0;
+    for (int i = 0; i < missing; i++) {
+      int key = wanted[i];
+      if ((needs[key] & STORED) != 0) {
+        asked[count] = key;
+        tierHashes[count] = ReadTier.hash(slots[key].reads.life(), hashes[key]);
+        whole.set(count++, (needs[key] & VALUE) != 0);
+      }
+    }
+    int nowhere = count == 0 ? 0 : reads.readAhead(tierHashes, count, whole, wanted);
+    missing = 0;
+    for (int i = 0; i < nowhere; i++) {
+      int key = asked[wanted[i]];
+      if (slots[key].reads.mayBeStored(hashes[key])) {
+        wanted[missing++] = key;
+      }
+    }
+  }
+}

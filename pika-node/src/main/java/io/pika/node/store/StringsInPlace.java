@@ -1,0 +1,175 @@
+package io.pika.node.store;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Strings of one {@link Batch}, read and written over where they lie in the write tier. Keys and values are ranges of the caller's array, and
+ * mostly nothing is allocated for them. What does not lie there, or does not fit, goes through the {@link SlotView}; records are the same either
+ * way. It never waits for the disk. One thread, under the locks of the slots; a hot path.
+ *
+ * <p>First all keys are added, then they are looked ahead for, then one after the other is found, and perhaps written.
+ */
+public final class StringsInPlace {
+  private static final int NOT_IN_PLACE = LayerEntries.NONE;
+
+  private final Batch batch;
+  private final Admission admission;
+  private final Overwritten overwritten;
+  private final byte[] bytes;
+  private final LookAhead ahead;
+  private final SlotView[] views;
+  private final int[] keysFrom;
+  private final int[] keysTo;
+
+  /** The key that was found last. */
+  private int current;
+  /** In which its entry lies; null: there is no such key. */
+  private byte @Nullable [] entry;
+  private int entryFrom;
+  private int entryTo;
+  /** Of its record in the active layer. */
+  private int address;
+
+  /** Asked once for each slot and epoch. */
+  public interface Admission {
+    boolean admits(int table, int slot, long epoch);
+  }
+
+  StringsInPlace(Batch batch, ReadTier reads, byte[] bytes, int keys, Admission admission,
+      Overwritten overwritten) {
+    this.batch = batch;
+    this.admission = admission;
+    this.overwritten = overwritten;
+    this.bytes = bytes;
+    this.ahead = new LookAhead(reads, keys);
+    this.views = new SlotView[keys];
+    this.keysFrom = new int[keys];
+    this.keysTo = new int[keys];
+  }
+
+  /**
+   * Says in which slot the key of this number lies. False: nothing may run there at this epoch.
+   *
+   * @throws TableGoneException its table is being dropped
+   */
+  public boolean enter(int number, int table, int slot, long epoch) {
+    SlotView view = batch.view(table, slot);
+    if (view.admittedAt != epoch) {
+      if (view.admittedAt != SlotView.NOT_ADMITTED || view.state().epoch > epoch
+          || !admission.admits(table, slot, epoch)) {
+        return false;
+      }
+      view.admittedAt = epoch;
+    }
+    views[number] = view;
+    return true;
+  }
+
+  /**
+   * The key of a number that has entered. The byte before it is written over.
+   *
+   * @param isRead its value is, and not only written over
+   */
+  public void add(int number, int from, int to, boolean isRead) {
+    bytes[from - 1] = Layout.META;
+    keysFrom[number] = from - 1;
+    keysTo[number] = to;
+    SlotState slot = views[number].state();
+    ahead.add(number, slot, KeyHash.of(bytes, from - 1, to), isRead, slot.stored);
+  }
+
+  public void lookAhead() {
+    ahead.run();
+  }
+
+  /**
+   * Goes to a key. False: it is neither a live string nor absent, or only the disk knows.
+   *
+   * @param most bytes of its value that are needed
+   */
+  public boolean find(int number, int most) {
+    current = number;
+    if (!findInPlace()) {
+      byte[] known = views[number].state().known(hashedKey(), Layout.ENTRY_HEADER_BYTES + most);
+      if (known == null) {
+        return false;
+      }
+      address = NOT_IN_PLACE;
+      entry = known.length == 0 ? null : known;
+      entryFrom = 0;
+      entryTo = known.length;
+    }
+    return entry == null || Layout.isLiveString(entry, entryFrom, batch.nowMs());
+  }
+
+  private boolean findInPlace() {
+    byte[] page = ahead.page(current);
+    if (page == null || views[current].isRearranged) {
+      return false;
+    }
+    address = ahead.address(current);
+    int length = LayerEntries.inlineLength(page, address, bytes, keysFrom[current], keysTo[current]);
+    if (length <= 0) {
+      return false;
+    }
+    entry = page;
+    entryFrom = LayerEntries.valueOffset(address, keysTo[current] - keysFrom[current]);
+    entryTo = entryFrom + length;
+    return true;
+  }
+
+  private HashedKey hashedKey() {
+    return new HashedKey(Arrays.copyOfRange(bytes, keysFrom[current], keysTo[current]), ahead.hash(current));
+  }
+
+  /** In which the value of the key lies, until anything is written; null: there is no such key. */
+  public byte @Nullable [] value() {
+    return entry;
+  }
+
+  public int valueFrom() {
+    return entryFrom + Layout.ENTRY_HEADER_BYTES;
+  }
+
+  public int valueTo() {
+    return entryTo;
+  }
+
+  /** When the key goes; 0: never, or there is none. */
+  public long expireAtMs() {
+    return entry == null ? 0 : Layout.expireAt(entry, entryFrom);
+  }
+
+  /** Writes the key, as a command of its own. */
+  public void put(byte[] value, int from, int to, long expireAtMs) {
+    SlotView view = views[current];
+    batch.begin(view, view.admittedAt);
+    if (expireAtMs != expireAtMs() || !putInPlace(view.state(), value, from, to)) {
+      byte[] before = entry == null || address == NOT_IN_PLACE
+          ? entry
+          : Arrays.copyOfRange(entry, entryFrom, entryTo);
+      view.isRearranged = true;
+      view.write(Arrays.copyOfRange(bytes, keysFrom[current] + 1, keysTo[current]), hashedKey(), before,
+          Layout.encode(Entry.STRING, expireAtMs, value, from, to));
+    }
+    batch.end();
+  }
+
+  private boolean putInPlace(SlotState slot, byte[] value, int from, int to) {
+    byte[] page = entry;
+    Layer active = slot.active;
+    int length = Layout.ENTRY_HEADER_BYTES + to - from;
+    int keyFrom = entryFrom - (keysTo[current] - keysFrom[current]);
+    if (page == null || active == null || address == NOT_IN_PLACE || slot.isObserved()
+        || !overwritten.hasRoom(entryTo - keyFrom)
+        || length != entryTo - entryFrom && !active.entries().resize(address, length)) {
+      return false;
+    }
+    overwritten.keep(page, keyFrom, entryFrom, entryTo);
+    batch.overwrites(active, overwritten);
+    System.arraycopy(value, from, page, valueFrom(), to - from);
+    batch.record(slot).put(page, keyFrom, entryFrom, page, entryFrom, entryFrom + length);
+    return true;
+  }
+}

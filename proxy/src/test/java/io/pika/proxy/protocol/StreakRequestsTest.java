@@ -1,0 +1,122 @@
+package io.pika.proxy.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.pika.proxy.routing.SlotHash;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Whatever is taken for a streak, the parser would have read the same. */
+class StreakRequestsTest {
+  private static final String[] NAMES = {"GET", "get", "SET", "sEt", "INCR", "DECR", "incrby", "DECRBY",
+      "DEL",
+      "G%T", "SETNX"};
+  private static final String LETTERS = "ab{}\r\n$*0123456789-";
+
+  private final StreakRequests requests = new StreakRequests();
+
+  private static ByteBuf buffer(String text) {
+    return Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1);
+  }
+
+  private static String request(String... words) {
+    StringBuilder text = new StringBuilder("*" + words.length + "\r\n");
+    for (String word : words) {
+      text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+    }
+    return text.toString();
+  }
+
+  private int take(String text) {
+    int before = requests.size();
+    requests.open(buffer(text));
+    while (requests.next()) {
+      assertThat(requests.size()).isGreaterThan(before);
+    }
+    return requests.size() - before;
+  }
+
+  @Test
+  void takesTheCommandsOfStreaksInAnyCaseUpToAnotherOne() {
+    assertThat(take(request("get", "") + request("Set", "k", "v".repeat(StreakRequests.LONGEST))
+        + request("INCR", "k") + request("DECRBY", "k", "1") + request("SET", "k", "v", "NX")
+        + request("GET", "k"))).isEqualTo(4);
+    assertThat(take(request("SET", "k", "v".repeat(StreakRequests.LONGEST + 1)))).isZero();
+  }
+
+  @Test
+  void whatAnEarlierClientHasLeftCompletesNoRequest() {
+    String whole = request("SET", "key", "value");
+    for (int length = 0; length < whole.length(); length++) {
+      assertThat(take(whole)).isOne();
+      requests.keep(0);
+      assertThat(take(whole.substring(0, length))).isZero();
+    }
+  }
+
+  @Test
+  void takesNoMoreThanItHasRoomFor() {
+    assertThat(take(request("GET", "k").repeat(2 * StreakRequests.MOST))).isEqualTo(StreakRequests.MOST);
+    assertThat(requests.hasRoom()).isFalse();
+    requests.keep(0);
+    String large = request("SET", "k", "v".repeat(4000)).repeat(100);
+    while (requests.hasRoom()) {
+      assertThat(take(large)).isEqualTo(StreakRequests.READ_BYTES / (large.length() / 100));
+    }
+  }
+
+  @Test
+  void whatIsTakenOfDamagedRequestsIsWhatTheParserReads() throws ProtocolException {
+    SplittableRandom random = new SplittableRandom(1);
+    int taken = 0;
+    for (int round = 0; round < 30_000; round++) {
+      String text = damaged(random);
+      requests.keep(0);
+      taken += take(text);
+      ByteBuf in = buffer(text);
+      RequestParser parser = RequestParser.inPlace(RequestLimits.of(1 << 20));
+      for (int i = 0; i < requests.size(); i++) {
+        assertSame(i, Objects.requireNonNull(parser.next(in), text));
+        assertThat(in.readerIndex()).isEqualTo(requests.from(i + 1));
+      }
+    }
+    assertThat(taken).isGreaterThan(5_000);
+  }
+
+  private void assertSame(int number, Request parsed) {
+    byte[] bytes = requests.bytes();
+    assertThat(parsed.command()).isEqualTo(requests.command(number));
+    assertThat(requests.command(number).spec().hasArity(parsed.size())).isTrue();
+    assertThat(Arrays.copyOfRange(bytes, requests.keyFrom(number), requests.keyTo(number)))
+        .isEqualTo(parsed.arg(1));
+    assertThat(SlotHash.slot(bytes, requests.keyFrom(number), requests.keyTo(number), 16384))
+        .isEqualTo(SlotHash.slot(parsed.arg(1), 16384));
+    if (parsed.size() > 2) {
+      assertThat(Arrays.copyOfRange(bytes, requests.valueFrom(number), requests.valueTo(number)))
+          .isEqualTo(parsed.arg(2));
+    }
+  }
+
+  private static String damaged(SplittableRandom random) {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < 3; i++) {
+      String name = NAMES[random.nextInt(NAMES.length)];
+      text.append(
+          random.nextBoolean() ? request(name, word(random)) : request(name, word(random), word(random)));
+    }
+    int at = random.nextInt(text.length());
+    return text.replace(at, at + random.nextInt(2), word(random).substring(0, random.nextInt(2))).toString();
+  }
+
+  private static String word(SplittableRandom random) {
+    StringBuilder word = new StringBuilder();
+    random.ints(random.nextInt(1, 2 << random.nextInt(7)), 0, LETTERS.length())
+        .forEach(letter -> word.append(LETTERS.charAt(letter)));
+    return word.toString();
+  }
+}
