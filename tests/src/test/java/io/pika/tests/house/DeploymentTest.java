@@ -1,5 +1,7 @@
 package io.pika.tests.house;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.settings.NodeMemory;
@@ -28,6 +30,20 @@ class DeploymentTest {
   private static final Map<String, SettingsSpec> PROGRAMS = Map.of("io.pika.manager.ManagerMain",
       ManagerSettings.SPEC, "io.pika.node.NodeMain", NodeSettings.SPEC);
   private static final String OPTIONS = "@/opt/pika/jvm/";
+
+  /** The JVM passes over a name that it does not find. */
+  @Test
+  void whatTheCompilerIsToldOfIsThere() throws Exception {
+    Matcher named = Pattern.compile("dontinline,([\\w.$]+)::(\\S+)")
+        .matcher(text("etc/jvm/pika-node.options"));
+    assertThat(named.find()).isTrue();
+    do {
+      Class<?> type = Class.forName(named.group(1), false, getClass().getClassLoader());
+      String pattern = named.group(2).replace("*", ".*");
+      assertThat(type.getDeclaredMethods()).as(named.group())
+          .anyMatch(method -> method.getName().matches(pattern));
+    } while (named.find());
+  }
 
   @Test
   void servicesOfSystemdStartWhatThereIs() {
