@@ -69,6 +69,11 @@ final class SlotReads {
     return known == null && !mayBeStored(hash) ? ReadTier.ABSENT : known;
   }
 
+  /** Whether most keys that RocksDB does not have are known as such. */
+  boolean isFiltered() {
+    return stored.isKnown();
+  }
+
   /** False: RocksDB does not have the key. @param hash see {@link KeyHash} */
   boolean mayBeStored(long hash) {
     return stored.mayHave(ReadTier.hash(NO_LIFE, hash));

@@ -255,8 +255,16 @@ final class SlotState {
     if (known != null) {
       return known == ReadTier.ABSENT ? null : known;
     }
-    StoredRange.Reader around = ranges.around(key.bytes(), SlotRanges.Region.elements(collection), this,
-        base);
+    SlotRanges.Region region = SlotRanges.Region.elements(collection);
+    // A filter errs for one new member in some hundred, and to read neighbours takes as long as a hundred commands.
+    if (reads.isFiltered() && !ranges.knows(key.bytes())) {
+      byte[] read = readStored(key, base, most);
+      if (read != null) {
+        ranges.read(key.bytes(), region, this, base);
+      }
+      return read;
+    }
+    StoredRange.Reader around = ranges.around(key.bytes(), region, this, base);
     return around == null ? readStored(key, base, most) : around.value(key.bytes());
   }
 

@@ -65,6 +65,9 @@ final class StoredKeys {
     return new StoredKeys(room);
   }
 
+  /** False: it says of every key that RocksDB may have it. */
+  boolean isKnown() { return parts.length > 0; }
+
   /** False: RocksDB does not have it. */
   boolean mayHave(long hash) {
     long[][] now = parts;
