@@ -66,6 +66,7 @@ final class Base implements AutoCloseable {
   private static final int LOG_FILE_BYTES = 4 << 20;
   private static final int LARGE_VALUE_BYTES = 32 << 10;
   private static final int READS_REMEMBERED = 16;
+  private static final int KEPT_EVERY = 8;
   private static final long SIMULATED_READ_NANOS = 5_000;
   private static final long CACHE_SHARD_BYTES = 16 << 20;
   private static final int CACHE_SHARD_BITS_MAX = 6;
@@ -139,6 +140,10 @@ final class Base implements AutoCloseable {
   private final List<AutoCloseable> natives = new ArrayList<>();
   private final WriteOptions unlogged;
   private final FlushOptions waiting;
+  private final ReadOptions keeping;
+  private final ReadOptions passing;
+  /** About: threads count without a guard. */
+  private int readsOfMany;
   private final RocksDB db;
   private final Object flushing = new Object();
   /** Number of the newest write that a flush has made durable. */
@@ -151,6 +156,8 @@ final class Base implements AutoCloseable {
     isSimulated = env != null;
     unlogged = own(new WriteOptions().setDisableWAL(true));
     waiting = own(new FlushOptions().setWaitForFlush(true));
+    keeping = own(new ReadOptions());
+    passing = own(new ReadOptions().setFillCache(false));
     Options options = options(bounds);
     if (env != null) {
       options.setEnv(env);
@@ -239,11 +246,14 @@ final class Base implements AutoCloseable {
     }
   }
 
-  /** Null for a key that is not there. */
+  /**
+   * Null for a key that is not there. For who keeps the values: their blocks need not be kept too. But pieces of indexes and filters come
+   * into the cache in the same way, so now and then all does.
+   */
   List<byte[]> getAll(List<byte[]> keys) {
     long before = System.nanoTime();
     try {
-      return db.multiGetAsList(keys);
+      return db.multiGetAsList(++readsOfMany % KEPT_EVERY == 0 ? keeping : passing, keys);
     } catch (RocksDBException e) {
       throw trouble("reading from RocksDB failed", e);
     } finally {

@@ -96,7 +96,9 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
           Extent.of(turn), () -> node.figures().rssBytes()).perSecond();
       Quiet.await(node, QUIET);
       rss = Math.max(rss, node.figures().rssBytes());
-      double read = bare.perSecond(distribution, keys(), threads(), turn, round);
+      // Other keys than the node has read, or will read: those would be in the caches of system and processor.
+      double read = bare.perSecond(distribution, keys(), threads(), turn,
+          (rounds + 1L) + (long) round * threads());
       if (round > 0) {
         byNode.add(served);
         byLoop.add(read);
