@@ -13,6 +13,9 @@ import org.rocksdb.WriteBatch;
  * @param bytes what the layers take in memory
  */
 record FlushRound(List<Part> parts, long position, long bytes) {
+  /** A batch begins with room for its first part: one that grows is copied again and again. */
+  private static final int MOST_RESERVED = 64 << 20;
+
   /** What a slot has given away, and how it was then. */
   record Part(SlotState slot, Layer layer, SlotHeader header, SlotReads.Moment moment) {}
 
@@ -25,7 +28,7 @@ record FlushRound(List<Part> parts, long position, long bytes) {
    */
   int write(Base base, int from, long enough) {
     int to = from;
-    try (WriteBatch batch = new WriteBatch()) {
+    try (WriteBatch batch = new WriteBatch(Math.clamp(bytes(from, from + 1), 0, MOST_RESERVED))) {
       while (to < parts.size() && batch.getDataSize() < enough) {
         if (!parts.get(to).slot().gone) {
           add(parts.get(to), batch);

@@ -96,6 +96,8 @@ final class Flusher {
 
   void start(NodeLog log) {
     thread = Thread.ofPlatform().name("store-flusher").daemon().start(() -> run(log));
+    // A thread gets its low priority only some seconds after it has begun.
+    background.execute(() -> {});
   }
 
   /** Before the append, under the slot's lock: a round that begins after the append then knows of the slot. */
