@@ -116,7 +116,7 @@ public final class HotKeys {
 
   /** The same of the commands of a streak that have run. */
   void saw(Streak streak, StreakRequests requests) {
-    for (int at = random.applyAsInt(ONE_IN); at < streak.size(); at += ONE_IN) {
+    for (int at = random.applyAsInt(ONE_IN); at < streak.slots.length; at += ONE_IN) {
       int request = streak.from + at;
       count(new Slot(streak.table(), streak.slots[at]),
           Arrays.copyOfRange(requests.bytes(), requests.keyFrom(request), requests.keyTo(request)), 1,

@@ -11,13 +11,14 @@ public final class Streak {
   final Table table;
   final int protocol;
   final ByteBuf replies;
-  /** Its requests among those of all streaks that run together. The end moves up to the first one that does not run. */
+  /** Its rows among those of all streaks that run together. The end moves up to the first request that does not run. */
   final int from;
   int to;
   private final int read;
 
   int[] slots = {};
   final List<Run> runs = new ArrayList<>(1);
+  int commands;
   int requestBytes;
   /** Of the log: what the replies wait for. */
   long position;
@@ -41,11 +42,11 @@ public final class Streak {
 
   /** How many of the first commands have run. The others have done nothing, and go the general way. */
   public int size() {
-    return to - from;
+    return commands;
   }
 
   /** Whether all have run that were read for it. */
-  public boolean isWhole() { return size() == read; }
+  public boolean isWhole() { return to - from == read; }
 
   /** Those that have run. */
   public List<Run> runs() {

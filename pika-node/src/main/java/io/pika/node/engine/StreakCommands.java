@@ -1,5 +1,6 @@
 package io.pika.node.engine;
 
+import io.pika.node.store.TooMuchWorkException;
 import io.netty.buffer.ByteBuf;
 import io.pika.node.store.StringsInPlace;
 import io.pika.proxy.protocol.Command;
@@ -13,25 +14,80 @@ import java.util.Arrays;
  * What the commands of streaks do where all goes well. Where it does not they do nothing, and say so: every error is the business of
  * {@code type/Strings}. {@code StreakSimTest} holds the two ways to the same replies and records. A hot path.
  */
-record StreakCommands(StreakRequests requests, StringsInPlace strings) {
+record StreakCommands(StreakRequests requests, int[] slots, StringsInPlace strings) {
   /** A longer value is not worth copying into a buffer that replies share. */
   private static final int LONGEST_READ = 32 << 10;
+  /** Of a streak's replies; less than any bound of the values of one command. */
+  private static final int MOST_BYTES = 512 << 10;
   /** One byte more than any number has. */
   private static final int NUMBER_BYTES = Numbers.LONGEST + 1;
-  private static final byte[] ZERO = Numbers.format(0);
-  private static final byte[] ONE = Numbers.format(1);
 
-  /** False: it has not run. */
+  /**
+   * False: it has not run.
+   *
+   * @param request its first row
+   * @throws TooMuchWorkException it cannot go on, and the batch has to be taken back
+   */
   boolean run(int request, int protocol, ByteBuf out) {
     Command command = requests.command(request);
     if (command == Command.GET) {
       return get(request, protocol, out);
     }
-    return command == Command.SET ? set(request, out) : add(request, command, out);
+    if (command == Command.SET) {
+      return set(request, out);
+    }
+    if (command == Command.MGET) {
+      return getAll(request, protocol, out);
+    }
+    return command == Command.MSET ? setAll(request, out) : add(request, command, out);
   }
 
-  private boolean get(int request, int protocol, ByteBuf out) {
-    if (!strings.find(request, LONGEST_READ + 1)) {
+  private boolean getAll(int request, int protocol, ByteBuf out) {
+    int before = out.writerIndex();
+    ReplyEncoder.writeNumber('*', requests.rows(request), out);
+    for (int row = request; row < request + requests.rows(request); row++) {
+      if (out.writerIndex() > MOST_BYTES || !get(row, protocol, out)) {
+        out.writerIndex(before);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The keys of one slot are one record, in their order. */
+  private boolean setAll(int request, ByteBuf out) {
+    int[] bySlot = new int[requests.rows(request)];
+    for (int i = 0; i < bySlot.length; i++) {
+      if (!strings.find(request + i, 0)) {
+        return false;
+      }
+      bySlot[i] = slots[request + i] * StreakRequests.MOST + request + i;
+    }
+    Arrays.sort(bySlot);
+    for (int i = 0; i < bySlot.length; i++) {
+      int row = bySlot[i] % StreakRequests.MOST;
+      if (!strings.find(row, 0)) {
+        // The read tier has forgotten it just now.
+        throw new TooMuchWorkException();
+      }
+      if (i == 0 || bySlot[i - 1] / StreakRequests.MOST != slots[row]) {
+        strings.begin();
+      }
+      put(row);
+      if (i == bySlot.length - 1 || bySlot[i + 1] / StreakRequests.MOST != slots[row]) {
+        strings.end();
+      }
+    }
+    ReplyEncoder.writeOk(out);
+    return true;
+  }
+
+  private void put(int row) {
+    strings.put(requests.bytes(), requests.valueFrom(row), requests.valueTo(row), 0);
+  }
+
+  private boolean get(int row, int protocol, ByteBuf out) {
+    if (!strings.find(row, LONGEST_READ + 1)) {
       return false;
     }
     byte[] value = strings.value();
@@ -49,7 +105,9 @@ record StreakCommands(StreakRequests requests, StringsInPlace strings) {
     if (!strings.find(request, 0)) {
       return false;
     }
-    strings.put(requests.bytes(), requests.valueFrom(request), requests.valueTo(request), 0);
+    strings.begin();
+    put(request);
+    strings.end();
     ReplyEncoder.writeOk(out);
     return true;
   }
@@ -59,28 +117,27 @@ record StreakCommands(StreakRequests requests, StringsInPlace strings) {
       return false;
     }
     byte[] value = strings.value();
-    byte[] held = value == null ? ZERO : number(value, strings.valueFrom(), strings.valueTo());
-    byte[] step = command == Command.INCR || command == Command.DECR
-        ? ONE
-        : number(requests.bytes(), requests.valueFrom(request), requests.valueTo(request));
-    if (!Numbers.isLong(held) || !Numbers.isLong(step)) {
+    boolean hasStep = command == Command.INCRBY || command == Command.DECRBY;
+    int stepFrom = requests.valueFrom(request);
+    int stepTo = requests.valueTo(request);
+    if (value != null && !Numbers.isLong(value, strings.valueFrom(), strings.valueTo())
+        || hasStep && !Numbers.isLong(requests.bytes(), stepFrom, stepTo)) {
       return false;
     }
+    long held = value == null ? 0 : Numbers.parseLong(value, strings.valueFrom(), strings.valueTo());
+    long step = hasStep ? Numbers.parseLong(requests.bytes(), stepFrom, stepTo) : 1;
     long sum;
     try {
-      long delta = Numbers.parseLong(step);
-      sum = Math.addExact(Numbers.parseLong(held),
-          command == Command.INCR || command == Command.INCRBY ? delta : Math.negateExact(delta));
+      sum = Math.addExact(held,
+          command == Command.INCR || command == Command.INCRBY ? step : Math.negateExact(step));
     } catch (ArithmeticException overflow) {
       return false;
     }
     byte[] text = Numbers.format(sum);
+    strings.begin();
     strings.put(text, 0, text.length, strings.expireAtMs());
+    strings.end();
     ReplyEncoder.writeNumber(':', sum, out);
     return true;
-  }
-
-  private static byte[] number(byte[] bytes, int from, int to) {
-    return Arrays.copyOfRange(bytes, from, Math.min(to, from + NUMBER_BYTES));
   }
 }

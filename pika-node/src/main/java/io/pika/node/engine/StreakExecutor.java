@@ -1,5 +1,6 @@
 package io.pika.node.engine;
 
+import io.pika.node.store.TooMuchWorkException;
 import io.netty.buffer.ByteBuf;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StreakExecutor {
   private static final Logger LOG = LoggerFactory.getLogger(StreakExecutor.class);
-  /** Fewer in front of other commands are better off in one batch with those. */
+  /** Fewer keys in front of other commands are better off in one batch with those. */
   private static final int LEAST_OF_MORE = 8;
   /** Of one streak: it ends behind the command that makes them longer. */
   private static final int REPLY_BYTES = 256 << 10;
@@ -70,26 +71,31 @@ public final class StreakExecutor {
     int from = requests.size();
     int to = from;
     requests.open(in);
-    while (requests.next() && route(table, to)) {
-      to++;
+    int commands = 0;
+    for (; requests.next() && route(table, to); commands++) {
+      to = requests.size();
     }
     requests
         .keep(from == to || to - from < LEAST_OF_MORE && bytes(from, to) < in.readableBytes() ? from : to);
     if (requests.size() == from) {
       return null;
     }
-    Streak streak = new Streak(table, protocol, buffers.apply(to - from), from, to);
+    Streak streak = new Streak(table, protocol, buffers.apply(commands), from, to);
     streaks.add(streak);
     return streak;
   }
 
+  /** Whether all keys of the newest request are led here. */
   private boolean route(Table table, int request) {
-    int slot = SlotHash.slot(requests.bytes(), requests.keyFrom(request), requests.keyTo(request),
-        table.slots());
-    SlotRange range = table.range(slot);
-    slots[request] = slot;
-    epochs[request] = range.epoch();
-    return range.leader() == self;
+    for (int row = request; row < requests.size(); row++) {
+      slots[row] = SlotHash.slot(requests.bytes(), requests.keyFrom(row), requests.keyTo(row), table.slots());
+      SlotRange range = table.range(slots[row]);
+      epochs[row] = range.epoch();
+      if (range.leader() != self) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private int bytes(int from, int to) {
@@ -141,7 +147,7 @@ public final class StreakExecutor {
           overwritten);
       streaks.forEach(streak -> enter(streak, strings, mayWrite));
       strings.lookAhead();
-      StreakCommands commands = new StreakCommands(requests, strings);
+      StreakCommands commands = new StreakCommands(requests, slots, strings);
       streaks.forEach(streak -> run(streak, commands));
       long position = batch.commit();
       done = true;
@@ -149,7 +155,7 @@ public final class StreakExecutor {
         streak.position = position;
         streak.lease = lease;
       }
-    } catch (LogException | StoreException | TableGoneException e) {
+    } catch (LogException | StoreException | TableGoneException | TooMuchWorkException e) {
       LOG.debug("Streaks go the general way, which tells what is wrong: {}", e.getMessage());
     } catch (RuntimeException | OutOfMemoryError bug) {
       LOG.error("Streaks failed, and go the general way: a bug", bug);
@@ -165,37 +171,40 @@ public final class StreakExecutor {
     int table = streak.table();
     for (int i = streak.from; i < streak.to; i++) {
       Command command = requests.command(i);
-      if (!mayWrite && command != Command.GET || !strings.enter(i, table, slots[i], epochs[i])) {
-        streak.to = i;
+      if (!mayWrite && command.spec().mayWrite() || !strings.enter(i, table, slots[i], epochs[i])) {
+        streak.to = requests.first(i);
         return;
       }
-      strings.add(i, requests.keyFrom(i), requests.keyTo(i), command != Command.SET);
+      strings.add(i, requests.keyFrom(i), requests.keyTo(i),
+          command != Command.SET && command != Command.MSET);
     }
   }
 
-  private static void run(Streak streak, StreakCommands commands) {
+  private void run(Streak streak, StreakCommands commands) {
     int next = streak.from;
     while (next < streak.to && streak.replies.writerIndex() < REPLY_BYTES
         && commands.run(next, streak.protocol, streak.replies)) {
-      next++;
+      next += requests.rows(next);
     }
     streak.to = next;
   }
 
   /** It gets what is to be known of it when the columns are another one's. */
   private void end(Streak streak) {
-    if (streak.size() == 0) {
+    if (streak.to == streak.from) {
       streak.replies.release();
       return;
     }
     streak.requestBytes = bytes(streak.from, streak.to);
     streak.slots = Arrays.copyOfRange(slots, streak.from, streak.to);
-    int first = streak.from;
-    for (int i = first + 1; i <= streak.to; i++) {
-      if (i == streak.to || requests.command(i) != requests.command(first)) {
-        streak.runs.add(new Streak.Run(requests.command(first), i - first));
-        first = i;
+    for (int row = streak.from; row < streak.to;) {
+      Command command = requests.command(row);
+      int times = 0;
+      for (; row < streak.to && requests.command(row) == command; row += requests.rows(row)) {
+        times++;
       }
+      streak.runs.add(new Streak.Run(command, times));
+      streak.commands += times;
     }
     general.hotKeys().saw(streak, requests);
   }

@@ -77,6 +77,8 @@ final class LayerEntries {
   private volatile @Nullable EntryOrder order;
   /** Changes that the order has seen since it was asked for. */
   private int changes;
+  /** How often records have moved or gone. While it stays, their pages and addresses do. */
+  int moves;
   /** Written so that no compiler leaves out what {@link #touch} reads. */
   int touched;
 
@@ -241,6 +243,7 @@ final class LayerEntries {
 
   /** Its bytes are dead. If they are the last ones, they are free. Its key stays until another record is written there. */
   private void forget(int at) {
+    moves++;
     live -= neededBytes(at);
     forgetLarge(at);
     int bytes = recordBytes(keyLength(at), room(at));
@@ -335,6 +338,7 @@ final class LayerEntries {
       byte[] grown = needed == Pages.BYTES ? pool.take() : new byte[needed];
       System.arraycopy(pages[currentPage], 0, grown, 0, tail);
       pages[currentPage] = grown;
+      moves++;
       pageBytes += needed - length;
       return;
     }
@@ -362,6 +366,7 @@ final class LayerEntries {
 
   /** Writes all records again. Each old one's room becomes the new one's address, for those who know the old one. */
   private void compact() {
+    moves++;
     byte[][] oldPages = pages;
     int oldCount = pageCount;
     List<byte @Nullable []> oldLarges = larges;
@@ -429,8 +434,7 @@ final class LayerEntries {
   /** How the key at an address compares to another. */
   int compareKey(int at, byte[] other) {
     int from = offset(at) + RECORD_HEADER_BYTES;
-    return Arrays.compareUnsigned(page(at), from, from + keyLength(at), other, 0,
-        other.length);
+    return Arrays.compareUnsigned(page(at), from, from + keyLength(at), other, 0, other.length);
   }
 
   int compareKeys(int one, int other) {
@@ -449,9 +453,8 @@ final class LayerEntries {
       int at = addresses[i];
       int otherFrom = offset(at) + RECORD_HEADER_BYTES;
       int length = Math.min(common, keyLength(at));
-      int mismatch = Arrays.mismatch(page(first), from, from + length,
-          page(at),
-          otherFrom, otherFrom + length);
+      int mismatch = Arrays.mismatch(page(first), from, from + length, page(at), otherFrom,
+          otherFrom + length);
       common = mismatch < 0 ? length : mismatch;
     }
     return common;
@@ -593,5 +596,4 @@ final class LayerEntries {
   static int offset(int at) {
     return (at & PAGE_MASK) << UNIT_SHIFT;
   }
-
 }

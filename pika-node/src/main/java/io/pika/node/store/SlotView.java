@@ -41,7 +41,7 @@ final class SlotView implements KeySpace {
   private byte @Nullable [] lastFound;
   /** The epoch at which {@link StringsInPlace} may work here. */
   long admittedAt = NOT_ADMITTED;
-  /** It has written here otherwise than in place: records may have moved since it looked ahead. */
+  /** Records have moved since it looked ahead. */
   boolean isRearranged;
 
   SlotView(Batch batch, Base base, SlotState slot) {

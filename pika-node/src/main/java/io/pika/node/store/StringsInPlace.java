@@ -141,19 +141,28 @@ public final class StringsInPlace {
     return entry == null ? 0 : Layout.expireAt(entry, entryFrom);
   }
 
-  /** Writes the key, as a command of its own. */
+  /** Begins a command in the slot of the key: what is put until the {@link #end} is one record. */
+  public void begin() {
+    batch.begin(views[current], views[current].admittedAt);
+  }
+
+  public void end() {
+    batch.end();
+  }
+
+  /** Writes the key. */
   public void put(byte[] value, int from, int to, long expireAtMs) {
     SlotView view = views[current];
-    batch.begin(view, view.admittedAt);
     if (expireAtMs != expireAtMs() || !putInPlace(view.state(), value, from, to)) {
       byte[] before = entry == null || address == NOT_IN_PLACE
           ? entry
           : Arrays.copyOfRange(entry, entryFrom, entryTo);
-      view.isRearranged = true;
+      LayerEntries entries = view.state().writable().entries();
+      int moves = entries.moves;
       view.write(Arrays.copyOfRange(bytes, keysFrom[current] + 1, keysTo[current]), hashedKey(), before,
           Layout.encode(Entry.STRING, expireAtMs, value, from, to));
+      view.isRearranged |= entries.moves != moves;
     }
-    batch.end();
   }
 
   private boolean putInPlace(SlotState slot, byte[] value, int from, int to) {

@@ -1,5 +1,8 @@
 package io.pika.node.engine;
 
+import io.pika.proxy.protocol.Command;
+import java.util.TreeMap;
+import java.util.Map;
 import io.pika.node.store.StoreOptions;
 import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -90,10 +93,41 @@ class StreakSimTest {
     String run(List<Request> requests) throws LogException {
       StringBuilder told = new StringBuilder();
       for (Request request : requests) {
-        general.run(List.of(new SlotTask(1, SlotHash.slot(request.arg(1), SLOTS), 1, request,
-            Objects.requireNonNull(HANDLERS.find(request)), new Into(told))));
-        engine.bench.store().log().sync();
+        if (request.command() == Command.MGET) {
+          told.append("*" + (request.size() - 1) + "\r\n");
+          for (int i = 1; i < request.size(); i++) {
+            told.append(runInSlot(Request.of(request.arg(0), request.arg(i))).substring("*1\r\n".length()));
+          }
+        } else if (request.command() == Command.MSET) {
+          told.append(runBySlots(request));
+        } else {
+          told.append(runInSlot(request));
+        }
       }
+      return told.toString();
+    }
+
+    /** Cut as the router does it. */
+    private String runBySlots(Request request) throws LogException {
+      Map<Integer, List<byte[]>> parts = new TreeMap<>();
+      for (int i = 1; i < request.size(); i += 2) {
+        parts
+            .computeIfAbsent(SlotHash.slot(request.arg(i), SLOTS),
+                _ -> new ArrayList<>(List.of(request.arg(0))))
+            .addAll(List.of(request.arg(i), request.arg(i + 1)));
+      }
+      String last = "";
+      for (List<byte[]> part : parts.values()) {
+        last = runInSlot(Request.of(part.toArray(byte[][]::new)));
+      }
+      return last;
+    }
+
+    private String runInSlot(Request request) throws LogException {
+      StringBuilder told = new StringBuilder();
+      general.run(List.of(new SlotTask(1, SlotHash.slot(request.arg(1), SLOTS), 1, request,
+          Objects.requireNonNull(HANDLERS.find(request)), new Into(told))));
+      engine.bench.store().log().sync();
       return told.toString();
     }
 
@@ -190,7 +224,7 @@ class StreakSimTest {
         ? NUMBERS[random.nextInt(NUMBERS.length)]
         : "" + random.nextInt(-20, 120);
     String counter = random.nextInt(20) == 0 ? key(random) : "n" + random.nextInt(4);
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(14)) {
       case 0 -> Request.of("INCR", counter);
       case 1 -> Request.of("DECR", counter);
       case 2 -> Request.of("INCRBY", counter, number);
@@ -198,6 +232,8 @@ class StreakSimTest {
       case 4 -> Request.of("SET", counter, number);
       case 5, 6, 7 -> Request.of("SET", key(random),
           Character.toString(random.nextInt('a', 'z')).repeat(random.nextInt(1 << random.nextInt(1, 8))));
+      case 8 -> Request.of("MGET", key(random), key(random), key(random));
+      case 9 -> Request.of("MSET", key(random), number, counter, "1", key(random), number + number);
       default -> Request.of("GET", key(random));
     };
   }

@@ -22,36 +22,45 @@ public final class Numbers {
 
   /** True if {@link #parseLong} takes it: decimal, 64 bits, no blanks, no plus sign, no leading zeros. */
   public static boolean isLong(byte[] text) {
-    int length = text.length;
-    if (length == 0 || length > LONGEST) {
+    return isLong(text, 0, text.length);
+  }
+
+  /** The same of a range of an array. */
+  public static boolean isLong(byte[] bytes, int from, int to) {
+    if (to == from || to - from > LONGEST) {
       return false;
     }
-    if (text[0] == '0') {
-      return length == 1;
+    if (bytes[from] == '0') {
+      return to - from == 1;
     }
-    boolean negative = text[0] == '-';
-    int first = negative ? 1 : 0;
-    if (first == length || text[first] == '0') {
+    boolean negative = bytes[from] == '-';
+    int first = negative ? from + 1 : from;
+    if (first == to || bytes[first] == '0') {
       return false;
     }
-    for (int i = first; i < length; i++) {
-      if (text[i] < '0' || text[i] > '9') {
+    for (int i = first; i < to; i++) {
+      if (bytes[i] < '0' || bytes[i] > '9') {
         return false;
       }
     }
-    if (length - first < 19) {
+    if (to - first < 19) {
       return true;
     }
     // Nineteen digits or more: right if the value did not wrap around, which shows in its sign.
-    return length - first == 19 && (negative ? parseLong(text) < 0 : parseLong(text) > 0);
+    return to - first == 19 && (negative ? parseLong(bytes, from, to) < 0 : parseLong(bytes, from, to) > 0);
   }
 
   /** The value of a text for which {@link #isLong} is true. */
   public static long parseLong(byte[] text) {
-    boolean negative = text[0] == '-';
+    return parseLong(text, 0, text.length);
+  }
+
+  /** The same of a range of an array. */
+  public static long parseLong(byte[] bytes, int from, int to) {
+    boolean negative = bytes[from] == '-';
     long value = 0;
-    for (int i = negative ? 1 : 0; i < text.length; i++) {
-      value = value * 10 - (text[i] - '0');
+    for (int i = negative ? from + 1 : from; i < to; i++) {
+      value = value * 10 - (bytes[i] - '0');
     }
     return negative ? value : -value;
   }

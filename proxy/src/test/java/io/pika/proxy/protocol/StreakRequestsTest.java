@@ -1,5 +1,6 @@
 package io.pika.proxy.protocol;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class StreakRequestsTest {
   private static final String[] NAMES = {"GET", "get", "SET", "sEt", "INCR", "DECR", "incrby", "DECRBY",
       "DEL",
-      "G%T", "SETNX"};
+      "G%T", "SETNX", "MGET", "mset"};
   private static final String LETTERS = "ab{}\r\n$*0123456789-";
 
   private final StreakRequests requests = new StreakRequests();
@@ -44,8 +45,9 @@ class StreakRequestsTest {
   @Test
   void takesTheCommandsOfStreaksInAnyCaseUpToAnotherOne() {
     assertThat(take(request("get", "") + request("Set", "k", "v".repeat(StreakRequests.LONGEST))
-        + request("INCR", "k") + request("DECRBY", "k", "1") + request("SET", "k", "v", "NX")
-        + request("GET", "k"))).isEqualTo(4);
+        + request("MSET", "a", "1", "b", "2") + request("INCR", "k") + request("DECRBY", "k", "1")
+        + request("SET", "k", "v", "NX")
+        + request("GET", "k"))).isEqualTo(6);
     assertThat(take(request("SET", "k", "v".repeat(StreakRequests.LONGEST + 1)))).isZero();
   }
 
@@ -80,34 +82,39 @@ class StreakRequestsTest {
       taken += take(text);
       ByteBuf in = buffer(text);
       RequestParser parser = RequestParser.inPlace(RequestLimits.of(1 << 20));
-      for (int i = 0; i < requests.size(); i++) {
-        assertSame(i, Objects.requireNonNull(parser.next(in), text));
-        assertThat(in.readerIndex()).isEqualTo(requests.from(i + 1));
+      for (int row = 0; row < requests.size(); row += requests.rows(row)) {
+        assertSame(row, Objects.requireNonNull(parser.next(in), text));
+        assertThat(in.readerIndex()).isEqualTo(requests.from(row + requests.rows(row)));
       }
     }
     assertThat(taken).isGreaterThan(5_000);
   }
 
-  private void assertSame(int number, Request parsed) {
+  private void assertSame(int first, Request parsed) {
     byte[] bytes = requests.bytes();
-    assertThat(parsed.command()).isEqualTo(requests.command(number));
-    assertThat(requests.command(number).spec().hasArity(parsed.size())).isTrue();
-    assertThat(Arrays.copyOfRange(bytes, requests.keyFrom(number), requests.keyTo(number)))
-        .isEqualTo(parsed.arg(1));
-    assertThat(SlotHash.slot(bytes, requests.keyFrom(number), requests.keyTo(number), 16384))
-        .isEqualTo(SlotHash.slot(parsed.arg(1), 16384));
-    if (parsed.size() > 2) {
-      assertThat(Arrays.copyOfRange(bytes, requests.valueFrom(number), requests.valueTo(number)))
-          .isEqualTo(parsed.arg(2));
+    assertThat(parsed.command()).isEqualTo(requests.command(first));
+    assertThat(requests.command(first).spec().hasArity(parsed.size())).isTrue();
+    int next = 1;
+    for (int row = first; row < first + requests.rows(first); row++) {
+      assertThat(SlotHash.slot(bytes, requests.keyFrom(row), requests.keyTo(row), 16384))
+          .isEqualTo(SlotHash.slot(parsed.arg(next), 16384));
+      assertThat(Arrays.copyOfRange(bytes, requests.keyFrom(row), requests.keyTo(row)))
+          .isEqualTo(parsed.arg(next++));
+      if (!requests.command(first).spec().hasArity(2)) {
+        assertThat(Arrays.copyOfRange(bytes, requests.valueFrom(row), requests.valueTo(row)))
+            .isEqualTo(parsed.arg(next++));
+      }
     }
+    assertThat(next).isEqualTo(parsed.size());
   }
 
   private static String damaged(SplittableRandom random) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < 3; i++) {
-      String name = NAMES[random.nextInt(NAMES.length)];
-      text.append(
-          random.nextBoolean() ? request(name, word(random)) : request(name, word(random), word(random)));
+      String[] words = Stream.generate(() -> word(random)).limit(random.nextInt(2, random.nextInt(4, 8)))
+          .toArray(String[]::new);
+      words[0] = NAMES[random.nextInt(NAMES.length)];
+      text.append(request(words));
     }
     int at = random.nextInt(text.length());
     return text.replace(at, at + random.nextInt(2), word(random).substring(0, random.nextInt(2))).toString();
