@@ -1,11 +1,11 @@
 package io.pika.node.engine;
 
-import java.util.Arrays;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Announcement;
 import io.pika.node.store.Store;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

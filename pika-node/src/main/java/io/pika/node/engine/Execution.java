@@ -1,12 +1,12 @@
 package io.pika.node.engine;
 
-import io.pika.node.store.Prefetch;
 import io.pika.node.engine.Ran.Stop;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Announcement;
 import io.pika.node.store.Batch;
 import io.pika.node.store.ColdKeys;
 import io.pika.node.store.KeySpace;
+import io.pika.node.store.Prefetch;
 import io.pika.node.store.Store;
 import io.pika.node.store.StoreException;
 import io.pika.node.store.TableGoneException;

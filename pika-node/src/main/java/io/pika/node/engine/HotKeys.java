@@ -1,10 +1,10 @@
 package io.pika.node.engine;
 
-import io.pika.proxy.protocol.StreakRequests;
 import io.pika.core.bytes.Bytes;
 import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.StreakRequests;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

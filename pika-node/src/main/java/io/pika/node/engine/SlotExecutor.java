@@ -5,7 +5,6 @@ import io.pika.node.store.Announcement;
 import io.pika.node.store.Batch;
 import io.pika.node.store.ColdKeys;
 import io.pika.node.store.Store;
-import io.pika.node.store.StripedLocks;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;

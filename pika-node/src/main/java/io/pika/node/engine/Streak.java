@@ -1,33 +1,30 @@
 package io.pika.node.engine;
 
 import io.netty.buffer.ByteBuf;
-import io.pika.core.model.Table;
+import io.netty.buffer.Unpooled;
 import io.pika.proxy.protocol.Command;
-import java.util.ArrayList;
-import java.util.List;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.ReplyEncoder;
 
 /** Commands on strings that one client has sent in a row, and what has come of them: see {@link StreakExecutor}. */
 public final class Streak {
-  final Table table;
+  private final int table;
   final int protocol;
-  final ByteBuf replies;
+  ByteBuf replies;
   /** Its rows among those of all streaks that run together. The end moves up to the first request that does not run. */
   final int from;
   int to;
   private final int read;
 
   int[] slots = {};
-  final List<Run> runs = new ArrayList<>(1);
-  int commands;
+  Command[] commands = {};
+  int[] replyEnds = {};
   int requestBytes;
   /** Of the log: what the replies wait for. */
   long position;
   long lease;
 
-  /** The same command so many times in a row. */
-  public record Run(Command command, int times) {}
-
-  Streak(Table table, int protocol, ByteBuf replies, int from, int to) {
+  Streak(int table, int protocol, ByteBuf replies, int from, int to) {
     this.table = table;
     this.protocol = protocol;
     this.replies = replies;
@@ -37,20 +34,20 @@ public final class Streak {
   }
 
   public int table() {
-    return table.id();
+    return table;
   }
 
   /** How many of the first commands have run. The others have done nothing, and go the general way. */
   public int size() {
-    return commands;
+    return commands.length;
   }
 
   /** Whether all have run that were read for it. */
   public boolean isWhole() { return to - from == read; }
 
   /** Those that have run. */
-  public List<Run> runs() {
-    return runs;
+  public Command[] commands() {
+    return commands;
   }
 
   /** Of the requests that have run. */
@@ -61,5 +58,20 @@ public final class Streak {
   /** Encoded, if any command has run; the caller's then. Not to be sent before {@link StreakExecutor#whenSafe} says so. */
   public ByteBuf replies() {
     return replies;
+  }
+
+  /** Where each of them ends. */
+  public int[] replyEnds() {
+    return replyEnds;
+  }
+
+  /** Every command is answered so instead. On the heap: there may be no other memory. */
+  void fail(Reply.Err error) {
+    replies.release();
+    replies = Unpooled.buffer();
+    for (int i = 0; i < replyEnds.length; i++) {
+      ReplyEncoder.write(error, protocol, replies);
+      replyEnds[i] = replies.writerIndex();
+    }
   }
 }

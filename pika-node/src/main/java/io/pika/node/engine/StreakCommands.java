@@ -1,8 +1,8 @@
 package io.pika.node.engine;
 
-import io.pika.node.store.TooMuchWorkException;
 import io.netty.buffer.ByteBuf;
 import io.pika.node.store.StringsInPlace;
+import io.pika.node.store.TooMuchWorkException;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.Reply;

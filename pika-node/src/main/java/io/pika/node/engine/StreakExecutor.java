@@ -1,6 +1,5 @@
 package io.pika.node.engine;
 
-import io.pika.node.store.TooMuchWorkException;
 import io.netty.buffer.ByteBuf;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
@@ -11,8 +10,10 @@ import io.pika.node.store.Store;
 import io.pika.node.store.StoreException;
 import io.pika.node.store.StringsInPlace;
 import io.pika.node.store.TableGoneException;
+import io.pika.node.store.TooMuchWorkException;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.StreakFrame;
 import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.routing.SlotHash;
 import java.util.ArrayList;
@@ -46,6 +47,8 @@ public final class StreakExecutor {
   private final Overwritten overwritten = new Overwritten();
   private final int[] slots = new int[StreakRequests.MOST];
   private final long[] epochs = new long[StreakRequests.MOST];
+  /** In the first row of a request. */
+  private final int[] replyEnds = new int[StreakRequests.MOST];
   private final List<Streak> streaks = new ArrayList<>();
 
   /** @param self this node's id */
@@ -77,12 +80,29 @@ public final class StreakExecutor {
     }
     requests
         .keep(from == to || to - from < LEAST_OF_MORE && bytes(from, to) < in.readableBytes() ? from : to);
-    if (requests.size() == from) {
-      return null;
+    return requests.size() == from ? null : added(table.id(), protocol, buffers.apply(commands), from);
+  }
+
+  /** The same of what was routed elsewhere: each key is checked against the slot and the epoch that it has there. @param frame see {@link StreakFrame} */
+  public @Nullable Streak addForwarded(int table, int protocol, ByteBuf frame, IntFunction<ByteBuf> buffers) {
+    int from = requests.size();
+    int to = from;
+    int commands = 0;
+    int rows = StreakFrame.rows(frame);
+    requests.open(StreakFrame.requests(frame));
+    for (; requests.next() && requests.size() - from <= rows; commands++) {
+      for (; to < requests.size(); to++) {
+        slots[to] = StreakFrame.slot(frame, to - from);
+        epochs[to] = StreakFrame.epoch(frame, to - from);
+      }
     }
-    Streak streak = new Streak(table, protocol, buffers.apply(commands), from, to);
-    streaks.add(streak);
-    return streak;
+    requests.keep(to);
+    return to == from ? null : added(table, protocol, buffers.apply(commands), from);
+  }
+
+  private Streak added(int table, int protocol, ByteBuf replies, int from) {
+    streaks.add(new Streak(table, protocol, replies, from, requests.size()));
+    return streaks.getLast();
   }
 
   /** Whether all keys of the newest request are led here. */
@@ -184,6 +204,7 @@ public final class StreakExecutor {
     int next = streak.from;
     while (next < streak.to && streak.replies.writerIndex() < REPLY_BYTES
         && commands.run(next, streak.protocol, streak.replies)) {
+      replyEnds[next] = streak.replies.writerIndex();
       next += requests.rows(next);
     }
     streak.to = next;
@@ -197,14 +218,15 @@ public final class StreakExecutor {
     }
     streak.requestBytes = bytes(streak.from, streak.to);
     streak.slots = Arrays.copyOfRange(slots, streak.from, streak.to);
-    for (int row = streak.from; row < streak.to;) {
-      Command command = requests.command(row);
-      int times = 0;
-      for (; row < streak.to && requests.command(row) == command; row += requests.rows(row)) {
-        times++;
-      }
-      streak.runs.add(new Streak.Run(command, times));
-      streak.commands += times;
+    int count = 0;
+    for (int row = streak.from; row < streak.to; row += requests.rows(row)) {
+      count++;
+    }
+    streak.commands = new Command[count];
+    streak.replyEnds = new int[count];
+    for (int i = 0, row = streak.from; i < count; i++, row += requests.rows(row)) {
+      streak.commands[i] = requests.command(row);
+      streak.replyEnds[i] = replyEnds[row];
     }
     general.hotKeys().saw(streak, requests);
   }
@@ -212,9 +234,14 @@ public final class StreakExecutor {
   /**
    * Calls back when the replies of a streak that has run may be sent, at once or on the log's thread.
    *
-   * @param then gets null, or what each of its commands is answered instead
+   * @param then gets null, or the error that all its replies are by now
    */
   public void whenSafe(Streak streak, Consumer<Reply.@Nullable Err> then) {
-    general.answers().whenSafe(streak, then);
+    general.answers().whenSafe(streak, instead -> {
+      if (instead != null) {
+        streak.fail(instead);
+      }
+      then.accept(instead);
+    });
   }
 }

@@ -1,8 +1,8 @@
 package io.pika.node.log;
 
-import java.util.Arrays;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the frames of one segment file, through a window so that small frames do not cost a call each. */

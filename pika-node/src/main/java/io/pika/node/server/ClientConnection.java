@@ -204,6 +204,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     resume();
   }
 
+  /** A streak is back from other nodes. @param gather gives its commands their replies, or dispatches them */
+  void back(Runnable gather) {
+    stopped = true;
+    if (channel.isOpen()) {
+      replies.beginTurn();
+      batchTable = null;
+      gather.run();
+    }
+    back();
+  }
+
   /** Dispatches what was left lying for streaks, and is not taken by them. */
   void afterStreaks() {
     if (streaks.isDue()) {
@@ -229,7 +240,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
     account();
     // Who waits may go away, which only reading tells.
-    boolean waits = waiting != null || batch.isAway();
+    boolean waits = waiting != null || batch.isAway() || streaks.isAway();
     boolean wanted = !inputEnded
         && (ending || !stopped || waits && input.unread().readableBytes() < WAITING_INPUT);
     if (channel.config().isAutoRead() != wanted) {
@@ -238,7 +249,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   }
 
   private boolean mayGoOn() {
-    boolean next = !paused && (!barrier || replies.isEmpty()) && replies.size() < MAX_PENDING;
+    boolean next = !paused && !streaks.isAway() && (!barrier || replies.isEmpty())
+        && replies.size() < MAX_PENDING;
     return hasOutputRoom() && (ending || next);
   }
 
@@ -376,7 +388,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
     long hardBytes = server.limits().messages().hardBytes();
     if (hardBytes > 0 && messages.bytes() > hardBytes && channel.isOpen()) {
-      cutSlow(messages.bytes());
+      outputWatch.cutSlow(messages.bytes());
     }
   }
 
@@ -427,6 +439,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   /** Closes now; nothing more is sent. Any thread. */
   void cut() {
+    messages.close();
     channel.close();
   }
 
@@ -473,18 +486,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Called each second. */
-  void checkOutput() {
-    outputWatch.check();
-  }
-
-  /** Any thread. @param waiting bytes that the client has not taken */
-  void cutSlow(long waiting) {
-    LOG.warn("disconnecting client {}: {} bytes of replies not fetched (client-output-buffer-limit)",
-        address(), waiting);
-    server.statistics().connectionsCut.increment();
-    messages.close();
-    cut();
+  OutputWatch outputWatch() {
+    return outputWatch;
   }
 
   @Override
@@ -589,5 +592,4 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   String address() {
     return Addresses.text(channel.remoteAddress());
   }
-
 }

@@ -52,9 +52,10 @@ final class ClientInput {
 
   /** Takes whole requests past the parser. The caller releases them. */
   ByteBuf take(int length) {
-    ByteBuf taken = bytes.retainedSlice(bytes.readerIndex(), length);
+    int from = bytes.readerIndex();
+    // First: whatever fails, they are not run again.
     parser.skip(bytes, length);
-    return taken;
+    return bytes.retainedSlice(from, length);
   }
 
   /** Of memory that it takes. */

@@ -99,7 +99,7 @@ final class ClientServer {
       if (idleNanos > 0 && !listens && now - each.lastActiveNanos() > idleNanos) {
         each.cut();
       } else if (each.outputBytes() > 0) {
-        each.channel().eventLoop().execute(each::checkOutput);
+        each.channel().eventLoop().execute(each.outputWatch()::check);
       }
     }
   }

@@ -1,20 +1,29 @@
 package io.pika.node.server;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.pika.core.model.Acks;
 import io.pika.core.model.Table;
 import io.pika.node.engine.Streak;
 import io.pika.node.engine.StreakExecutor;
+import io.pika.proxy.peer.PeerOutcome;
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.ProtocolException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestParser;
 import io.pika.proxy.protocol.StreakRequests;
+import io.pika.proxy.routing.SplitStreak;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One connection's streaks, see {@link StreakExecutor}. What has been read is left lying until the turn ends; then streaks are taken from its
- * front, and the rest is dispatched. A streak has one place in the order of replies. On the connection's event loop, but for {@link #answer}.
+ * front, and the rest is dispatched. A streak has one place in the order of replies. While one is at other nodes, nothing is dispatched.
+ * On the connection's event loop, but for {@link #answer}.
  */
 final class ClientStreaks {
   /** Stands for all requests of a streak, and names no command: those are counted here. */
@@ -28,6 +37,7 @@ final class ClientStreaks {
   private final ClientConnection connection;
   private final ClientInput input;
   private boolean isDue;
+  private boolean isAway;
   private int leftAlone;
   /** Of the streak that has been added and not ended. */
   private @Nullable Streak running;
@@ -54,6 +64,11 @@ final class ClientStreaks {
 
   boolean isDue() { return isDue; }
 
+  /** Whether a streak is at other nodes. What they leave undone must not be overtaken. */
+  boolean isAway() {
+    return isAway;
+  }
+
   /** What is there is dispatched. */
   void giveUp() {
     isDue = false;
@@ -65,11 +80,35 @@ final class ClientStreaks {
   }
 
   /** Whether there is a streak, which {@link #end} is called for when the executor has run. */
-  boolean add(StreakExecutor executor) {
+  boolean add(LoopStreaks loop) {
     Session session = connection.session();
-    Table table = isDue && connection.hasOutputRoom() ? server.dispatcher().tableOfStreaks(session) : null;
-    running = table == null ? null : executor.add(table, session.protocol(), input.unread(), this::buffer);
+    Table table = isDue && !isAway && connection.hasOutputRoom()
+        ? server.dispatcher().tableOfStreaks(session)
+        : null;
+    if (table == null) {
+      return false;
+    }
+    session.routesBy(table.slots());
+    running = loop.executor().add(table, session.protocol(), input.unread(), this::buffer);
+    if (running == null && !session.readsCopies() && table.acks().equals(Acks.NONE)) {
+      sendAway(table, loop);
+    }
     return running != null;
+  }
+
+  private void sendAway(Table table, LoopStreaks loop) {
+    SplitStreak streak = loop.router().cut(table, input.unread(), connection.channel().alloc());
+    if (streak == null) {
+      return;
+    }
+    isAway = true;
+    leftAlone = 0;
+    int protocol = connection.session().protocol();
+    Away away = new Away(streak, input.take(streak.requestBytes()), connection.expectReply(ALL));
+    loop.router().send(streak, table.id(), protocol,
+        (frame, done) -> loop.forwarded().add(table.id(), protocol, frame,
+            answer -> done.done(new PeerOutcome.Answered(answer))),
+        () -> connection.batch().execute(away::back));
   }
 
   private ByteBuf buffer(int commands) {
@@ -87,7 +126,7 @@ final class ClientStreaks {
     leftAlone = 0;
     requestBytes = streak.requestBytes() / streak.size();
     replyBytes = Math.ceilDiv(streak.replies().readableBytes(), streak.size());
-    connection.ran(streak.runs().getLast().command(), null);
+    connection.ran(streak.commands()[streak.size() - 1], null);
     ByteBuf requests = input.take(streak.requestBytes());
     PendingReply place = connection.expectReply(ALL);
     executor.whenSafe(streak, instead -> answer(streak, requests, place, instead));
@@ -95,46 +134,95 @@ final class ClientStreaks {
   }
 
   /** Any thread. */
-  private void answer(Streak streak, ByteBuf requests, PendingReply place, Reply.@Nullable Err instead) {
+  private void answer(Streak streak, ByteBuf requests, PendingReply place, Reply.@Nullable Err error) {
     try {
-      long micros = Math.max(0, (server.nanoTime().getAsLong() - place.startedNanos()) / 1000);
-      for (Streak.Run run : streak.runs()) {
-        server.statistics().ran(streak.table(), run.command(), run.times(), micros);
-      }
-      server.statistics().commandsInStreaks.add(streak.size());
-      if (server.isSlow(micros)) {
-        noteSlow(streak, requests, micros);
+      count(streak.commands(), requests, place);
+      if (error != null) {
+        Arrays.stream(streak.commands())
+            .forEach(command -> server.statistics().failed(place.table(), command));
+        // The first one is counted as any reply's.
+        IntStream.range(1, streak.size())
+            .forEach(_ -> server.statistics().error(place.table(), error.code()));
       }
     } finally {
       requests.release();
-      place.complete(new Reply.Raw(instead == null ? streak.replies() : errors(streak, instead)));
+      place.complete(new Reply.Raw(streak.replies()));
     }
   }
 
-  private void noteSlow(Streak streak, ByteBuf requests, long micros) {
-    RequestParser parser = new RequestParser(server.limits().request());
+  private void count(Command[] commands, ByteBuf requests, PendingReply place) {
+    long micros = Math.max(0, (server.nanoTime().getAsLong() - place.startedNanos()) / 1000);
+    for (int first = 0, end = 1; end <= commands.length; end++) {
+      if (end == commands.length || commands[end] != commands[first]) {
+        server.statistics().ran(place.table(), commands[first], end - first, micros);
+        first = end;
+      }
+    }
+    server.statistics().commandsInStreaks.add(commands.length);
+    while (server.isSlow(micros) && requests.isReadable()) {
+      Request request = parse(requests);
+      server.noteSlow(connection, place.table(), request, micros);
+      request.release();
+    }
+  }
+
+  private Request parse(ByteBuf requests) {
     try {
-      for (Request request = parser.next(requests); request != null; request = parser.next(requests)) {
-        server.noteSlow(connection, streak.table(), request, micros);
-        request.release();
-      }
+      return Objects.requireNonNull(RequestParser.inPlace(server.limits().request()).next(requests));
     } catch (ProtocolException e) {
-      throw new IllegalStateException("what has run is no request", e);
+      throw new IllegalStateException("a streak has what is no request", e);
     }
   }
 
-  private ByteBuf errors(Streak streak, Reply.Err error) {
-    ByteBuf errors = streak.replies().clear();
-    for (Streak.Run run : streak.runs()) {
-      for (int i = 0; i < run.times(); i++) {
-        server.statistics().failed(streak.table(), run.command());
-        ReplyEncoder.write(error, 2, errors);
+  /** A streak at other nodes. */
+  private final class Away implements SplitStreak.Gathering {
+    private final SplitStreak streak;
+    private final ByteBuf requests;
+    /** Keeps the connection from ending meanwhile, and is that of the first replies. */
+    private final PendingReply first;
+
+    Away(SplitStreak streak, ByteBuf requests, PendingReply first) {
+      this.streak = streak;
+      this.requests = requests;
+      this.first = first;
+    }
+
+    void back() {
+      try {
+        connection.back(this::gather);
+      } catch (RuntimeException | Error e) {
+        connection.channel().pipeline().fireExceptionCaught(e);
+      } finally {
+        streak.release();
+        requests.release();
       }
     }
-    // The first one is counted as any reply's.
-    for (int i = 1; i < streak.size(); i++) {
-      server.statistics().error(streak.table(), error.code());
+
+    private void gather() {
+      streak.gather(connection.channel().alloc(), this);
+      if (first.reply() == null) {
+        first.complete(new Reply.Raw(Unpooled.EMPTY_BUFFER));
+      }
+      isAway = false;
     }
-    return errors;
+
+    @Override
+    public void ran(int from, int to, Command[] commands, ByteBuf replies) {
+      connection.ran(commands[commands.length - 1], null);
+      count(commands, requests.slice(from, to - from), first);
+      (from == 0 ? first : connection.expectReply(ALL)).complete(new Reply.Raw(replies));
+    }
+
+    @Override
+    public void failed(int from, int to, Reply reply) {
+      connection.expectReply(parse(requests.slice(from, to - from))).complete(reply);
+    }
+
+    @Override
+    public void left(int from, int to) {
+      leftAlone = READS_LEFT_ALONE;
+      Request request = parse(requests.slice(from, to - from));
+      server.dispatcher().runNow(connection, request, connection.expectReply(request));
+    }
   }
 }

@@ -1,20 +1,20 @@
 package io.pika.node.server;
 
-import org.jspecify.annotations.Nullable;
-import io.pika.proxy.protocol.Support;
-import io.pika.proxy.protocol.Flag;
 import io.pika.core.model.Table;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Flag;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.Scope;
+import io.pika.proxy.protocol.Support;
 import io.pika.proxy.routing.Router;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

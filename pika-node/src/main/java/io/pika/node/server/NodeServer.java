@@ -9,13 +9,6 @@ import io.pika.core.rpc.Load;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
-import io.pika.node.script.ScriptCache;
-import io.pika.node.script.ScriptRunner;
-import io.pika.node.settings.NodeSettings;
-import io.pika.node.settings.OutputLimit;
-import io.pika.node.control.Attachments;
-import io.pika.node.control.Questions;
-import io.pika.node.control.Backing;
 import io.pika.node.acl.Denial;
 import io.pika.node.command.Handlers;
 import io.pika.node.command.Limits;
@@ -23,14 +16,22 @@ import io.pika.node.command.LongReplies;
 import io.pika.node.command.ScriptTable;
 import io.pika.node.command.Scripts;
 import io.pika.node.command.UsersScript;
+import io.pika.node.control.Attachments;
+import io.pika.node.control.Backing;
+import io.pika.node.control.Questions;
 import io.pika.node.copy.CopyThrottle;
 import io.pika.node.engine.Leadership;
 import io.pika.node.engine.RangeExecutor;
 import io.pika.node.engine.SlotExecutor;
+import io.pika.node.engine.StreakExecutor;
 import io.pika.node.event.KeyEvents;
 import io.pika.node.pubsub.OtherNodes;
 import io.pika.node.pubsub.PubSub;
+import io.pika.node.script.ScriptCache;
+import io.pika.node.script.ScriptRunner;
 import io.pika.node.settings.EventClasses;
+import io.pika.node.settings.NodeSettings;
+import io.pika.node.settings.OutputLimit;
 import io.pika.node.store.Announcement;
 import io.pika.node.store.KeyEvent;
 import io.pika.node.store.Store;
@@ -101,6 +102,7 @@ public final class NodeServer implements AutoCloseable {
   private final SlotJobs jobs;
   private final RangeCommands ranges;
   private final Router router;
+  private final ThreadLocal<LoopStreaks> streaks;
   private final PubSub pubSub;
   private final KeyEvents keyEvents;
   private final KeyCounts keyCounts;
@@ -151,11 +153,14 @@ public final class NodeServer implements AutoCloseable {
     this.router = new Router(parts.self, parts.topology,
         new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
         parts.upstream, parts.timer, parts.random, routerOptions(settings));
+    this.streaks = ThreadLocal
+        .withInitial(
+            () -> new LoopStreaks(new StreakExecutor(parts.self, parts.executor), router::streakRouter));
     this.keyCounts = new KeyCounts(this::count, parts.timer);
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock);
     InputBudget budget = new InputBudget(inputLimit(settings));
     this.context = new ServerContext(connections, statistics, slowLog, budget, pubSub.subscriptions(),
-        dispatcher(), new Turns(parts.self, parts.executor), limits(settings),
+        dispatcher(), new Turns(parts.executor, streaks::get), limits(settings),
         parts.clock, parts.nanoTime);
     this.clients = new ClientServer(parts.transport.group(), context);
     this.load = new LoadMeter(statistics, parts.nanoTime);
@@ -347,7 +352,7 @@ public final class NodeServer implements AutoCloseable {
   /** What other nodes ask for. */
   public PeerService peerService(Backing backing) {
     return new PeerRequests(parts.executor, jobs, ranges, parts.leadership, pubSub, scripting, backing,
-        parts.random.nextLong());
+        () -> keyEvents.areOn() ? null : streaks.get(), parts.random.nextLong());
   }
 
   /** Starts listening for clients. @throws IOException the address cannot be listened on */

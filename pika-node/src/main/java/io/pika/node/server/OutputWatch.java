@@ -46,10 +46,18 @@ final class OutputWatch {
     boolean overSoft = overSoftSince != 0
         && now - overSoftSince > TimeUnit.SECONDS.toNanos(limit.softSeconds());
     if (limit.hardBytes() > 0 && waiting > limit.hardBytes() || overSoft) {
-      client.cutSlow(waiting);
+      cutSlow(waiting);
     } else {
       checkFetch(now);
     }
+  }
+
+  /** Any thread. @param waiting bytes that the client has not taken */
+  void cutSlow(long waiting) {
+    LOG.warn("disconnecting client {}: {} bytes of replies not fetched (client-output-buffer-limit)",
+        client.address(), waiting);
+    server.statistics().connectionsCut.increment();
+    client.cut();
   }
 
   /** A long reply keeps a snapshot open: who does not fetch it must go. */

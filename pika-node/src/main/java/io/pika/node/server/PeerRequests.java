@@ -8,7 +8,6 @@ import io.pika.node.control.Backing;
 import io.pika.node.engine.Leadership;
 import io.pika.node.engine.Park;
 import io.pika.node.engine.RangeTask;
-import io.pika.proxy.protocol.ReplySize;
 import io.pika.node.engine.SlotExecutor;
 import io.pika.node.engine.SlotJob;
 import io.pika.node.engine.SlotTask;
@@ -25,17 +24,22 @@ import io.pika.proxy.protocol.ProtocolException;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
+import io.pika.proxy.protocol.ReplySize;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestLimits;
 import io.pika.proxy.protocol.RequestParser;
 import io.pika.proxy.protocol.Scope;
+import io.pika.proxy.protocol.StreakFrame;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,11 +75,17 @@ final class PeerRequests implements PeerService {
   private final PubSub pubSub;
   private final Scripting scripting;
   private final Backing backing;
+  private final Supplier<@Nullable LoopStreaks> streaks;
   private final AtomicLong lastNumber;
 
-  /** @param firstNumber of long replies: any that earlier processes of this node did not have */
+  /**
+   * @param streaks those of the thread that asks; null: none may run now
+   * @param firstNumber of long replies: any that earlier processes of this node did not have
+   */
   PeerRequests(SlotExecutor executor, SlotJobs jobs, RangeCommands ranges, Leadership leadership,
-      PubSub pubSub, Scripting scripting, Backing backing, long firstNumber) {
+      PubSub pubSub, Scripting scripting, Backing backing, Supplier<@Nullable LoopStreaks> streaks,
+      long firstNumber) {
+    this.streaks = streaks;
     this.executor = executor;
     this.jobs = jobs;
     this.ranges = ranges;
@@ -91,9 +101,13 @@ final class PeerRequests implements PeerService {
     return new Connection(node, loop, room);
   }
 
+  private record Forwarded(PeerRequest request, PeerService.Answer answer) {}
+
   private final class Connection implements PeerService.Session {
     private final int node;
     private final PeerTasks tasks;
+    private final BooleanSupplier room;
+    private final Deque<Forwarded> streakFrames = new ArrayDeque<>();
     private RequestParser parser = new RequestParser(LIMITS);
     private List<SlotTask> batch = new ArrayList<>();
     /** Requests that wait here for the peer's clients. */
@@ -102,11 +116,18 @@ final class PeerRequests implements PeerService {
 
     Connection(int node, Executor loop, BooleanSupplier room) {
       this.node = node;
+      this.room = room;
       this.tasks = new PeerTasks(executor, loop, room, this::drop);
     }
 
     @Override
     public void request(PeerRequest forwarded, Answer answer) {
+      if (StreakFrame.is(forwarded.command())) {
+        runBatch();
+        streakFrames.add(new Forwarded(forwarded, answer));
+        return;
+      }
+      runStreaks();
       Request request = parse(forwarded.command());
       Command command = request == null ? null : request.command();
       if (request == null || command == null) {
@@ -248,10 +269,47 @@ final class PeerRequests implements PeerService {
 
     @Override
     public void batchEnd() {
+      runStreaks();
+      runBatch();
+    }
+
+    /** In the order of arrival with all else: a client that has been told of a timeout sends more, while its write may still be here. */
+    private void runStreaks() {
+      while (!streakFrames.isEmpty()) {
+        LoopStreaks loop = room.getAsBoolean() && tasks.isIdle() ? streaks.get() : null;
+        if (loop == null) {
+          leaveStreaks();
+        } else {
+          runSome(loop);
+        }
+      }
+    }
+
+    private void runBatch() {
       if (!batch.isEmpty()) {
         List<SlotTask> read = batch;
         batch = new ArrayList<>();
         tasks.run(read);
+      }
+    }
+
+    private void runSome(LoopStreaks loop) {
+      try {
+        while (!streakFrames.isEmpty() && loop.executor().hasRoom()) {
+          Forwarded next = streakFrames.remove();
+          loop.forwarded().add(next.request.table(), next.request.protocol(), next.request.command(),
+              next.answer::reply);
+        }
+      } finally {
+        loop.run();
+      }
+    }
+
+    /** Their commands come again, one by one. */
+    private void leaveStreaks() {
+      for (Forwarded next = streakFrames.poll(); next != null; next = streakFrames.poll()) {
+        next.request.command().release();
+        next.answer.reply(ForwardedStreaks.nothing());
       }
     }
 
@@ -262,6 +320,7 @@ final class PeerRequests implements PeerService {
 
     @Override
     public void closed() {
+      leaveStreaks();
       batch.forEach(this::drop);
       batch = new ArrayList<>();
       tasks.discard();

@@ -1,8 +1,8 @@
 package io.pika.node.server;
 
 import io.pika.node.engine.Home;
-import io.pika.node.engine.SlotExecutor;
 import io.pika.node.engine.Ran;
+import io.pika.node.engine.SlotExecutor;
 import io.pika.node.engine.SlotTask;
 import io.pika.node.engine.Verdict;
 import java.util.ArrayList;
@@ -75,6 +75,9 @@ final class PeerTasks {
       later(this::goOn);
     }
   }
+
+  /** Whether all that has come has been run. */
+  boolean isIdle() { return ready.isEmpty() && away.isEmpty(); }
 
   private boolean mayGoOn(Ran.Stop stopped) {
     return stopped != Ran.Stop.REPLIES_LONG && stopped != Ran.Stop.TURN_OVER && room.getAsBoolean();

@@ -1,11 +1,11 @@
 package io.pika.node.server;
 
-import io.pika.proxy.protocol.Request;
 import io.pika.node.pubsub.Subscriptions;
 import io.pika.node.settings.OutputLimit;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Flag;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestLimits;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,19 +1,18 @@
 package io.pika.node.server;
 
-import io.pika.node.engine.StreakExecutor;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
-import java.util.Deque;
-import java.util.ArrayDeque;
 import io.pika.node.engine.SlotExecutor;
 import io.pika.node.engine.SlotTask;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Ends the turns of an event loop's connections when it has read all sockets that were ready, or enough commands. Those of several clients
@@ -24,13 +23,13 @@ final class Turns {
   private static final int MOST_TOGETHER = 128;
   private static final long MOST_BYTES = 256 << 10;
 
-  private final int self;
   private final SlotExecutor executor;
+  private final Supplier<LoopStreaks> streaks;
   private final ConcurrentHashMap<Executor, Loop> loops = new ConcurrentHashMap<>();
 
-  /** @param self this node's id */
-  Turns(int self, SlotExecutor executor) {
-    this.self = self;
+  /** @param streaks those of the thread that asks */
+  Turns(SlotExecutor executor, Supplier<LoopStreaks> streaks) {
+    this.streaks = streaks;
     this.executor = executor;
   }
 
@@ -49,8 +48,6 @@ final class Turns {
     private int commands;
     /** Their turns end when the loop comes past all sockets. */
     private boolean isDue;
-    /** Null: there was no streak yet. */
-    private @Nullable StreakExecutor streaks;
 
     Loop(Executor loop) {
       this.loop = loop;
@@ -100,33 +97,35 @@ final class Turns {
     }
 
     private void runStreaks(Set<ClientConnection> turn) {
-      Deque<ClientStreaks> due = new ArrayDeque<>();
+      Deque<ClientConnection> due = new ArrayDeque<>();
       for (ClientConnection connection : turn) {
         if (connection.streaks().isDue()) {
-          due.add(connection.streaks());
+          due.add(connection);
         }
       }
       while (!due.isEmpty()) {
-        streaks = streaks == null ? new StreakExecutor(self, executor) : streaks;
-        runSome(due, streaks);
+        runSome(due, streaks.get());
       }
     }
   }
 
   /** As many as there is room for. Who has more comes behind the others. */
-  private static void runSome(Deque<ClientStreaks> due, StreakExecutor streaks) {
-    List<ClientStreaks> added = new ArrayList<>();
-    while (!due.isEmpty() && streaks.hasRoom()) {
-      ClientStreaks client = due.remove();
-      if (client.add(streaks)) {
-        added.add(client);
-      }
+  private static void runSome(Deque<ClientConnection> due, LoopStreaks streaks) {
+    List<ClientConnection> added = new ArrayList<>();
+    while (!due.isEmpty() && streaks.executor().hasRoom()) {
+      guarded(due.remove(), client -> {
+        if (client.streaks().add(streaks)) {
+          added.add(client);
+        }
+      });
     }
     streaks.run();
-    for (ClientStreaks client : added) {
-      if (client.end(streaks)) {
-        due.add(client);
-      }
+    for (ClientConnection each : added) {
+      guarded(each, client -> {
+        if (client.streaks().end(streaks.executor())) {
+          due.add(client);
+        }
+      });
     }
   }
 

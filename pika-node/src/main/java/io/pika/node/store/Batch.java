@@ -1,9 +1,9 @@
 package io.pika.node.store;
 
 import io.pika.node.history.History;
-import io.pika.node.log.SpareBuffers;
 import io.pika.node.log.LogException;
 import io.pika.node.log.RecordBuffer;
+import io.pika.node.log.SpareBuffers;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,6 +150,12 @@ public final class Batch {
    */
   public KeySpace slot(int table, int slot) {
     return view(table, slot);
+  }
+
+  /** Null: the batch has not looked at it yet. */
+  @Nullable
+  SlotView knownView(int table, int slot) {
+    return views.find(table, slot);
   }
 
   SlotView view(int table, int slot) {

@@ -1,8 +1,6 @@
 package io.pika.node.store;
 
-import java.util.function.Function;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

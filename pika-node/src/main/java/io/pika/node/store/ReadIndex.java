@@ -1,10 +1,9 @@
 package io.pika.node.store;
 
-import java.nio.ByteOrder;
-import java.nio.LongBuffer;
-
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteOrder;
+import java.nio.LongBuffer;
 
 /**
  * Where a segment's entries lie, by hash: open addressing with linear probing, one long to an entry. Zero is free.

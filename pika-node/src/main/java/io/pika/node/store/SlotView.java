@@ -21,7 +21,7 @@ final class SlotView implements KeySpace {
   private static final int RANDOM_TRIES = 128;
 
   /** No epoch. */
-  static final long NOT_ADMITTED = -1;
+  static final long NOT_ADMITTED = Long.MIN_VALUE;
 
   private final Batch batch;
   private final Base base;

@@ -31,7 +31,7 @@ public final class StringsInPlace {
   /** Of its record in the active layer. */
   private int address;
 
-  /** Asked once for each slot and epoch. */
+  /** Asked before a slot is looked at. */
   public interface Admission {
     boolean admits(int table, int slot, long epoch);
   }
@@ -54,13 +54,16 @@ public final class StringsInPlace {
    * @throws TableGoneException its table is being dropped
    */
   public boolean enter(int number, int table, int slot, long epoch) {
-    SlotView view = batch.view(table, slot);
-    if (view.admittedAt != epoch) {
-      if (view.admittedAt != SlotView.NOT_ADMITTED || view.state().epoch > epoch
-          || !admission.admits(table, slot, epoch)) {
+    SlotView view = batch.knownView(table, slot);
+    if (view == null) {
+      if (!admission.admits(table, slot, epoch)) {
         return false;
       }
-      view.admittedAt = epoch;
+      view = batch.view(table, slot);
+      view.admittedAt = view.state().epoch > epoch ? SlotView.NOT_ADMITTED : epoch;
+    }
+    if (view.admittedAt != epoch) {
+      return false;
     }
     views[number] = view;
     return true;

@@ -1,13 +1,13 @@
 package io.pika.node.control;
 
-import io.pika.core.model.SlotRange;
-import io.pika.core.model.TableState;
-import io.pika.core.model.Table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.Table;
+import io.pika.core.model.TableState;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.proxy.peer.PeerOutcome;

@@ -1,10 +1,5 @@
 package io.pika.node.engine;
 
-import io.pika.proxy.protocol.Command;
-import java.util.TreeMap;
-import java.util.Map;
-import io.pika.node.store.StoreOptions;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -19,16 +14,21 @@ import io.pika.node.log.LogSearch;
 import io.pika.node.store.Following;
 import io.pika.node.store.FullTier;
 import io.pika.node.store.StoreBench;
+import io.pika.node.store.StoreOptions;
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.SlotHash;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,5 @@
 package io.pika.node.server;
 
-import io.pika.node.log.LogSearch.Slot;
-import io.pika.node.history.Position;
-import io.pika.node.store.Following;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.Acks;
@@ -16,10 +13,13 @@ import io.pika.core.rpc.ReplicaPosition;
 import io.pika.core.rpc.SlotsAsked;
 import io.pika.core.rpc.TwinsOrder;
 import io.pika.node.control.TwinMaker;
+import io.pika.node.history.Position;
+import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.replica.Replication;
+import io.pika.node.store.Following;
+import io.pika.proxy.routing.SlotHash;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
-import io.pika.proxy.routing.SlotHash;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -302,6 +302,35 @@ class HandOverTest {
     acks = Acks.NONE;
     put();
     moveSlotsUnderLoad();
+  }
+
+  @Test
+  void streaksLoseNothingAndDoNothingTwiceWhileSlotsMoveAndBecomeMore() throws Exception {
+    acks = Acks.NONE;
+    put();
+    Load load = new Load();
+    for (int node = 1; node <= NODES; node++) {
+      cluster.connect(node).call("CONFIG", "SET", "notify-keyspace-events", "");
+      String own = "n" + node;
+      load.add(node, (client, n) -> {
+        for (int i = 0; i < 30; i++) {
+          client.connection.send("INCR", own + i % 10);
+        }
+        client.connection.flush();
+        for (int i = 0; i < 30; i++) {
+          assertThat(client.connection.read().number()).isEqualTo(3L * (n - 1) + i / 10 + 1);
+        }
+      });
+    }
+    awaitFollowersOf(1);
+    addSlots(SLOTS);
+    for (int round = 0; round < ROUNDS; round++) {
+      load.goOn(80);
+      handOver(round % NODES + 1, (round + 1) % NODES + 1, round % 5, slots - 1 - round % 7);
+    }
+    load.end();
+    assertThat(handedOver).isPositive();
+    assertThat(cluster.server(2).statistics().commandsInStreaks.sum()).isPositive();
   }
 
   /** As the manager does it: see plan/NewSlots there. */

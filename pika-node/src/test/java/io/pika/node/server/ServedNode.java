@@ -1,8 +1,8 @@
 package io.pika.node.server;
 
-import io.netty.buffer.Unpooled;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -16,7 +16,6 @@ import io.pika.core.model.TableState;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
-import io.pika.node.settings.NodeSettings;
 import io.pika.node.control.Backing;
 import io.pika.node.control.Lease;
 import io.pika.node.control.Promises;
@@ -24,6 +23,7 @@ import io.pika.node.control.TopologyLeadership;
 import io.pika.node.engine.SlotExecutor;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
+import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.Store;
 import io.pika.node.store.StoreOptions;
 import io.pika.proxy.peer.PeerOutcome;
@@ -31,10 +31,11 @@ import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerStatus;
 import io.pika.proxy.peer.PeerTransport;
-import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.peer.SystemTimer;
+import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
+import io.pika.proxy.protocol.StreakFrame;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,8 +50,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node in this process with a topology that the test makes: node 1 is real, and node 2 is a peer that answers every
- * forwarded command with {@code "from node 2"}, after a while.
+ * A node in this process with a topology that the test makes: node 1 is real, and node 2 is a peer that leaves streaks undone
+ * and answers every forwarded command with {@code "from node 2"}, after a while.
  */
 final class ServedNode implements AutoCloseable {
   static final int SHOP = 5;
@@ -216,7 +217,12 @@ final class ServedNode implements AutoCloseable {
   private final class SlowPeer implements Upstream {
     @Override
     public void send(int node, PeerRequest request, Callback callback) {
+      boolean isStreak = StreakFrame.is(request.command());
       request.command().release();
+      if (isStreak) {
+        timer.after(0, () -> callback.done(new PeerOutcome.Answered(ForwardedStreaks.nothing())));
+        return;
+      }
       timer.after(peerDelayMs, () -> {
         var bytes = ByteBufAllocator.DEFAULT.buffer();
         ReplyEncoder.write(Reply.bulk(FROM_PEER), request.protocol(), bytes);

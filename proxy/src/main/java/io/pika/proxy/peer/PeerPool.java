@@ -68,8 +68,12 @@ public final class PeerPool implements Upstream, AutoCloseable {
           () -> callback.done(new PeerOutcome.NotSent(PeerOutcome.NotSent.Cause.UNREACHABLE)));
       return;
     }
-    int hash = (request.table() * 31 + request.slotFrom()) * 0x9e3779b9 >>> 16;
-    peer.clients().get(hash % peer.clients().size()).send(request, callback);
+    peer.clients().get(way(request.table(), request.slotFrom())).send(request, callback);
+  }
+
+  @Override
+  public int way(int table, int slot) {
+    return ((table * 31 + slot) * 0x9e3779b9 >>> 16) % shared.options().connections();
   }
 
   /** Requests for a node are about to come: it is connected to before. Does not wait. */
@@ -121,13 +125,17 @@ public final class PeerPool implements Upstream, AutoCloseable {
     }
   }
 
+  /** In all slots that the request names. */
   private boolean isReplaced(int leader, PeerRequest request) {
     Table table = request.epoch() == 0 ? null : topology.table(request.table());
     if (table == null || request.slotFrom() >= table.slots()) {
       return false;
     }
     SlotRange range = table.range(request.slotFrom());
-    return range.epoch() > request.epoch() && range.leader() != leader;
+    while (range.leader() != leader && range.to() < Math.min(request.slotTo(), table.slots() - 1)) {
+      range = table.range(range.to() + 1);
+    }
+    return range.leader() != leader && table.range(request.slotFrom()).epoch() > request.epoch();
   }
 
   /** Closes all connections; what is under way has its outcome before the event loops end. */

@@ -23,7 +23,7 @@ public record PeerRequest(int table, int slotFrom, int slotTo, long epoch, Order
     NEXT(0),
     /** Nothing of the sender's is under way in its slot. */
     FIRST(1),
-    /** Over all the slots it names, alone: a command that works on a whole table. */
+    /** Over all the slots it names, alone: a command that works on a whole table, or a streak with keys in some of them. */
     NONE(2);
 
     private static final Order[] BY_CODE = values();

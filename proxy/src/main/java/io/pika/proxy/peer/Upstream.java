@@ -10,6 +10,11 @@ package io.pika.proxy.peer;
 public interface Upstream {
   void send(int node, PeerRequest request, Callback callback);
 
+  /** Requests for slots with the same number go the same way to a node: one request may name several of them, and stay in order with all. */
+  default int way(int table, int slot) {
+    return 0;
+  }
+
   /** Must not block. */
   interface Callback {
     void done(PeerOutcome outcome);

@@ -1,12 +1,12 @@
 package io.pika.proxy.protocol;
 
-import java.util.Arrays;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /** Replies to bytes, RESP2 or RESP3, as networking.c of Redis 7.0 writes them. A hot path. */

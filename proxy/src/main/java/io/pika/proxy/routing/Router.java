@@ -11,6 +11,7 @@ import io.pika.proxy.protocol.Support;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * calls.
  * <li>Commands over a whole table are in no lane. They are barriers: a session runs one when all its earlier
  * requests have been answered, and nothing else until it is answered itself.
+ * <li>Nor are streaks, which a session runs alone in the same way: see {@link StreakRouter}.
  * </ul>
  * A read whose connection was lost is repeated, so it may see writes that its session sent behind it.
  *
@@ -51,6 +53,7 @@ public final class Router {
   private final Split split;
   private final Broadcast broadcast;
   private final CrossSlotCommands crossSlot;
+  private final Supplier<StreakRouter> streaks;
 
   /**
    * @param self this node's id
@@ -68,6 +71,7 @@ public final class Router {
       Upstream upstream, PeerTimer timer, RandomGenerator random, RouterOptions options) {
     slots = new SlotRouter(self, topology, local, blocking, upstream, timer, options, stats, this::route);
     split = new Split(slots, options.maxValuesBytes());
+    streaks = () -> new StreakRouter(self, upstream, options, stats);
     Retries retries = new Retries(topology, timer);
     broadcast = new Broadcast(
         new RangeRouter(self, topology, local, upstream, timer, retries, options, stats), random, options);
@@ -81,6 +85,11 @@ public final class Router {
     return sink instanceof KeyedSink keyed
         ? keyed.keys().get()
         : Arrays.stream(KeyFinder.keyPositions(request)).mapToObj(request::arg).toList();
+  }
+
+  /** A new one, for one thread. */
+  public StreakRouter streakRouter() {
+    return streaks.get();
   }
 
   public RouterStats stats() {

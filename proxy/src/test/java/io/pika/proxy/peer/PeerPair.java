@@ -65,9 +65,13 @@ final class PeerPair implements AutoCloseable {
 
   /** Table 7 with one slot range. */
   void lead(int leader, long epoch) {
+    lead(new SlotRange(0, 15, epoch, leader, List.of(leader)));
+  }
+
+  void lead(SlotRange... ranges) {
     topology.apply(new TopologyChange(++version, false, List.of(),
         List.of(new Table(7, "shop", 16, TableState.READY, false, "",
-            List.of(new SlotRange(0, 15, epoch, leader, List.of(leader))))),
+            List.of(ranges))),
         List.of(), List.of()));
   }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.pika.core.model.SlotRange;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -226,12 +227,19 @@ final class PeerSocketTest {
     try (PeerPair pair = new PeerPair(frozen)) {
       pair.lead(2, 1);
       CompletableFuture<PeerOutcome> outcome = pair.send(1, PeerPair.bytes("never answered"), 3_600_000);
-      Awaitility.await().until(() -> frozen.seen.size() == 1);
+      CompletableFuture<PeerOutcome> partlyMoved = new CompletableFuture<>();
+      pair.pool.send(2,
+          new PeerRequest(7, 1, 9, 1, PeerRequest.Order.NONE, 2, 3_600_000, PeerPair.bytes("streak")),
+          partlyMoved::complete);
+      Awaitility.await().until(() -> frozen.seen.size() == 2);
       pair.lead(2, 2);
-      pair.lead(3, 3);
+      pair.lead(new SlotRange(0, 8, 3, 3, List.of(3)), new SlotRange(9, 15, 2, 2, List.of(2)));
       assertThat(outcome.get(20, TimeUnit.SECONDS))
           .isEqualTo(new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.CONNECTION_LOST));
       assertThat(PeerPair.text(pair.send(1, "echo").get())).as("the connection stays").isEqualTo("echo");
+      assertThat(partlyMoved).isNotDone();
+      pair.lead(3, 4);
+      assertThat(partlyMoved.get(20, TimeUnit.SECONDS)).isInstanceOf(PeerOutcome.Unknown.class);
     }
   }
 }

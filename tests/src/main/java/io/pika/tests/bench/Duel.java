@@ -1,14 +1,14 @@
 package io.pika.tests.bench;
 
-import io.pika.tests.bench.server.Kvrocks;
-import io.pika.tests.bench.server.Rival;
 import io.pika.tests.bench.report.Markdown;
 import io.pika.tests.bench.report.Report;
 import io.pika.tests.bench.run.Case;
 import io.pika.tests.bench.run.Comparison;
 import io.pika.tests.bench.run.Measurement;
 import io.pika.tests.bench.run.RunPlan;
+import io.pika.tests.bench.server.Kvrocks;
 import io.pika.tests.bench.server.PikaServers;
+import io.pika.tests.bench.server.Rival;
 import io.pika.tests.bench.server.Target;
 import io.pika.tests.bench.server.Workplace;
 import java.io.IOException;

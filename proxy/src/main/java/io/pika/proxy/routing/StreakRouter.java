@@ -1,0 +1,141 @@
+package io.pika.proxy.routing;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.Table;
+import io.pika.proxy.peer.PeerRequest;
+import io.pika.proxy.peer.Upstream;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.StreakFrame;
+import io.pika.proxy.protocol.StreakRequests;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Cuts a streak by the leaders of its keys, and sends each its commands in one frame for each way there. It goes past all lanes and tries nothing again: so nothing
+ * else of the session may be under way, and the session routes nothing more before it has {@linkplain SplitStreak#gather gathered} it. The
+ * commands of one slot are in one part, in their order. For one thread; a hot path.
+ */
+public final class StreakRouter {
+  /** Fewer are forwarded one by one as cheaply. */
+  private static final int LEAST_COMMANDS = 4;
+  /** With the request that reaches so many it ends: a leader has room for about as many at a time. */
+  private static final int MOST_ROWS = StreakRequests.MOST / 2;
+
+  private final int self;
+  private final Upstream upstream;
+  private final int timeoutMs;
+  private final RouterStats stats;
+  private final StreakRequests requests = new StreakRequests();
+  private final int[] slots = new int[StreakRequests.MOST];
+  private final long[] epochs = new long[StreakRequests.MOST];
+
+  StreakRouter(int self, Upstream upstream, RouterOptions options, RouterStats stats) {
+    this.self = self;
+    this.upstream = upstream;
+    this.timeoutMs = Math.toIntExact(options.timeout().toMillis());
+    this.stats = stats;
+  }
+
+  /** Of what is at the reader index, which does not move. Null: there is none that is worth it, or all is led here. */
+  public @Nullable SplitStreak cut(Table table, ByteBuf in, ByteBufAllocator allocator) {
+    requests.keep(0);
+    requests.open(in);
+    List<SplitStreak.Part> parts = new ArrayList<>();
+    List<SplitStreak.Part> partOf = new ArrayList<>();
+    int rows = 0;
+    while (rows < MOST_ROWS && requests.next()) {
+      SplitStreak.Part part = route(table, rows, parts);
+      if (part == null) {
+        break;
+      }
+      part.commands++;
+      part.rows += requests.size() - rows;
+      part.requestBytes += requests.from(requests.size()) - requests.from(rows);
+      partOf.add(part);
+      rows = requests.size();
+    }
+    boolean isAll = requests.from(rows) == in.readableBytes();
+    if (partOf.size() < (isAll ? LEAST_COMMANDS : 2 * LEAST_COMMANDS)
+        || parts.size() == 1 && parts.getFirst().node == self) {
+      return null;
+    }
+    return encode(parts, partOf, allocator);
+  }
+
+  /** The part of the newest request, which is added if it is new; null: its keys go different ways. */
+  private SplitStreak.@Nullable Part route(Table table, int request, List<SplitStreak.Part> parts) {
+    int node = self;
+    int way = 0;
+    for (int row = request; row < requests.size(); row++) {
+      slots[row] = SlotHash.slot(requests.bytes(), requests.keyFrom(row), requests.keyTo(row), table.slots());
+      SlotRange range = table.range(slots[row]);
+      epochs[row] = range.epoch();
+      int its = range.leader() == self ? 0 : upstream.way(table.id(), slots[row]);
+      if (row > request && (range.leader() != node || its != way)) {
+        return null;
+      }
+      node = range.leader();
+      way = its;
+    }
+    return part(parts, node, way);
+  }
+
+  private static SplitStreak.Part part(List<SplitStreak.Part> parts, int node, int way) {
+    for (SplitStreak.Part part : parts) {
+      if (part.node == node && part.way == way) {
+        return part;
+      }
+    }
+    parts.add(new SplitStreak.Part(node, way));
+    return parts.getLast();
+  }
+
+  private SplitStreak encode(List<SplitStreak.Part> parts, List<SplitStreak.Part> partOf,
+      ByteBufAllocator allocator) {
+    int count = partOf.size();
+    for (SplitStreak.Part part : parts) {
+      part.frame = allocator.buffer(StreakFrame.routeBytes(part.rows) + part.requestBytes);
+      StreakFrame.begin(part.frame, part.rows);
+      part.rows = 0;
+    }
+    Command[] commands = new Command[count];
+    int[] ends = new int[count];
+    for (int i = 0, row = 0; i < count; i++) {
+      SplitStreak.Part part = partOf.get(i);
+      int from = requests.from(row);
+      commands[i] = requests.command(row);
+      for (int end = row + requests.rows(row); row < end; row++) {
+        part.route(slots[row], epochs[row]);
+      }
+      ends[i] = requests.from(row);
+      part.frame.writeBytes(requests.bytes(), from, ends[i] - from);
+    }
+    return new SplitStreak(parts, partOf, commands, ends, stats);
+  }
+
+  /**
+   * Sends all parts on their ways.
+   *
+   * @param here takes over the frame of the part that this node leads, if there is one, and tells what came of it as a peer would
+   * @param then when it can be gathered; on any thread
+   */
+  public void send(SplitStreak streak, int table, int protocol, BiConsumer<ByteBuf, Upstream.Callback> here,
+      Runnable then) {
+    for (SplitStreak.Part part : streak.parts()) {
+      Upstream.Callback done = streak.callback(part, then);
+      if (part.node == self) {
+        here.accept(part.frame, done);
+      } else {
+        stats.forwarded().add(part.commands);
+        upstream.send(part.node,
+            new PeerRequest(table, part.slotFrom, part.slotTo, part.epoch, PeerRequest.Order.NONE,
+                protocol, timeoutMs, part.frame),
+            done);
+      }
+    }
+  }
+}
