@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.node.log.LogException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +41,27 @@ class ColdKeysTest {
       slot.flushing = null;
       cold.read();
       assertThat(slot.reads.get(HashedKey.of(element), Integer.MAX_VALUE)).isNull();
+    }
+  }
+
+  @Test
+  void neighboursAreReadOfWhatIsThereAndNotOfWhatAFilterHasMistaken() throws LogException {
+    StoreOptions tiny = StoreBench.TINY;
+    try (StoreBench bench = new StoreBench(directory,
+        new StoreOptions(tiny.log(), 1 << 20, 0, 0, 1 << 20, 1 << 20,
+            tiny.openFiles(), Duration.ZERO, Duration.ZERO, 1 << 20))) {
+      long[] collection = new long[1];
+      bench.run(1, 7, keys -> {
+        collection[0] = keys.newCollection();
+        IntStream.range(0, 1_000).forEach(i -> keys.elements(collection[0]).add(bytes("old" + i), NAME));
+      });
+      bench.store().flush();
+      bench.run(1, 7, keys -> assertThat(IntStream.range(0, 10_000))
+          .noneMatch(i -> keys.elements(collection[0]).has(bytes("new" + i))));
+      assertThat(bench.store().stats().rangesRead()).isZero();
+      bench.run(1, 7, keys -> assertThat(IntStream.range(0, 100))
+          .allMatch(i -> keys.elements(collection[0]).has(bytes("old" + i))));
+      assertThat(bench.store().stats().rangesRead()).isPositive();
     }
   }
 
