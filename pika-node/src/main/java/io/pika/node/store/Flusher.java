@@ -164,12 +164,15 @@ final class Flusher {
 
   /** A table's layers are forgotten; under the lock of rounds and those of all slots. */
   void forget(SlotState slot) {
-    long bytes = slot.active == null ? 0 : slot.active.toldBytes();
+    if (slot.active != null) {
+      room.grew(-slot.active.toldBytes());
+      slot.active.close();
+    }
     slot.gone = true;
     slot.reads.close();
     slot.active = null;
+    // Its round has failed, and closes it when it is tried again.
     slot.flushing = null;
-    room.grew(-bytes);
   }
 
   private void run(NodeLog log) {

@@ -1,5 +1,7 @@
 package io.pika.node.store;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -16,17 +18,19 @@ final class Layer {
   /** Heap that a range costs beside its bytes: the tree's node, two array headers. A guess on the safe side. */
   private static final int RANGE_BYTES = 80;
 
-  private final Pages pool;
+  private final Slabs slabs;
   private LayerEntries entries;
+  /** All that there were when a range was deleted, the newest last: kept while that may be taken back. */
+  private final List<LayerEntries> replaced = new ArrayList<>(0);
   /** From (inclusive) to (exclusive); they neither overlap nor touch. */
   private final TreeMap<byte[], byte[]> ranges = new TreeMap<>(Layout.ORDER);
   private long rangeBytes;
   /** What {@link #takeGrowth} has told. */
   private long toldBytes;
 
-  Layer(Pages pool) {
-    this.pool = pool;
-    this.entries = new LayerEntries(pool);
+  Layer(Slabs slabs) {
+    this.slabs = slabs;
+    this.entries = new LayerEntries(slabs);
   }
 
   /**
@@ -56,8 +60,9 @@ final class Layer {
     return entries.bytes() + rangeBytes;
   }
 
-  /** How much it has grown since this was last asked. */
+  /** How much it has grown since this was last asked. Nothing of that is taken back any more. */
   long takeGrowth() {
+    closeReplaced();
     long grown = bytes() - toldBytes;
     toldBytes += grown;
     return grown;
@@ -86,9 +91,9 @@ final class Layer {
     return range != null && Layout.ORDER.compare(key, range.getValue()) < 0 ? range.getValue() : null;
   }
 
-  /** What it says of a range of keys, in a layer of its own. */
+  /** What it says of a range of keys, in a layer of its own, which need not be closed. */
   Layer part(byte[] from, byte[] to) {
-    Layer part = new Layer(pool);
+    Layer part = new Layer(Slabs.NONE);
     part.entries = entries.part(from, to);
     Map.Entry<byte[], byte[]> around = ranges.floorEntry(from);
     byte[] first = around == null ? from : around.getKey();
@@ -106,9 +111,16 @@ final class Layer {
     }
   }
 
-  /** RocksDB has all of it, and nobody may look here any more. */
+  /** Nobody may look here any more. */
   void close() {
+    closeReplaced();
     entries.close();
+  }
+
+  private void closeReplaced() {
+    while (!replaced.isEmpty()) {
+      replaced.removeLast().close();
+    }
   }
 
   LayerEntries entries() {
@@ -151,7 +163,8 @@ final class Layer {
     boolean all = entries.areWithin(from, to);
     LayerEntries removed = all ? entries : entries.part(from, to);
     if (all) {
-      entries = new LayerEntries(pool);
+      entries = new LayerEntries(slabs);
+      replaced.add(removed);
     } else {
       entries.removeAll(removed);
     }
@@ -164,7 +177,8 @@ final class Layer {
 
   void restore(Removed removed) {
     if (removed.all()) {
-      entries = removed.entries();
+      entries.close();
+      entries = replaced.removeLast();
     } else {
       entries.putAll(removed.entries());
     }

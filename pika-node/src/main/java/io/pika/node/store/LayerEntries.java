@@ -29,12 +29,7 @@ final class LayerEntries {
 
   /** Nothing has this address. */
   static final int NONE = 0;
-  private static final int FIRST_PAGE_BYTES = 256;
-  private static final int UNIT_SHIFT = 2;
-  /** Addresses are in units; so many bits of them are within a page. */
-  private static final int PAGE_SHIFT = 13;
-  private static final int PAGE_MASK = (1 << PAGE_SHIFT) - 1;
-  private static final int PAGES_MAX = 1 << Integer.SIZE - PAGE_SHIFT;
+  private static final int UNIT_SHIFT = LayerPages.UNIT_SHIFT;
   private static final int KEY_LENGTH = 0;
   private static final int ROOM = 4;
   private static final int VALUE_LENGTH = 8;
@@ -53,16 +48,11 @@ final class LayerEntries {
   /** Less dead space than this is not worth a look. */
   private static final int DEAD_LEAST = 4 << 10;
   /** Arrays' headers and the like. */
-  private static final int PAGE_OVERHEAD_BYTES = 24;
-  private static final int OVERHEAD_BYTES = 200;
+  private static final int LARGE_OVERHEAD_BYTES = 24;
+  private static final int OVERHEAD_BYTES = 256;
 
-  private final Pages pool;
-  private byte[][] pages = {new byte[FIRST_PAGE_BYTES]};
-  private int pageCount = 1;
-  private int currentPage;
-  /** Where the next record goes in the current page. The first unit of all stays free: see {@link #NONE}. */
-  private int tail = 1 << UNIT_SHIFT;
-  private long pageBytes = FIRST_PAGE_BYTES;
+  private final Slabs slabs;
+  private LayerPages pages;
   /** Bytes of records, with the room that they have. */
   private long used;
   /** Bytes of records, with the room that they need. */
@@ -82,9 +72,10 @@ final class LayerEntries {
   /** Written so that no compiler leaves out what {@link #touch} reads. */
   int touched;
 
-  LayerEntries(Pages pool) {
-    this.pool = pool;
-    this.index = new LayerIndex(pool);
+  LayerEntries(Slabs slabs) {
+    this.slabs = slabs;
+    this.pages = new LayerPages(slabs);
+    this.index = new LayerIndex(slabs);
   }
 
   int size() {
@@ -96,7 +87,7 @@ final class LayerEntries {
   /** Memory in use. */
   long bytes() {
     EntryOrder sorted = order;
-    return OVERHEAD_BYTES + pageBytes + (long) pageCount * PAGE_OVERHEAD_BYTES + largeBytes
+    return OVERHEAD_BYTES + pages.bytes() + largeBytes
         + (long) larges.size() * Long.BYTES + index.bytes() + (long) holes.length * Integer.BYTES
         + (sorted == null ? 0 : sorted.bytes());
   }
@@ -108,16 +99,15 @@ final class LayerEntries {
   }
 
   /** The length of the value that lies in a record, if it is of this key, which is a range of an array; else negative. */
-  static int inlineLength(byte[] page, int at, byte[] bytes, int from, int to) {
-    int keyFrom = offset(at) + RECORD_HEADER_BYTES;
-    return Arrays.equals(page, keyFrom, keyFrom + (int) INT.get(page, offset(at) + KEY_LENGTH), bytes, from,
-        to)
-            ? (int) INT.get(page, offset(at) + VALUE_LENGTH)
-            : DELETED_LENGTH;
+  static int inlineLength(byte[] page, int offset, byte[] bytes, int from, int to) {
+    int keyFrom = offset + RECORD_HEADER_BYTES;
+    return Arrays.equals(page, keyFrom, keyFrom + (int) INT.get(page, offset + KEY_LENGTH), bytes, from, to)
+        ? (int) INT.get(page, offset + VALUE_LENGTH)
+        : DELETED_LENGTH;
   }
 
-  static int valueOffset(int at, int keyLength) {
-    return offset(at) + RECORD_HEADER_BYTES + keyLength;
+  static int valueOffset(int offset, int keyLength) {
+    return offset + RECORD_HEADER_BYTES + keyLength;
   }
 
   /** The value that lies in the record gets another length. False: there is no room for that. */
@@ -138,7 +128,11 @@ final class LayerEntries {
 
   /** Where the record at an address lies, from its {@link #offset} on. */
   byte[] page(int at) {
-    return pages[at >>> PAGE_SHIFT];
+    return pages.array(at);
+  }
+
+  int offset(int at) {
+    return pages.offset(at);
   }
 
   /** How long the record there is, with the room that it has. */
@@ -247,8 +241,7 @@ final class LayerEntries {
     live -= neededBytes(at);
     forgetLarge(at);
     int bytes = recordBytes(keyLength(at), room(at));
-    if (at >>> PAGE_SHIFT == currentPage && offset(at) + bytes == tail) {
-      tail -= bytes;
+    if (pages.free(at, bytes)) {
       used -= bytes;
     } else if (bytes < HOLE_BYTES) {
       if (holes == NO_HOLES) {
@@ -308,7 +301,7 @@ final class LayerEntries {
   }
 
   private static long largeBytes(byte[] value) {
-    return value.length + PAGE_OVERHEAD_BYTES;
+    return value.length + LARGE_OVERHEAD_BYTES;
   }
 
   private int allocate(int bytes) {
@@ -319,43 +312,7 @@ final class LayerEntries {
       return hole;
     }
     used += bytes;
-    if (bytes > Pages.BYTES / 2) {
-      return address(addPage(new byte[bytes]), 0);
-    }
-    if (tail + bytes > pages[currentPage].length) {
-      makeRoom(bytes);
-    }
-    int at = address(currentPage, tail);
-    tail += bytes;
-    return at;
-  }
-
-  /** The first page grows: most slots have little. */
-  private void makeRoom(int bytes) {
-    int length = pages[currentPage].length;
-    if (length < Pages.BYTES && tail + bytes <= Pages.BYTES) {
-      int needed = Math.max(2 * length, Integer.highestOneBit(tail + bytes - 1) << 1);
-      byte[] grown = needed == Pages.BYTES ? pool.take() : new byte[needed];
-      System.arraycopy(pages[currentPage], 0, grown, 0, tail);
-      pages[currentPage] = grown;
-      moves++;
-      pageBytes += needed - length;
-      return;
-    }
-    currentPage = addPage(pool.take());
-    tail = 0;
-  }
-
-  private int addPage(byte[] page) {
-    if (pageCount == PAGES_MAX) {
-      throw new IllegalStateException("a layer has " + PAGES_MAX + " pages");
-    }
-    if (pageCount == pages.length) {
-      pages = Arrays.copyOf(pages, 2 * pageCount);
-    }
-    pages[pageCount] = page;
-    pageBytes += page.length;
-    return pageCount++;
+    return pages.allocate(bytes);
   }
 
   private void compactIfDead() {
@@ -367,39 +324,26 @@ final class LayerEntries {
   /** Writes all records again. Each old one's room becomes the new one's address, for those who know the old one. */
   private void compact() {
     moves++;
-    byte[][] oldPages = pages;
-    int oldCount = pageCount;
+    LayerPages old = pages;
     List<byte @Nullable []> oldLarges = larges;
-    pages = new byte[][]{new byte[FIRST_PAGE_BYTES]};
-    pageCount = 1;
-    currentPage = 0;
-    tail = 1 << UNIT_SHIFT;
-    pageBytes = FIRST_PAGE_BYTES;
+    pages = new LayerPages(slabs);
     used = 0;
     live = 0;
     larges = new ArrayList<>(0);
     largeBytes = 0;
     holes = NO_HOLES;
-    index.replaceAll(at -> move(oldPages[at >>> PAGE_SHIFT], offset(at), oldLarges));
+    index.replaceAll(at -> move(old.array(at), old.offset(at), oldLarges));
     EntryOrder sorted = order;
     if (sorted != null) {
-      sorted.replaceAll(at -> (int) INT.get(oldPages[at >>> PAGE_SHIFT], offset(at) + ROOM));
+      sorted.replaceAll(at -> (int) INT.get(old.array(at), old.offset(at) + ROOM));
     }
-    giveBack(oldPages, oldCount);
-  }
-
-  private void giveBack(byte[][] unused, int count) {
-    for (int i = 0; i < count; i++) {
-      pool.give(unused[i]);
-    }
+    old.close();
   }
 
   /** Nobody may look at these entries any more. */
   void close() {
     index.close();
-    giveBack(pages, pageCount);
-    pages = new byte[0][];
-    pageCount = 0;
+    pages.close();
   }
 
   private int move(byte[] page, int offset, List<byte @Nullable []> oldLarges) {
@@ -524,9 +468,9 @@ final class LayerEntries {
     return compareKey(sorted.first(), from) >= 0 && compareKey(sorted.last(), to) < 0;
   }
 
-  /** Those of a range of keys, on their own. Their order is settled: the snapshots that share them read at the same time. */
+  /** Those of a range of keys, on their own, which need not be closed. Their order is settled: the snapshots that share them read at the same time. */
   LayerEntries part(byte[] from, byte[] to) {
-    LayerEntries part = new LayerEntries(pool);
+    LayerEntries part = new LayerEntries(Slabs.NONE);
     if (size() > 0) {
       EntryOrder sorted = order();
       IntStream.Builder addresses = IntStream.builder();
@@ -587,13 +531,5 @@ final class LayerEntries {
   private static int aligned(int bytes) {
     int unit = 1 << UNIT_SHIFT;
     return bytes + unit - 1 & -unit;
-  }
-
-  private static int address(int page, int offset) {
-    return page << PAGE_SHIFT | offset >>> UNIT_SHIFT;
-  }
-
-  static int offset(int at) {
-    return (at & PAGE_MASK) << UNIT_SHIFT;
   }
 }

@@ -1,5 +1,8 @@
 package io.pika.node.store;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
@@ -10,21 +13,36 @@ import java.util.function.IntUnaryOperator;
  * <pre>| hash 32 | address 32 |</pre>
  */
 final class LayerIndex {
+  private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class,
+      ByteOrder.nativeOrder());
   private static final int LEAST_PLACES = 16;
   private static final long FREE = 0;
 
-  private final Pages pool;
-  private long[] places = new long[LEAST_PLACES];
+  private final Slabs slabs;
+  private Slabs.Block block;
+  /** Of the block: a look-up waits for no further object. */
+  private byte[] array;
+  private int from;
+  private int mask;
   private int size;
 
-  LayerIndex(Pages pool) {
-    this.pool = pool;
+  LayerIndex(Slabs slabs) {
+    this.slabs = slabs;
+    begin(LEAST_PLACES);
+  }
+
+  private void begin(int places) {
+    block = slabs.take(places * Long.BYTES);
+    array = block.array;
+    from = block.from;
+    mask = places - 1;
+    Arrays.fill(array, from, from + block.length, (byte) FREE);
   }
 
   /** Nobody may look here any more. */
   void close() {
-    pool.giveIndex(places);
-    places = new long[0];
+    array = Layout.NO_VALUE;
+    slabs.give(block);
   }
 
   int size() {
@@ -32,19 +50,18 @@ final class LayerIndex {
   }
 
   long bytes() {
-    return (long) places.length * Long.BYTES;
+    return block.length;
   }
 
   /** Reads where a search for the hash begins; see {@link LookAhead}. */
   long touch(int hash) {
-    return places[hash & places.length - 1];
+    return entry(hash & mask);
   }
 
-  /** The first place that has the hash or is free. @param from the hash itself, or one more than what this has said before */
-  int search(int hash, int from) {
-    int mask = places.length - 1;
-    int place = from & mask;
-    while (hashOf(places[place]) != hash && places[place] != FREE) {
+  /** The first place that has the hash or is free. @param start the hash itself, or one more than what this has said before */
+  int search(int hash, int start) {
+    int place = start & mask;
+    while (hashOf(entry(place)) != hash && entry(place) != FREE) {
       place = place + 1 & mask;
     }
     return place;
@@ -52,29 +69,29 @@ final class LayerIndex {
 
   /** Whether there is such a place, and it has the hash. */
   boolean has(int place, int hash) {
-    return place >= 0 && place < places.length && hashOf(places[place]) == hash && places[place] != FREE;
+    return place >= 0 && place < places() && hashOf(entry(place)) == hash && entry(place) != FREE;
   }
 
   /** {@link LayerEntries#NONE}: the place is free. */
   int address(int place) {
-    return (int) places[place];
+    return (int) entry(place);
   }
 
   /** At the free place that a search has ended at. Others may move. */
   void add(int place, int hash, int address) {
-    places[place] = entry(hash, address);
-    if (++size * 5L > places.length * 4L) {
-      resize(2 * places.length);
+    set(place, entry(hash, address));
+    if (++size * 5L > places() * 4L) {
+      resize(2 * places());
     }
   }
 
   void replace(int place, int address) {
-    places[place] = entry(hashOf(places[place]), address);
+    set(place, entry(hashOf(entry(place)), address));
   }
 
   void replaceAll(IntUnaryOperator address) {
-    for (int place = 0; place < places.length; place++) {
-      if (places[place] != FREE) {
+    for (int place = 0; place < places(); place++) {
+      if (entry(place) != FREE) {
         replace(place, address.applyAsInt(address(place)));
       }
     }
@@ -82,18 +99,17 @@ final class LayerIndex {
 
   /** Those behind it that would not be found any more move up. */
   void remove(int place) {
-    int mask = places.length - 1;
     int hole = place;
-    for (int next = place + 1 & mask; places[next] != FREE; next = next + 1 & mask) {
-      if ((next - hashOf(places[next]) & mask) >= (next - hole & mask)) {
-        places[hole] = places[next];
+    for (int next = place + 1 & mask; entry(next) != FREE; next = next + 1 & mask) {
+      if ((next - hashOf(entry(next)) & mask) >= (next - hole & mask)) {
+        set(hole, entry(next));
         hole = next;
       }
     }
-    places[hole] = FREE;
+    set(hole, FREE);
     // Who goes through all places must not pay for entries of long ago.
-    if (--size < places.length / 8 && places.length > LEAST_PLACES) {
-      resize(places.length / 2);
+    if (--size < places() / 8 && places() > LEAST_PLACES) {
+      resize(places() / 2);
     }
   }
 
@@ -101,28 +117,41 @@ final class LayerIndex {
   int[] addresses() {
     int[] all = new int[size];
     int count = 0;
-    for (long entry : places) {
-      if (entry != FREE) {
-        all[count++] = (int) entry;
+    for (int place = 0; place < places(); place++) {
+      if (entry(place) != FREE) {
+        all[count++] = address(place);
       }
     }
     Arrays.sort(all);
     return all;
   }
 
-  private void resize(int length) {
-    long[] old = places;
-    places = pool.takeIndex(length);
-    for (long entry : old) {
+  private void resize(int places) {
+    Slabs.Block old = block;
+    begin(places);
+    for (int at = old.from; at < old.from + old.length; at += Long.BYTES) {
+      long entry = (long) LONG.get(old.array, at);
       if (entry != FREE) {
-        int place = hashOf(entry) & length - 1;
-        while (places[place] != FREE) {
-          place = place + 1 & length - 1;
+        int place = hashOf(entry) & mask;
+        while (entry(place) != FREE) {
+          place = place + 1 & mask;
         }
-        places[place] = entry;
+        set(place, entry);
       }
     }
-    pool.giveIndex(old);
+    slabs.give(old);
+  }
+
+  private int places() {
+    return mask + 1;
+  }
+
+  private long entry(int place) {
+    return (long) LONG.get(array, from + place * Long.BYTES);
+  }
+
+  private void set(int place, long entry) {
+    LONG.set(array, from + place * Long.BYTES, entry);
   }
 
   private static long entry(int hash, int address) {

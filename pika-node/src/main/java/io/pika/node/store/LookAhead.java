@@ -30,6 +30,7 @@ final class LookAhead {
   private int missing;
   private final byte[] @Nullable [] pages;
   private final int[] addresses;
+  private final int[] offsets;
 
   /** @param keys at most */
   LookAhead(ReadTier reads, int keys) {
@@ -40,6 +41,7 @@ final class LookAhead {
     this.wanted = new int[keys];
     this.pages = new byte[keys][];
     this.addresses = new int[keys];
+    this.offsets = new int[keys];
   }
 
   /**
@@ -68,19 +70,23 @@ final class LookAhead {
     return addresses[number];
   }
 
+  /** In that page. */
+  int offset(int number) {
+    return offsets[number];
+  }
+
   /** Returns the numbers of the keys of which RocksDB may have more than is in memory. */
   int[] run() {
-    touchLayers(slot -> slot.active, pages, addresses);
+    touchLayers(slot -> slot.active, true);
     if (missing > 0) {
-      touchLayers(slot -> slot.flushing, new byte[slots.length][], new int[slots.length]);
+      touchLayers(slot -> slot.flushing, false);
       touchReadTier();
     }
     return Arrays.copyOf(wanted, missing);
   }
 
-  /** Notes for each key where the first record with its hash lies. */
-  private void touchLayers(Function<SlotState, @Nullable Layer> layerOf, byte[] @Nullable [] inPages,
-      int[] atAddresses) {
+  /** @param notes for each key where the first record with its hash lies */
+  private void touchLayers(Function<SlotState, @Nullable Layer> layerOf, boolean notes) {
     int[] asked = new int[missing];
     LayerEntries[] layers = new LayerEntries[asked.length];
     int count = 0;
@@ -99,7 +105,7 @@ final class LookAhead {
       sum += layers[i].index().touch((int) hashes[asked[i]]);
     }
     byte[][] found = new byte[count][];
-    int[] offsets = new int[count];
+    int[] foundAt = new int[count];
     int hits = 0;
     for (int i = 0; i < count; i++) {
       LayerIndex index = layers[i].index();
@@ -109,12 +115,16 @@ final class LookAhead {
         wanted[missing++] = asked[i];
       } else {
         found[hits] = layers[i].page(at);
-        inPages[asked[i]] = found[hits];
-        atAddresses[asked[i]] = at;
-        offsets[hits++] = LayerEntries.offset(at);
+        foundAt[hits] = layers[i].offset(at);
+        if (notes) {
+          pages[asked[i]] = found[hits];
+          offsets[asked[i]] = foundAt[hits];
+          addresses[asked[i]] = at;
+        }
+        hits++;
       }
     }
-    reads.seenAhead = sum + touchRecords(found, offsets, hits);
+    reads.seenAhead = sum + touchRecords(found, foundAt, hits);
   }
 
   private static long touchRecords(byte[][] pages, int[] offsets, int count) {

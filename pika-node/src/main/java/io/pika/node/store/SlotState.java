@@ -18,7 +18,7 @@ final class SlotState {
   /** No other state of this slot has or had it, in this process or before. */
   final long life;
   final Copied copied;
-  private final Pages pages;
+  private final Slabs slabs;
 
   /** Of the newest record, with what a batch has made and not yet appended. */
   long epoch;
@@ -66,7 +66,7 @@ final class SlotState {
   private @Nullable WeakReference<WatchLog> watchLog;
 
   /** @param stored what RocksDB has of the slot; null: nothing */
-  SlotState(int table, int slot, byte[] prefix, long life, SlotReads reads, SlotRanges ranges, Pages pages,
+  SlotState(int table, int slot, byte[] prefix, long life, SlotReads reads, SlotRanges ranges, Slabs slabs,
       @Nullable SlotHeader stored) {
     SlotHeader header = stored == null ? SlotHeader.NONE : stored;
     this.stored = stored != null;
@@ -76,7 +76,7 @@ final class SlotState {
     this.life = life;
     this.reads = reads;
     this.ranges = ranges;
-    this.pages = pages;
+    this.slabs = slabs;
     this.epoch = header.epoch();
     this.index = header.index();
     this.storedIndex = header.index();
@@ -166,7 +166,7 @@ final class SlotState {
 
   Layer writable() {
     if (active == null) {
-      active = new Layer(pages);
+      active = new Layer(slabs);
     }
     return active;
   }
@@ -187,7 +187,7 @@ final class SlotState {
 
   /** A copy that nobody changes of what is in memory of a range of keys. */
   SlotState part(byte[] from, byte[] to) {
-    SlotState part = new SlotState(table, slot, prefix, life, reads, ranges, pages, stored ? header() : null);
+    SlotState part = new SlotState(table, slot, prefix, life, reads, ranges, slabs, stored ? header() : null);
     part.storedIndex = storedIndex;
     part.active = active == null ? null : active.part(from, to);
     part.flushing = flushing == null ? null : flushing.part(from, to);

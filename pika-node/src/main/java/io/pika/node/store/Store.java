@@ -61,7 +61,7 @@ public final class Store implements AutoCloseable {
   private final ReadTier reads;
   private final RangeCache ranges;
   private final StoredKeys.Room storedKeys;
-  private final Pages pages;
+  private final Slabs slabs;
   private final SpareBuffers spares = new SpareBuffers();
   private final StripedLocks locks = new StripedLocks();
   private final Compactor compactor;
@@ -136,7 +136,7 @@ public final class Store implements AutoCloseable {
     this.reads = new ReadTier(options.readBytes(), options.lentBytes());
     this.ranges = new RangeCache(options.rangeBytes());
     this.storedKeys = new StoredKeys.Room(options.storedKeysBytes());
-    this.pages = new Pages(options.tierBytes() / 4);
+    this.slabs = new Slabs(options.slabBytes(), options.tierBytes() / 4);
     this.snapshots = new Snapshots(base, options.tierBytes(), System::nanoTime);
     this.images = new SlotImages(this);
     this.clock = clock;
@@ -212,6 +212,10 @@ public final class Store implements AutoCloseable {
   /** Begins a group of commands on slots whose locks the caller holds. */
   public Batch batch() {
     return new Batch(this, clock, spares);
+  }
+
+  Slabs slabs() {
+    return slabs;
   }
 
   ReadTier reads() {
@@ -305,7 +309,7 @@ public final class Store implements AutoCloseable {
   private SlotState newState(int table, int slot, @Nullable SlotHeader header) {
     StoredKeys stored = header == null ? StoredKeys.ofEmptySlot(storedKeys) : StoredKeys.unknown(storedKeys);
     return new SlotState(table, slot, Layout.prefix(table, slot), lives.incrementAndGet(),
-        new SlotReads(reads, stored), new SlotRanges(ranges), pages, header);
+        new SlotReads(reads, stored), new SlotRanges(ranges), slabs, header);
   }
 
   /** Under the slot's lock and that of rounds: what is in memory of a slot goes, and this is what it is from now on. */

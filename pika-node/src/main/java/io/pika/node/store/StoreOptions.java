@@ -26,6 +26,7 @@ public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long 
    */
   private static final int LOG_PER_TIER = 4;
 
+  private static final long LEAST_TIER_IN_SLABS = 64L << 20;
   private static final long MAX_MEMTABLE_BYTES = 256L << 20;
 
   public static final StoreOptions DEFAULT = new StoreOptions(LogOptions.DEFAULT, 128L << 20, 224L << 20, 0,
@@ -85,6 +86,14 @@ public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long 
   /** A slot with this much is flushed, however full the tier is: it goes in one piece. */
   long largeSlotBytes() {
     return tierBytes / 4;
+  }
+
+  /**
+   * Of the heap, for the {@link Slabs} of the tier. Large values lie beside them: when those take the place of small ones, both are there for a while, for
+   * which a small heap has no room.
+   */
+  long slabBytes() {
+    return tierBytes < LEAST_TIER_IN_SLABS ? tierBytes / 4 : writersBytes();
   }
 
   /** Of the heap, for neighbouring keys of RocksDB: a third of what effects may take. */

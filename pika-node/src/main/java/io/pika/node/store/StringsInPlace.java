@@ -112,12 +112,13 @@ public final class StringsInPlace {
       return false;
     }
     address = ahead.address(current);
-    int length = LayerEntries.inlineLength(page, address, bytes, keysFrom[current], keysTo[current]);
+    int length = LayerEntries.inlineLength(page, ahead.offset(current), bytes, keysFrom[current],
+        keysTo[current]);
     if (length <= 0) {
       return false;
     }
     entry = page;
-    entryFrom = LayerEntries.valueOffset(address, keysTo[current] - keysFrom[current]);
+    entryFrom = LayerEntries.valueOffset(ahead.offset(current), keysTo[current] - keysFrom[current]);
     entryTo = entryFrom + length;
     return true;
   }

@@ -20,7 +20,7 @@ class EntryOrderTest {
   /** The same keys in a layer and in a sorted map. */
   private static final class Twin {
     final SplittableRandom random;
-    final Layer layer = new Layer(new Pages(4 * Pages.BYTES));
+    final Layer layer = new Layer(new Slabs(1 << 20, 0));
     final TreeMap<byte[], byte[]> expected = new TreeMap<>(Layout.ORDER);
     private final int alphabet;
 

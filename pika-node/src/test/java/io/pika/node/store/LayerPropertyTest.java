@@ -27,7 +27,7 @@ class LayerPropertyTest {
     final long seed;
     final List<byte[]> keys;
     final boolean walks;
-    final Layer layer = new Layer(new Pages(4 * Pages.BYTES));
+    final Layer layer = new Layer(new Slabs(1 << 20, 0));
     TreeMap<byte[], byte[]> entries = new TreeMap<>(Layout.ORDER);
     BitSet covered = new BitSet();
     final List<Undo> undos = new ArrayList<>();
@@ -193,7 +193,7 @@ class LayerPropertyTest {
   @Test
   void keysThatComeAtOneEndAreFoundAndTakenBack() {
     for (boolean up : new boolean[]{true, false}) {
-      Layer layer = new Layer(new Pages(4 * Pages.BYTES));
+      Layer layer = new Layer(new Slabs(1 << 20, 0));
       TreeMap<byte[], byte[]> wanted = new TreeMap<>(Layout.ORDER);
       for (int i = 0; i < 1000; i++) {
         byte[] key = StoreBench.bytes("key:%04d".formatted(up ? i : 999 - i));
@@ -218,7 +218,7 @@ class LayerPropertyTest {
 
   @Test
   void growthThatIsToldIsTheMemoryInUse() {
-    Layer layer = new Layer(new Pages(4 * Pages.BYTES));
+    Layer layer = new Layer(new Slabs(1 << 20, 0));
     SplittableRandom random = new SplittableRandom(7);
     long told = 0;
     for (int i = 0; i < 20_000; i++) {
@@ -232,7 +232,7 @@ class LayerPropertyTest {
 
   @Test
   void oneKeyThatIsWrittenAgainAndAgainTakesNoMoreMemory() {
-    Layer layer = new Layer(new Pages(4 * Pages.BYTES));
+    Layer layer = new Layer(new Slabs(1 << 20, 0));
     for (int i = 0; i < 100_000; i++) {
       layer.put(HashedKey.of(StoreBench.bytes("counter")), new byte[i % 700]);
     }
@@ -241,14 +241,14 @@ class LayerPropertyTest {
 
   @Test
   void slotWithOneKeyTakesSomeHundredBytes() {
-    Layer layer = new Layer(new Pages(4 * Pages.BYTES));
+    Layer layer = new Layer(new Slabs(1 << 20, 0));
     layer.put(HashedKey.of(StoreBench.bytes("key")), new byte[20]);
     assertThat(layer.bytes()).isLessThan(700);
   }
 
   @Test
   void memoryOfManySmallEntriesIsMostlyTheirBytes() {
-    Layer layer = new Layer(new Pages(4 * Pages.BYTES));
+    Layer layer = new Layer(new Slabs(1 << 20, 0));
     for (int i = 0; i < 100_000; i++) {
       layer.put(HashedKey.of(StoreBench.bytes("key:%012d".formatted(i))), new byte[100]);
     }
@@ -289,7 +289,7 @@ class LayerPropertyTest {
 
   @Test
   void queueThatWasLongOnceTakesLittleWhenItIsShort() {
-    Layer layer = new Layer(new Pages(0));
+    Layer layer = new Layer(Slabs.NONE);
     for (int i = 0; i < 20_000; i++) {
       layer.add(HashedKey.of(StoreBench.bytes("job" + i)), new byte[100]);
     }

@@ -46,7 +46,7 @@ class ReadTierTest {
   }
 
   private void flushed(SlotReads.Moment taken, byte[] key, byte[] value) {
-    Layer layer = new Layer(new Pages(0));
+    Layer layer = new Layer(Slabs.NONE);
     layer.put(HashedKey.of(key), value);
     slot.flushed(taken, layer);
   }
