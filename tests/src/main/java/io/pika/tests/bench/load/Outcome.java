@@ -18,8 +18,9 @@ public record Outcome(long requests, long sentBytes, double seconds, Histogram l
   /**
    * @param replies that came in this second
    * @param rssBytes of the server at its end
+   * @param longestStallNs of those that ended in it
    */
-  public record Second(long replies, long rssBytes) {}
+  public record Second(long replies, long rssBytes, long longestStallNs) {}
 
   public Outcome {
     timeline = List.copyOf(timeline);

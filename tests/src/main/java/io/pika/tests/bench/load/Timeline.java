@@ -13,6 +13,7 @@ final class Timeline {
   private final long startNs;
   private long replies;
   private long lastNs;
+  private long stallInSecondNs;
   private long longestStallNs;
 
   /** @param rss asked once a second */
@@ -23,13 +24,15 @@ final class Timeline {
   }
 
   void replies(int count, long nowNs) {
-    longestStallNs = Math.max(longestStallNs, nowNs - lastNs);
-    lastNs = nowNs;
     while (nowNs - startNs >= (seconds.size() + 1) * SECOND_NS) {
-      seconds.add(new Outcome.Second(replies, rss.getAsLong()));
+      seconds.add(new Outcome.Second(replies, rss.getAsLong(), stallInSecondNs));
       replies = 0;
+      stallInSecondNs = 0;
     }
     replies += count;
+    stallInSecondNs = Math.max(stallInSecondNs, nowNs - lastNs);
+    longestStallNs = Math.max(longestStallNs, stallInSecondNs);
+    lastNs = nowNs;
   }
 
   /** Nothing was waited for until now: that was no stall. */

@@ -36,7 +36,7 @@ public final class Html {
         .append("<h2>Processor time of a request, ratio (shorter is better)</h2>\n")
         .append(bars(report, Measurement::cpuRatio))
         .append("<h2>p99 of latency, ratio (shorter is better)</h2>\n")
-        .append(bars(report, each -> each.ours().latencyMs(99) / each.theirs().latencyMs(99)));
+        .append(bars(report, each -> each.latencyRatio(99)));
     plots.append("<h2>Memory through all loads in the order above, MB</h2>\n").append(besideBudget(
         report.measurements().stream().flatMap(each -> each.ours().turns().stream())
             .flatMap(turn -> turn.outcome().timeline().stream()).toList(),

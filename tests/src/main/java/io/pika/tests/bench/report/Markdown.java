@@ -18,14 +18,15 @@ public final class Markdown {
         .append(" | ratio | lowest – highest |\n|---|---|---|---|---|\n");
     report.measurements().forEach(each -> page.append(rates(each)));
     page.append(
-        "\n## Latency, ms\n\n| | of | p50 | p99 | p99.9 | longest | at requests/s |\n|---|---|---|---|---|---|---|\n");
+        "\n## Latency, ms\n\n| | of | p50 | p99 | p99.9 | longest | at requests/s | ratio of p99 | of p99.9 |\n"
+            + "|---|---|---|---|---|---|---|---|---|\n");
     for (Measurement each : report.measurements()) {
-      page.append(latency(each, report.ours(), each.ours()))
-          .append(latency(each, report.theirs(), each.theirs()));
+      page.append(latency(each, report.ours(), each.ours(), each.latencyRatio(99), each.latencyRatio(99.9)))
+          .append(latency(each, report.theirs(), each.theirs(), 1, 1));
     }
     page.append(
         "\n## What it takes\n\n| | of | CPU s per million | ratio | RSS, MB | bytes to disk per byte sent "
-            + "| longest time without a reply, ms |\n|---|---|---|---|---|---|---|\n");
+            + "| longest time without a reply, ms | longest pause of the collector, ms |\n|---|---|---|---|---|---|---|---|\n");
     for (Measurement each : report.measurements()) {
       page.append(costs(each, report.ours(), each.ours(), each.cpuRatio()))
           .append(costs(each, report.theirs(), each.theirs(), 1));
@@ -44,16 +45,18 @@ public final class Markdown {
         each.theirs().perSecond(), each.ratio(), each.lowestRatio(), each.highestRatio());
   }
 
-  private static String latency(Measurement each, String name, Figures figures) {
-    return line("| %s | %s | %.3f | %.3f | %.3f | %.1f | %,.0f |%n", each.subject().title(), name,
+  private static String latency(Measurement each, String name, Figures figures, double ratio99,
+      double ratio999) {
+    return line("| %s | %s | %.3f | %.3f | %.3f | %.1f | %,.0f | %.2f | %.2f |%n", each.subject().title(),
+        name,
         figures.latencyMs(50), figures.latencyMs(99), figures.latencyMs(99.9), figures.latencyMs(100),
-        figures.perSecond());
+        figures.perSecond(), ratio99, ratio999);
   }
 
   private static String costs(Measurement each, String name, Figures figures, double ratio) {
-    return line("| %s | %s | %.2f | %.2f | %.0f | %.2f | %.0f |%n", each.subject().title(), name,
+    return line("| %s | %s | %.2f | %.2f | %.0f | %.2f | %.0f | %.1f |%n", each.subject().title(), name,
         figures.cpuSecondsPerMillion(), ratio, figures.rssBytes() / MEGABYTE, figures.writtenPerSent(),
-        figures.longestStallMs());
+        figures.longestStallMs(), figures.longestPauseMs());
   }
 
   private static String line(String format, Object... values) {

@@ -1,5 +1,6 @@
 package io.pika.tests.bench.report;
 
+import io.pika.tests.bench.load.Outcome;
 import io.pika.tests.bench.load.Outcome.Second;
 import io.pika.tests.bench.report.Svg.Series;
 import io.pika.tests.bench.run.LongWrites.Findings;
@@ -22,11 +23,20 @@ public final class WritePage {
         .append(row("node", found.node())).append(row("RocksDB", found.beside()));
     List<Second> seconds = found.outcome().timeline();
     page.append(String.format(Locale.ROOT,
-        "\n## The node\n\n| longest time without a reply, ms | slowest second, writes | most memory, MB |\n|---|---|---|\n"
-            + "| %.0f | %,d | %.0f |\n",
-        found.outcome().longestStallNs() / 1e6, seconds.stream().mapToLong(Second::replies).min().orElse(0),
-        seconds.stream().mapToLong(Second::rssBytes).max().orElse(0) / MEGABYTE));
+        "\n## The node\n\n| longest time without a reply, ms | in second | slowest second, writes | most memory, MB | pauses of the collector "
+            + "| over 10 ms | longest, ms |\n|---|---|---|---|---|---|---|\n| %.0f | %d | %,d | %.0f | %d | %d | %.1f |\n",
+        found.outcome().longestStallNs() / 1e6, secondOfLongestStall(found.outcome()),
+        seconds.stream().mapToLong(Second::replies).min().orElse(0),
+        seconds.stream().mapToLong(Second::rssBytes).max().orElse(0) / MEGABYTE, found.pausesMs().size(),
+        found.pausesMs().stream().filter(ms -> ms > 10).count(),
+        found.pausesMs().stream().reduce(0.0, Math::max)));
     return page.toString();
+  }
+
+  /** From 1. What is left behind the last whole second counts as one more. */
+  private static int secondOfLongestStall(Outcome outcome) {
+    return 1 + (int) outcome.timeline().stream()
+        .takeWhile(each -> each.longestStallNs() < outcome.longestStallNs()).count();
   }
 
   private static String row(String name, Side side) {
@@ -40,6 +50,9 @@ public final class WritePage {
     String plots = "<h2>Writes in each second</h2>\n"
         + Svg.lines(
             List.of(new Series("node", seconds.stream().map(each -> (double) each.replies()).toList())))
+        + "<h2>Longest time without a reply in each second, ms</h2>\n"
+        + Svg.lines(
+            List.of(new Series("node", seconds.stream().map(each -> each.longestStallNs() / 1e6).toList())))
         + "<h2>Memory, MB</h2>\n"
         + Html.besideBudget(seconds, budgetBytes);
     return Html.page(TITLE, facts, plots, markdown(facts, found));

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** One of the two servers, with the connections of its load. */
 final class Contestant implements AutoCloseable {
@@ -63,10 +64,11 @@ final class Contestant implements AutoCloseable {
   /** @param seed of the draws: both servers get the same requests */
   Turn turn(Case subject, Pace pace, Duration time, long seed) throws IOException, InterruptedException {
     Requests requests = requests(subject, seed);
+    Supplier<List<Double>> pauses = target.pausesFromNow();
     ProcessFigures before = target.figures();
     Outcome outcome = load.run(requests, pace, Extent.of(time), this::rss);
     Quiet.await(target, QUIET);
-    Turn turn = Turn.of(outcome, before, target.figures());
+    Turn turn = Turn.of(outcome, before, target.figures(), pauses.get());
     undo(subject, outcome.requests(), seed);
     return turn;
   }

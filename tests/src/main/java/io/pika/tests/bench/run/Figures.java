@@ -45,6 +45,11 @@ public record Figures(List<Turn> turns, Histogram latency) {
     return turns.stream().mapToLong(turn -> turn.outcome().longestStallNs()).max().orElse(0) / MILLION;
   }
 
+  /** Of the collector; 0: there was none. */
+  public double longestPauseMs() {
+    return turns.stream().flatMap(turn -> turn.pausesMs().stream()).reduce(0.0, Math::max);
+  }
+
   private long requests() {
     return turns.stream().mapToLong(turn -> turn.outcome().requests()).sum();
   }

@@ -35,6 +35,8 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
   private static final double FILL_BYTES_PER_SECOND = 60 << 20;
   private static final Duration SETTLED = Duration.ofMinutes(2);
   private static final Duration QUIET = Duration.ofSeconds(3);
+  /** Caches that are full of other keys learn the popular ones from a million requests or so. */
+  private static final int WARM_UP_TURNS = 4;
   private static final String PREFIX = "s:";
 
   /** Keys a second, by the node and by the bare loop, in each round. */
@@ -91,13 +93,14 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
     long rss = 0;
     for (int round = 0; round <= rounds; round++) {
       Template get = Template.of("GET s:{key}", valueBytes);
+      Duration time = round == 0 ? turn.multipliedBy(WARM_UP_TURNS) : turn;
       double served = load.run(
           new TemplateRequests(get, distribution.draw(keys(), 1, round), CONNECTIONS, pipeline), Pace.CLOSED,
-          Extent.of(turn), () -> node.figures().rssBytes()).perSecond();
+          Extent.of(time), () -> node.figures().rssBytes()).perSecond();
       Quiet.await(node, QUIET);
       rss = Math.max(rss, node.figures().rssBytes());
       // Other keys than the node has read, or will read: those would be in the caches of system and processor.
-      double read = bare.perSecond(distribution, keys(), threads(), turn,
+      double read = bare.perSecond(distribution, keys(), threads(), time,
           (rounds + 1L) + (long) round * threads());
       if (round > 0) {
         byNode.add(served);

@@ -16,7 +16,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +42,8 @@ public record LongWrites(int keys, int valueBytes, int pipeline, Duration time, 
    */
   public record Side(double perSecond, double writtenPerByte, double fileBytesPerKey) {}
 
-  public record Findings(Outcome outcome, Side node, Side beside) {}
+  /** @param pausesMs of the node's collector */
+  public record Findings(Outcome outcome, List<Double> pausesMs, Side node, Side beside) {}
 
   /** As many as a node has event loops here. */
   public static int besideThreads() {
@@ -53,6 +56,7 @@ public record LongWrites(int keys, int valueBytes, int pipeline, Duration time, 
     Target node = pika.target("Pika", 1);
     Outcome outcome;
     long written;
+    List<Double> pausesMs;
     try (Load load = Load.open(node.port(), CONNECTIONS)) {
       progress.accept("writing each of " + keys + " keys once");
       Template set = Template.of("SET s:{key} {value}", valueBytes);
@@ -61,12 +65,14 @@ public record LongWrites(int keys, int valueBytes, int pipeline, Duration time, 
           () -> node.figures().rssBytes());
       Quiet.await(node, SETTLED);
       progress.accept("writing keys at random for " + time.toSeconds() + " s");
+      Supplier<List<Double>> pauses = node.pausesFromNow();
       ProcessFigures before = node.figures();
       outcome = load.run(
           new TemplateRequests(set, Distribution.UNIFORM.draw(keys, 1, 1), CONNECTIONS, pipeline),
           Pace.CLOSED, Extent.of(time), () -> node.figures().rssBytes());
       Quiet.await(node, SETTLED);
       written = node.figures().writtenBytes() - before.writtenBytes();
+      pausesMs = pauses.get();
     }
     pika.down(1);
     Side ours = side(outcome.requests(), outcome.seconds(), written,
@@ -74,7 +80,7 @@ public record LongWrites(int keys, int valueBytes, int pipeline, Duration time, 
     progress.accept("the same in a RocksDB with its defaults, for " + besideTime.toSeconds() + " s");
     BareWrites.Findings bare = BareWrites.measure(directory, keys, valueBytes, besideThreads(),
         besideTime);
-    return new Findings(outcome, ours,
+    return new Findings(outcome, pausesMs, ours,
         side(bare.writes(), bare.seconds(), bare.writtenBytes(), fileBytes(directory)));
   }
 

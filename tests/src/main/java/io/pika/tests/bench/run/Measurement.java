@@ -1,5 +1,6 @@
 package io.pika.tests.bench.run;
 
+import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
@@ -11,15 +12,15 @@ import java.util.stream.IntStream;
 public record Measurement(Case subject, double askedPerSecond, Figures ours, Figures theirs) {
   /** Requests per second of the node for each of redis-server's; median of the rounds. */
   public double ratio() {
-    return Median.of(ratios());
+    return Median.of(ratios(Turn::perSecond));
   }
 
   public double lowestRatio() {
-    return ratios().min().orElseThrow();
+    return ratios(Turn::perSecond).min().orElseThrow();
   }
 
   public double highestRatio() {
-    return ratios().max().orElseThrow();
+    return ratios(Turn::perSecond).max().orElseThrow();
   }
 
   /** Processor time of a request, the node's for each of redis-server's. */
@@ -27,8 +28,14 @@ public record Measurement(Case subject, double askedPerSecond, Figures ours, Fig
     return ours.cpuSecondsPerMillion() / theirs.cpuSecondsPerMillion();
   }
 
-  private DoubleStream ratios() {
+  /** A percentile of the node's latency for the same of redis-server's; median of the rounds. */
+  public double latencyRatio(double percentile) {
+    return Median.of(ratios(turn -> turn.outcome().latency().getValueAtPercentile(percentile)));
+  }
+
+  private DoubleStream ratios(ToDoubleFunction<Turn> figure) {
     return IntStream.range(0, ours.turns().size())
-        .mapToDouble(round -> ours.turns().get(round).perSecond() / theirs.turns().get(round).perSecond());
+        .mapToDouble(round -> figure.applyAsDouble(ours.turns().get(round))
+            / figure.applyAsDouble(theirs.turns().get(round)));
   }
 }

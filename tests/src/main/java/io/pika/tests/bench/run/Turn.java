@@ -2,17 +2,20 @@ package io.pika.tests.bench.run;
 
 import io.pika.tests.bench.load.Outcome;
 import io.pika.tests.bench.server.ProcessFigures;
+import java.util.List;
 
 /**
  * What one server did in one turn, and what it took for it, until it was quiet again.
  *
  * @param rssBytes at the end
  * @param writtenBytes to the disk
+ * @param pausesMs of its collector, if it has one
  */
-public record Turn(Outcome outcome, double cpuSeconds, long rssBytes, long writtenBytes) {
-  static Turn of(Outcome outcome, ProcessFigures before, ProcessFigures after) {
+public record Turn(Outcome outcome, double cpuSeconds, long rssBytes, long writtenBytes,
+    List<Double> pausesMs) {
+  static Turn of(Outcome outcome, ProcessFigures before, ProcessFigures after, List<Double> pausesMs) {
     return new Turn(outcome, after.cpuSeconds() - before.cpuSeconds(), after.rssBytes(),
-        after.writtenBytes() - before.writtenBytes());
+        after.writtenBytes() - before.writtenBytes(), pausesMs);
   }
 
   double perSecond() {

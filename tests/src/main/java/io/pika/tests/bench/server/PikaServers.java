@@ -191,12 +191,14 @@ public final class PikaServers implements AutoCloseable {
   }
 
   /** The load goes to the first of these nodes; what all of them take is counted. */
-  public Target target(String name, int... nodes) throws IOException {
+  public Target target(String name, int... nodes) throws IOException, InterruptedException {
     List<Long> pids = new ArrayList<>();
+    List<CollectorLog> collectors = new ArrayList<>();
     for (int node : nodes) {
       pids.add(pid(node));
+      collectors.add(CollectorLog.of(pid(node), dir));
     }
-    return new Target(name, port(nodes[0]), pids);
+    return new Target(name, port(nodes[0]), pids, collectors);
   }
 
   private Optional<ProcessHandle> running(String member) throws IOException {

@@ -23,8 +23,9 @@ class TimesTest {
     timeline.replies(10, SECOND_NS / 2);
     timeline.replies(20, 5 * SECOND_NS / 2);
     timeline.replies(30, 3 * SECOND_NS);
-    assertThat(timeline.seconds()).containsExactly(new Outcome.Second(10, 7), new Outcome.Second(0, 7),
-        new Outcome.Second(20, 7));
+    assertThat(timeline.seconds()).containsExactly(new Outcome.Second(10, 7, SECOND_NS / 2),
+        new Outcome.Second(0, 7, 0),
+        new Outcome.Second(20, 7, 2 * SECOND_NS));
     assertThat(timeline.longestStallNs()).isEqualTo(2 * SECOND_NS);
   }
 

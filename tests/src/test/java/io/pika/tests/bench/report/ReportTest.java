@@ -20,8 +20,8 @@ class ReportTest {
     String page = Markdown.of(report(0));
     assertThat(page).startsWith("# A <node>\n\n- one fact\n").contains(
         "| SET P16 | 2,000 | 1,000 | 2.00 | 2.00 – 2.00 |\n",
-        "| SET P16 | Pika | 1.000 | 1.000 | 1.000 | 1.0 | 2,000 |\n",
-        "| SET P16 | Redis | 500.00 | 1.00 | 3 | 2.00 | 4 |\n");
+        "| SET P16 | Pika | 1.000 | 1.000 | 1.000 | 1.0 | 2,000 | 1.00 | 1.00 |\n",
+        "| SET P16 | Redis | 500.00 | 1.00 | 3 | 2.00 | 4 | 1.5 |\n");
   }
 
   @Test
@@ -42,10 +42,11 @@ class ReportTest {
   @Test
   void longWritesArePlottedBesideTheBudget() {
     Outcome outcome = figures(2000, 20).turns().getFirst().outcome();
-    LongWrites.Findings found = new LongWrites.Findings(outcome, new LongWrites.Side(2000, 1.5, 130),
+    LongWrites.Findings found = new LongWrites.Findings(outcome, List.of(2.0, 12.5, 3.0),
+        new LongWrites.Side(2000, 1.5, 130),
         new LongWrites.Side(1000, 3, 120));
     assertThat(WritePage.markdown(List.of("one fact"), found)).contains("| node | 2,000 | 1.50 | 130 |\n",
-        "| RocksDB | 1,000 | 3.00 | 120 |\n", "| 4 | 2,000 | 1 |\n");
+        "| RocksDB | 1,000 | 3.00 | 120 |\n", "| 4 | 1 | 2,000 | 1 | 3 | 1 | 12.5 |\n");
     assertThat(WritePage.html(List.of("one <fact>"), found, 512 << 20)).doesNotContain("<script", "http")
         .contains("one &lt;fact&gt;", "<h2>Memory, MB</h2>", "512", "<polyline");
   }
@@ -68,8 +69,8 @@ class ReportTest {
     Histogram latency = new Histogram(3);
     latency.recordValueWithCount(1_000_000, rate);
     Outcome outcome = new Outcome(rate, rate, 1, latency,
-        Collections.nCopies(seconds, new Outcome.Second(rate, 1 << 20)),
+        Collections.nCopies(seconds, new Outcome.Second(rate, 1 << 20, 4_000_000)),
         4_000_000);
-    return Figures.of(List.of(new Turn(outcome, 0.5, 3 << 20, 2L * rate)));
+    return Figures.of(List.of(new Turn(outcome, 0.5, 3 << 20, 2L * rate, List.of(1.5))));
   }
 }

@@ -36,6 +36,7 @@ class FloorsTest {
   }
 
   private static Figures figures(int rate) {
-    return Figures.of(List.of(new Turn(new Outcome(rate, rate, 1, new Histogram(3), List.of(), 0), 1, 1, 1)));
+    return Figures.of(
+        List.of(new Turn(new Outcome(rate, rate, 1, new Histogram(3), List.of(), 0), 1, 1, 1, List.of())));
   }
 }

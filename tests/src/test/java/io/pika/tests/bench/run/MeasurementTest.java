@@ -18,6 +18,7 @@ class MeasurementTest {
     assertThat(measured.ratio()).isEqualTo(1.0);
     assertThat(measured.lowestRatio()).isEqualTo(0.5);
     assertThat(measured.highestRatio()).isEqualTo(2.0);
+    assertThat(measured.latencyRatio(99)).isEqualTo(1.0);
   }
 
   @Test
@@ -50,6 +51,6 @@ class MeasurementTest {
   private static Turn turn(int rate) {
     Histogram latency = new Histogram(3);
     latency.recordValueWithCount(Math.min(2 * rate, 2000) * 1000L, rate);
-    return new Turn(new Outcome(rate, 10L * rate, 1, latency, List.of(), 0), 0.5, 1, 30L * rate);
+    return new Turn(new Outcome(rate, 10L * rate, 1, latency, List.of(), 0), 0.5, 1, 30L * rate, List.of());
   }
 }
