@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,12 @@ import org.jspecify.annotations.Nullable;
  * every single table is consistent, and a stale one is caught by the epoch that each forwarded request carries.
  */
 public final class Topology {
+  /** A power of two. */
+  static final int AT_HAND = 1024;
+
   private final ConcurrentHashMap<Integer, Table> tables = new ConcurrentHashMap<>();
+  /** Some of them once more, by the lowest bits of their ids: every command asks twice, and the map took up to 5 % of a pipeline's time. Written first. */
+  private final AtomicReferenceArray<@Nullable Table> atHand = new AtomicReferenceArray<>(AT_HAND);
   private final ConcurrentHashMap<String, Table> tablesByName = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, Table> replicated = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, NodeInfo> nodes = new ConcurrentHashMap<>();
@@ -41,7 +47,8 @@ public final class Topology {
   }
 
   public @Nullable Table table(int id) {
-    return tables.get(id);
+    Table near = atHand.get(id & AT_HAND - 1);
+    return near != null && near.id() == id ? near : tables.get(id);
   }
 
   public @Nullable Table table(String name) {
@@ -127,6 +134,7 @@ public final class Topology {
 
   /** The new entry is there before the old name goes: a reader never misses a table that exists. */
   private void put(Table table) {
+    atHand.set(table.id() & AT_HAND - 1, table);
     Table previous = tables.put(table.id(), table);
     if (table.isReplicated()) {
       replicated.put(table.id(), table);
@@ -145,6 +153,7 @@ public final class Topology {
       attachments.remove(new AttachedTo(id, kind));
     }
     replicated.remove(id);
+    atHand.compareAndSet(id & AT_HAND - 1, tables.get(id), null);
     Table table = tables.remove(id);
     if (table != null) {
       tablesByName.remove(table.name(), table);

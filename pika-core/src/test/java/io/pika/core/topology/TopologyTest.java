@@ -24,6 +24,22 @@ class TopologyTest {
   }
 
   @Test
+  void tablesWhoseIdsEndAlikeComeChangeAndGoEachByItself() {
+    int other = 1 + Topology.AT_HAND;
+    apply(false, List.of(table(1, Acks.NONE, 1), table(other, Acks.NONE, 2)), List.of());
+    assertThat(topology.table(1)).isEqualTo(table(1, Acks.NONE, 1));
+    assertThat(topology.table(other + Topology.AT_HAND)).isNull();
+    apply(false, List.of(table(1, Acks.NONE, 3)), List.of());
+    assertThat(topology.table(1)).isEqualTo(table(1, Acks.NONE, 3));
+    apply(false, List.of(), List.of(1));
+    assertThat(topology.table(1)).isNull();
+    assertThat(topology.table(other)).isEqualTo(table(other, Acks.NONE, 2));
+    apply(false, List.of(table(other, Acks.NONE, 3)), List.of());
+    apply(true, List.of(), List.of());
+    assertThat(topology.table(other)).isNull();
+  }
+
+  @Test
   void tablesThatFollowersHaveToDoWithAreKnownByThemselves() {
     Table alone = table(1, Acks.NONE, 1);
     Table followed = table(2, Acks.NONE, 1, 2);
