@@ -15,7 +15,7 @@ public final class Markdown {
     report.facts().forEach(fact -> page.append("- ").append(fact).append('\n'));
     page.append("\n## Requests per second\n\n| | ").append(report.ours()).append(" | ")
         .append(report.theirs())
-        .append(" | ratio | lowest – highest |\n|---|---|---|---|---|\n");
+        .append(" | ratio | lowest – highest | cores stolen |\n|---|---|---|---|---|---|\n");
     report.measurements().forEach(each -> page.append(rates(each)));
     page.append(
         "\n## Latency, ms\n\n| | of | p50 | p99 | p99.9 | longest | at requests/s | ratio of p99 | of p99.9 |\n"
@@ -40,9 +40,9 @@ public final class Markdown {
 
   /** One line of the table of rates, as it is also shown while the run goes on. */
   public static String rates(Measurement each) {
-    return line("| %s | %,.0f | %,.0f | %.2f | %.2f – %.2f |%n", each.subject().title(),
+    return line("| %s | %,.0f | %,.0f | %.2f | %.2f – %.2f | %.2f |%n", each.subject().title(),
         each.ours().perSecond(),
-        each.theirs().perSecond(), each.ratio(), each.lowestRatio(), each.highestRatio());
+        each.theirs().perSecond(), each.ratio(), each.lowestRatio(), each.highestRatio(), each.stolenCores());
   }
 
   private static String latency(Measurement each, String name, Figures figures, double ratio99,

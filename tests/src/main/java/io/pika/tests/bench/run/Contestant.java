@@ -66,9 +66,11 @@ final class Contestant implements AutoCloseable {
     Requests requests = requests(subject, seed);
     Supplier<List<Double>> pauses = target.pausesFromNow();
     ProcessFigures before = target.figures();
+    double stolenBefore = ProcessFigures.stolenSeconds();
     Outcome outcome = load.run(requests, pace, Extent.of(time), this::rss);
+    double stolen = ProcessFigures.stolenSeconds() - stolenBefore;
     Quiet.await(target, QUIET);
-    Turn turn = Turn.of(outcome, before, target.figures(), pauses.get());
+    Turn turn = Turn.of(outcome, before, target.figures(), pauses.get(), stolen);
     undo(subject, outcome.requests(), seed);
     return turn;
   }

@@ -1,8 +1,10 @@
 package io.pika.tests.bench.run;
 
+import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Both servers at the same thing, in turns.
@@ -26,6 +28,13 @@ public record Measurement(Case subject, double askedPerSecond, Figures ours, Fig
   /** Processor time of a request, the node's for each of redis-server's. */
   public double cpuRatio() {
     return ours.cpuSecondsPerMillion() / theirs.cpuSecondsPerMillion();
+  }
+
+  /** Cores that the machine's host kept for others during the turns of both, on average. */
+  public double stolenCores() {
+    List<Turn> all = Stream.concat(ours.turns().stream(), theirs.turns().stream()).toList();
+    return all.stream().mapToDouble(Turn::stolenSeconds).sum()
+        / all.stream().mapToDouble(turn -> turn.outcome().seconds()).sum();
   }
 
   /** A percentile of the node's latency for the same of redis-server's; median of the rounds. */

@@ -10,12 +10,14 @@ import java.util.List;
  * @param rssBytes at the end
  * @param writtenBytes to the disk
  * @param pausesMs of its collector, if it has one
+ * @param stolenSeconds from the machine by its host, while the load ran
  */
 public record Turn(Outcome outcome, double cpuSeconds, long rssBytes, long writtenBytes,
-    List<Double> pausesMs) {
-  static Turn of(Outcome outcome, ProcessFigures before, ProcessFigures after, List<Double> pausesMs) {
+    List<Double> pausesMs, double stolenSeconds) {
+  static Turn of(Outcome outcome, ProcessFigures before, ProcessFigures after, List<Double> pausesMs,
+      double stolenSeconds) {
     return new Turn(outcome, after.cpuSeconds() - before.cpuSeconds(), after.rssBytes(),
-        after.writtenBytes() - before.writtenBytes(), pausesMs);
+        after.writtenBytes() - before.writtenBytes(), pausesMs, stolenSeconds);
   }
 
   double perSecond() {

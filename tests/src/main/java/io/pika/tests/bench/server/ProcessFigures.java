@@ -17,6 +17,8 @@ public record ProcessFigures(double cpuSeconds, long rssBytes, long writtenBytes
   /** Fields of {@code stat} after the name in brackets: utime, stime, cutime, cstime. */
   private static final int FIRST_TIME = 11;
   private static final int TIMES = 4;
+  /** Field of {@code /proc/stat}. */
+  private static final int STEAL = 8;
   private static final int KILOBYTE = 1024;
 
   public static ProcessFigures of(List<Long> pids) throws IOException {
@@ -30,6 +32,15 @@ public record ProcessFigures(double cpuSeconds, long rssBytes, long writtenBytes
       written += field(Files.readString(process.resolve("io")), "write_bytes:");
     }
     return new ProcessFigures(cpu, rss, written);
+  }
+
+  /** Of all cores, since the machine's start: for so long its host has kept a virtual machine waiting. */
+  public static double stolenSeconds() throws IOException {
+    return stolenSeconds(Files.readString(Path.of("/proc/stat")));
+  }
+
+  static double stolenSeconds(String stat) {
+    return Long.parseLong(stat.split("\\s+")[STEAL]) / TICKS_PER_SECOND;
   }
 
   /** The name of a program may contain blanks and brackets: fields are counted from the last bracket. */

@@ -19,7 +19,7 @@ class ReportTest {
   void everyMeasurementHasItsLines() {
     String page = Markdown.of(report(0));
     assertThat(page).startsWith("# A <node>\n\n- one fact\n").contains(
-        "| SET P16 | 2,000 | 1,000 | 2.00 | 2.00 – 2.00 |\n",
+        "| SET P16 | 2,000 | 1,000 | 2.00 | 2.00 – 2.00 | 0.25 |\n",
         "| SET P16 | Pika | 1.000 | 1.000 | 1.000 | 1.0 | 2,000 | 1.00 | 1.00 |\n",
         "| SET P16 | Redis | 500.00 | 1.00 | 3 | 2.00 | 4 | 1.5 |\n");
   }
@@ -71,6 +71,6 @@ class ReportTest {
     Outcome outcome = new Outcome(rate, rate, 1, latency,
         Collections.nCopies(seconds, new Outcome.Second(rate, 1 << 20, 4_000_000)),
         4_000_000);
-    return Figures.of(List.of(new Turn(outcome, 0.5, 3 << 20, 2L * rate, List.of(1.5))));
+    return Figures.of(List.of(new Turn(outcome, 0.5, 3 << 20, 2L * rate, List.of(1.5), 0.25)));
   }
 }

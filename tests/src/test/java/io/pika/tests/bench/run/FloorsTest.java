@@ -37,6 +37,6 @@ class FloorsTest {
 
   private static Figures figures(int rate) {
     return Figures.of(
-        List.of(new Turn(new Outcome(rate, rate, 1, new Histogram(3), List.of(), 0), 1, 1, 1, List.of())));
+        List.of(new Turn(new Outcome(rate, rate, 1, new Histogram(3), List.of(), 0), 1, 1, 1, List.of(), 0)));
   }
 }

@@ -51,6 +51,7 @@ class MeasurementTest {
   private static Turn turn(int rate) {
     Histogram latency = new Histogram(3);
     latency.recordValueWithCount(Math.min(2 * rate, 2000) * 1000L, rate);
-    return new Turn(new Outcome(rate, 10L * rate, 1, latency, List.of(), 0), 0.5, 1, 30L * rate, List.of());
+    return new Turn(new Outcome(rate, 10L * rate, 1, latency, List.of(), 0), 0.5, 1, 30L * rate, List.of(),
+        0);
   }
 }
