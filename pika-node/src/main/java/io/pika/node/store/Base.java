@@ -68,7 +68,7 @@ final class Base implements AutoCloseable {
   private static final int READS_REMEMBERED = 16;
   private static final int KEPT_EVERY = 8;
   private static final long SIMULATED_READ_NANOS = 5_000;
-  private static final long CACHE_SHARD_BYTES = 16 << 20;
+  private static final long CACHE_SHARD_BYTES = 2 << 20;
   private static final int CACHE_SHARD_BITS_MAX = 6;
 
   /** A position among keys, within bounds. One thread. */
@@ -222,8 +222,7 @@ final class Base implements AutoCloseable {
   }
 
   /**
-   * RocksDB would cut a cache into 64 parts, whatever its size. The filter of a file with a million keys is larger than a
-   * megabyte: it would fit into no part, and be read again for every key.
+   * Each part of a cache has a lock, for which those who read ahead would wait. But a part must have room for many pieces of indexes and filters.
    */
   private static int shardBits(long cacheBytes) {
     long shards = Math.max(1, cacheBytes / CACHE_SHARD_BYTES);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * entry: | shape 4 | hash 4 | life 8 | stamp 4 | value length 4 | key | value | to a multiple of 8 |
  * value length: with {@link #READ} and {@link #CUT}; negative: there is no value
- * shape: | dead 1 = 0 | size in units of 8, 15 | key length 14 | used 2 |, or | dead 1 = 1 | bytes to skip 31 |
+ * shape: | dead 1 = 0 | {@link #AHEAD} 1 | size in units of 8, 14 | key length 14 | used 2 |, or | dead 1 = 1 | bytes to skip 31 |
  * </pre>
  */
 final class ReadSegment implements AutoCloseable {
@@ -36,6 +36,8 @@ final class ReadSegment implements AutoCloseable {
 
   private static final int MOST_USED = 3;
   private static final int DEAD = 1 << 31;
+  /** It was read for a command that has not come yet. Were that counted as a use, all of a scan would go into the main ring. */
+  private static final int AHEAD = 1 << 30;
   private static final int MOST_KEY_BYTES = (1 << 14) - 1;
   private static final int MOST_ENTRY_BYTES = 32 << 10;
   private static final int NO_VALUE = -1;
@@ -203,10 +205,11 @@ final class ReadSegment implements AutoCloseable {
   /**
    * @param value null: RocksDB does not have it
    * @param read somebody has asked for the value, and not only written it
+   * @param isAhead of the command that asks for it
    * @return false: another segment has taken the place of this one, and must be told
    */
   synchronized boolean put(SlotReads.Moment moment, int hash, byte[] key, byte @Nullable [] value,
-      boolean read) {
+      boolean read, boolean isAhead) {
     if (closed) {
       return false;
     }
@@ -226,8 +229,11 @@ final class ReadSegment implements AutoCloseable {
       remove(at, hash);
     }
     if (key.length <= MOST_KEY_BYTES && size <= maxEntryBytes) {
-      add(proven || wasHere(hash) || small.head == 0 && hasRoom(size) ? main : small, moment, hash, key,
-          value, length);
+      Ring ring = proven || wasHere(hash) || small.head == 0 && hasRoom(size) ? main : small;
+      writeValue(
+          add(ring, moment.life(), hash, key, size >> 3 << 16 | key.length << 2 | (isAhead ? AHEAD : 0)),
+          moment,
+          key, value, length);
     }
     return true;
   }
@@ -253,9 +259,9 @@ final class ReadSegment implements AutoCloseable {
     return true;
   }
 
-  private void add(Ring ring, SlotReads.Moment moment, int hash, byte[] key, byte @Nullable [] value,
-      int length) {
-    int size = sizeOf(key, length);
+  /** Returns where the entry is, which still needs its value. */
+  private long add(Ring ring, long life, int hash, byte[] key, int shape) {
+    int size = size(shape);
     int rounds = MOST_ROUNDS;
     while (index.isFull()) {
       if (small.isEmpty()) {
@@ -268,13 +274,13 @@ final class ReadSegment implements AutoCloseable {
     long at = reserve(ring, size);
     ByteBuffer chunk = chunk(at);
     int offset = offset(at);
-    chunk.putInt(offset, size >> 3 << 16 | key.length << 2);
+    chunk.putInt(offset, shape);
     chunk.putInt(offset + HASH_AT, hash);
-    chunk.putLong(offset + LIFE_AT, moment.life());
+    chunk.putLong(offset + LIFE_AT, life);
     chunk.put(offset + HEADER_BYTES, key);
-    writeValue(at, moment, key, value, length);
     index.add(hash, at);
     usedBytes += size;
+    return at;
   }
 
   /** Behind the key, which is there. */
@@ -333,7 +339,9 @@ final class ReadSegment implements AutoCloseable {
 
   private static void use(ByteBuffer chunk, int offset) {
     int shape = chunk.getInt(offset);
-    if ((shape & MOST_USED) < MOST_USED) {
+    if ((shape & AHEAD) != 0) {
+      chunk.putInt(offset, shape & ~AHEAD);
+    } else if ((shape & MOST_USED) < MOST_USED) {
       chunk.putInt(offset, shape + 1);
     }
   }
@@ -459,14 +467,20 @@ final class ReadSegment implements AutoCloseable {
     if (ghosts == null) {
       ghosts = arena.allocate((long) maxGhosts * Integer.BYTES, Integer.BYTES);
     }
-    ghosts.setAtIndex(JAVA_INT, Integer.remainderUnsigned(hash, maxGhosts), hash);
+    ghosts.setAtIndex(JAVA_INT, ghostPlace(hash), hash);
+  }
+
+  /** About as many are remembered as there are entries: who comes back after more than that would not be used in the main ring either. */
+  private int ghostPlace(int hash) {
+    return Integer.remainderUnsigned(hash,
+        Math.clamp(Integer.highestOneBit(2 * index.count()), 1, maxGhosts));
   }
 
   private boolean wasHere(int hash) {
     if (ghosts == null || hash == 0) {
       return false;
     }
-    int place = Integer.remainderUnsigned(hash, maxGhosts);
+    int place = ghostPlace(hash);
     boolean was = ghosts.getAtIndex(JAVA_INT, place) == hash;
     if (was) {
       ghosts.setAtIndex(JAVA_INT, place, 0);
@@ -483,7 +497,7 @@ final class ReadSegment implements AutoCloseable {
   }
 
   private static int size(int shape) {
-    return shape < 0 ? shape & ~DEAD : shape >>> 16 << 3;
+    return shape < 0 ? shape & ~DEAD : (shape & ~AHEAD) >>> 16 << 3;
   }
 
   private static int keyLength(int shape) {

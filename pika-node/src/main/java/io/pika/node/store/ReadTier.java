@@ -146,8 +146,18 @@ final class ReadTier implements AutoCloseable {
    * @param read somebody has asked for the value, and not only written it
    */
   void put(SlotReads.Moment moment, long hash, byte[] key, byte @Nullable [] value, boolean read) {
+    put(moment, hash, key, value, read, false);
+  }
+
+  /** The same before the command that asks for it: that one's look-up does not show that the key is asked for again. */
+  void putAhead(SlotReads.Moment moment, long hash, byte[] key, byte @Nullable [] value, boolean read) {
+    put(moment, hash, key, value, read, true);
+  }
+
+  private void put(SlotReads.Moment moment, long hash, byte[] key, byte @Nullable [] value, boolean read,
+      boolean isAhead) {
     ReadSegment segment = segment(hash);
-    while (!segment.put(moment, (int) (hash >>> 32), key, value, read)) {
+    while (!segment.put(moment, (int) (hash >>> 32), key, value, read, isAhead)) {
       segment = after(segment, hash);
     }
   }

@@ -213,6 +213,25 @@ class ReadTierTest {
     assertThat(found).isGreaterThan(19_000);
   }
 
+  /** No cache does better than one that has the most popular keys. */
+  @Test
+  void ofKeysThatAreReadAheadThePopularOnesStay() {
+    begin(2 << 20);
+    int keys = 100_000;
+    SplittableRandom random = new SplittableRandom(5);
+    int missed = 0;
+    for (int i = 0; i < 200_000; i++) {
+      byte[] key = key((int) Math.pow(keys, random.nextDouble()));
+      if (get(key) == null) {
+        tier.putAhead(slot.moment(), ReadTier.hash(slot.life(), key), key, new byte[1000], true);
+        assertThat(get(key)).isNotNull();
+        missed += i < 100_000 ? 0 : 1;
+      }
+    }
+    double least = 1 - Math.log((double) tier.stats().entries()) / Math.log(keys);
+    assertThat(missed / 100_000.0).isBetween(least, 1.12 * least);
+  }
+
   private boolean readThrough(int number) {
     if (has(number)) {
       return true;
