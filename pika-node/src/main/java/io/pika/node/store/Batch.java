@@ -252,6 +252,9 @@ public final class Batch {
     view.state().keys = keysBefore;
     forgetTouches(view.state());
     view.forgetRead();
+    if (!view.hasRecord()) {
+      view.state().takenBack();
+    }
     return any;
   }
 
@@ -480,6 +483,7 @@ public final class Batch {
     takeBack(0);
     views.forEach(view -> {
       view.restore();
+      view.state().takenBack();
       forgetTouches(view.state());
       view.forgetRead();
     });

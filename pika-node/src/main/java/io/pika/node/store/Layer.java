@@ -177,8 +177,9 @@ final class Layer {
 
   void restore(Removed removed) {
     if (removed.all()) {
-      entries.close();
+      LayerEntries since = entries;
       entries = replaced.removeLast();
+      since.close();
     } else {
       entries.putAll(removed.entries());
     }

@@ -17,8 +17,9 @@ final class Slabs {
 
   /** Less is not worth a place in a slab, which it would keep from going. */
   private static final int LEAST_BYTES = 1 << 10;
-  /** G1 leaves alone what takes half a region, and with up to 4 GB of heap a region has at most this. */
-  private static final int MOST_SLAB_BYTES = 2 << 20;
+  /** G1 leaves alone what takes half a region. With up to 4 GB of heap a region has at most this; with more, less than one of so many slabs. */
+  private static final int USUAL_SLAB_BYTES = 2 << 20;
+  private static final int MANY_SLABS = 256;
   private static final int LEAST_SLABS = 8;
 
   private final long mostBytes;
@@ -50,7 +51,8 @@ final class Slabs {
   Slabs(long mostBytes, long spareBytes) {
     this.mostBytes = mostBytes;
     this.spareBytes = spareBytes;
-    this.slabBytes = (int) Math.min(Long.highestOneBit(mostBytes / LEAST_SLABS), MOST_SLAB_BYTES);
+    this.slabBytes = Math.toIntExact(
+        Long.highestOneBit(Math.clamp(USUAL_SLAB_BYTES, mostBytes / MANY_SLABS, mostBytes / LEAST_SLABS)));
   }
 
   /** Only lengths that are powers of two come from slabs. */

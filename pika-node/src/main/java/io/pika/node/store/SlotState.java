@@ -171,6 +171,14 @@ final class SlotState {
     return active;
   }
 
+  /** Nothing of the batch that runs is left here. A layer that it has begun would never be flushed, and keep its slabs. */
+  void takenBack() {
+    if (active != null && active.isEmpty() && active.toldBytes() == 0) {
+      active.close();
+      active = null;
+    }
+  }
+
   /** How much the layer of its effects has grown since this was last asked. */
   long takeGrowth() {
     return active == null ? 0 : active.takeGrowth();

@@ -93,6 +93,14 @@ class SlabsTest {
       assertThat(slabs.takenBytes()).as("taken back").isEqualTo(before);
       assertThat(bench.keys(1, 0)).hasSize(200);
 
+      fill(batch.begin(1, 1, 1));
+      batch.drop();
+      assertThat(slabs.takenBytes()).as("dropped where there was nothing").isEqualTo(before);
+      fill(batch.begin(1, 2, 1));
+      batch.end();
+      batch.undo();
+      assertThat(slabs.takenBytes()).as("taken back where there was nothing").isEqualTo(before);
+
       bench.store().dropTable(1);
       assertThat(slabs.takenBytes()).as("dropped").isZero();
     }
