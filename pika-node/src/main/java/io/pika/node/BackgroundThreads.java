@@ -27,8 +27,7 @@ final class BackgroundThreads implements AutoCloseable {
    * Compactions, copies for other nodes and from them, comparisons. None that does its work under the lock of a slot: while it waited
    * for the processor, for up to a quarter of a second, clients would wait for it. Copies and comparisons still take one for a moment.
    */
-  private static final List<String> NAMES = List.of("rocksdb:low", "copy-", "store-compactor",
-      "patient-flusher",
+  private static final List<String> NAMES = List.of("rocksdb:low", "copy-", "patient-flusher",
       "compare-slots", "early-classes");
   /** Of 19, with which a thread would get next to nothing: writers wait for compactions in the end. There are many of them together. */
   static final int NICENESS = 10;

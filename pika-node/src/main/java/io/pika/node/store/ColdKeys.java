@@ -91,7 +91,7 @@ public final class ColdKeys {
     if (store.locks().tryLock(slot, PATIENCE_NANOS)) {
       try {
         if (slot.rotations == each.rotations && !slot.isInLayers(HashedKey.of(each.key))) {
-          store.reads().putAhead(each.moment, each.hash, each.key, found, each.whole);
+          store.reads().offerAhead(each.moment, each.hash, each.key, found, each.whole);
         }
       } finally {
         store.locks().unlock(slot);

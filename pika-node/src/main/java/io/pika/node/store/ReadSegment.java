@@ -8,6 +8,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When there is no room, values that nobody has read go first: of those only what comes before {@link Layout#HEAD_BYTES} stays. That is enough for
  * who writes over them, which else would mean to read each from the disk before.
+ *
+ * <p>Who looks up or changes entries holds its lock.
  *
  * <pre>
  * entry: | shape 4 | hash 4 | life 8 | stamp 4 | value length 4 | key | value | to a multiple of 8 |
@@ -56,9 +59,12 @@ final class ReadSegment implements AutoCloseable {
   private static final int CHUNKS = 32;
   /** Entries that a single new one sends on another round. */
   private static final int MOST_ROUNDS = 16;
+  /** Who has the lock and runs is through with it many times over. */
+  private static final long PATIENCE_NANOS = 20_000;
   private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class,
       ByteOrder.nativeOrder());
 
+  private final ReentrantLock lock = new ReentrantLock();
   private final LooseReads looseReads;
   private final Arena arena = Arena.ofShared();
   private final long boundBytes;
@@ -131,9 +137,41 @@ final class ReadSegment implements AutoCloseable {
     return boundBytes;
   }
 
+  /** False: it is closed, and not locked. */
+  boolean lock() {
+    lock.lock();
+    return staysLocked();
+  }
+
+  /** False too: another thread has it for long. */
+  boolean tryLock() {
+    if (!lock.tryLock()) {
+      long until = System.nanoTime() + PATIENCE_NANOS;
+      while (!lock.tryLock()) {
+        if (System.nanoTime() - until > 0) {
+          return false;
+        }
+        Thread.onSpinWait();
+      }
+    }
+    return staysLocked();
+  }
+
+  private boolean staysLocked() {
+    if (closed) {
+      lock.unlock();
+      return false;
+    }
+    return true;
+  }
+
+  void unlock() {
+    lock.unlock();
+  }
+
   /** The value, or so many bytes of it at least, {@link ReadTier#ABSENT}, or null. */
-  synchronized byte @Nullable [] get(SlotReads slot, int hash, byte[] key, int most) {
-    long at = closed ? -1 : find(slot.life(), hash, key);
+  byte @Nullable [] get(SlotReads slot, int hash, byte[] key, int most) {
+    long at = find(slot.life(), hash, key);
     if (at < 0) {
       misses++;
       return null;
@@ -206,13 +244,9 @@ final class ReadSegment implements AutoCloseable {
    * @param value null: RocksDB does not have it
    * @param read somebody has asked for the value, and not only written it
    * @param isAhead of the command that asks for it
-   * @return false: another segment has taken the place of this one, and must be told
    */
-  synchronized boolean put(SlotReads.Moment moment, int hash, byte[] key, byte @Nullable [] value,
+  void put(SlotReads.Moment moment, int hash, byte[] key, byte @Nullable [] value,
       boolean read, boolean isAhead) {
-    if (closed) {
-      return false;
-    }
     long at = find(moment.life(), hash, key);
     int whole = value == null ? NO_VALUE : Math.min(LENGTH_MASK, value.length) | (read ? READ : 0);
     boolean cut = !read && (at < 0 ? !hasRoom(sizeOf(key, whole)) : isCut(at));
@@ -223,7 +257,7 @@ final class ReadSegment implements AutoCloseable {
       if (size <= sizeAt(at)) {
         use(chunk(at), offset(at));
         writeValue(at, moment, key, value, length);
-        return true;
+        return;
       }
       proven = at >= main.first;
       remove(at, hash);
@@ -235,7 +269,6 @@ final class ReadSegment implements AutoCloseable {
           moment,
           key, value, length);
     }
-    return true;
   }
 
   private boolean hasRoom(int size) {
@@ -247,16 +280,11 @@ final class ReadSegment implements AutoCloseable {
     return length >= 0 && (length & CUT) != 0;
   }
 
-  /** False: as with {@link #put}. */
-  synchronized boolean remove(SlotReads.Moment moment, int hash, byte[] key) {
-    if (closed) {
-      return false;
-    }
+  void remove(SlotReads.Moment moment, int hash, byte[] key) {
     long at = find(moment.life(), hash, key);
     if (at >= 0) {
       remove(at, hash);
     }
-    return true;
   }
 
   /** Returns where the entry is, which still needs its value. */
@@ -524,21 +552,29 @@ final class ReadSegment implements AutoCloseable {
     return chunk;
   }
 
-  synchronized ReadTierStats stats() {
-    if (closed) {
+  ReadTierStats stats() {
+    if (!lock()) {
       return new ReadTierStats(hits, misses, 0, evictions, 0, 0);
     }
-    return new ReadTierStats(hits, misses, index.count(), evictions, usedBytes,
-        ((long) reserved << chunkBits) + index.bytes() + (ghosts == null ? 0 : ghosts.byteSize()));
+    try {
+      return new ReadTierStats(hits, misses, index.count(), evictions, usedBytes,
+          ((long) reserved << chunkBits) + index.bytes() + (ghosts == null ? 0 : ghosts.byteSize()));
+    } finally {
+      unlock();
+    }
   }
 
   /** It has nothing any more, and takes nothing. */
   @Override
-  public synchronized void close() {
-    if (!closed) {
-      closed = true;
-      index.close();
-      looseReads.free(arena);
+  public void close() {
+    if (lock()) {
+      try {
+        closed = true;
+        index.close();
+        looseReads.free(arena);
+      } finally {
+        unlock();
+      }
     }
   }
 }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * here. What is kept when there is no room is decided by {@link ReadSegment}. Any thread; what a slot may believe of it is
  * the business of {@link SlotReads}.
  *
+ * <p>Commands do not wait for such a lock. The flusher mostly has a low priority, and may be kept from the processor for a tenth of a second while it
+ * holds one: meanwhile they ask RocksDB for that segment's keys, as if these had been evicted.
+ *
  * <p>A part of the memory may be on loan ({@link #keepLent}). A segment that has to give its share back goes with all that it has, and a
  * smaller one takes its place.
  */
@@ -81,7 +84,7 @@ final class ReadTier implements AutoCloseable {
     return now[0].stats().usedBytes() * now.length > ownBytes / 8;
   }
 
-  /** Those who still have the one before find it closed, and come again. */
+  /** Those who still have the one before find it closed. */
   private void replace(int place, ReadSegment next) {
     ReadSegment[] changed = segments.clone();
     ReadSegment before = changed[place];
@@ -98,7 +101,15 @@ final class ReadTier implements AutoCloseable {
 
   /** The value, or so many bytes of it at least, {@link #ABSENT}, or null: not known. */
   byte @Nullable [] get(SlotReads slot, long hash, byte[] key, int most) {
-    return segment(hash).get(slot, (int) (hash >>> 32), key, most);
+    ReadSegment segment = segment(hash);
+    if (!segment.tryLock()) {
+      return null;
+    }
+    try {
+      return segment.get(slot, (int) (hash >>> 32), key, most);
+    } finally {
+      segment.unlock();
+    }
   }
 
   /**
@@ -142,31 +153,50 @@ final class ReadTier implements AutoCloseable {
   }
 
   /**
+   * What was read from RocksDB. It need not be kept: what is here of that key says the same, or is not believed.
+   *
    * @param value null: RocksDB does not have it
    * @param read somebody has asked for the value, and not only written it
    */
-  void put(SlotReads.Moment moment, long hash, byte[] key, byte @Nullable [] value, boolean read) {
-    put(moment, hash, key, value, read, false);
+  void offer(SlotReads.Moment moment, long hash, byte[] key, byte @Nullable [] value, boolean read) {
+    offer(moment, hash, key, value, read, false);
   }
 
   /** The same before the command that asks for it: that one's look-up does not show that the key is asked for again. */
-  void putAhead(SlotReads.Moment moment, long hash, byte[] key, byte @Nullable [] value, boolean read) {
-    put(moment, hash, key, value, read, true);
+  void offerAhead(SlotReads.Moment moment, long hash, byte[] key, byte @Nullable [] value, boolean read) {
+    offer(moment, hash, key, value, read, true);
   }
 
-  private void put(SlotReads.Moment moment, long hash, byte[] key, byte @Nullable [] value, boolean read,
+  private void offer(SlotReads.Moment moment, long hash, byte[] key, byte @Nullable [] value, boolean read,
       boolean isAhead) {
     ReadSegment segment = segment(hash);
-    while (!segment.put(moment, (int) (hash >>> 32), key, value, read, isAhead)) {
-      segment = after(segment, hash);
+    if (segment.tryLock()) {
+      try {
+        segment.put(moment, (int) (hash >>> 32), key, value, read, isAhead);
+      } finally {
+        segment.unlock();
+      }
     }
   }
 
-  /** The key is not in RocksDB any more, and nobody is known to ask for it. */
-  void remove(SlotReads.Moment moment, long hash, byte[] key) {
+  /**
+   * What was written to RocksDB. Waits for the lock, for the value from before must go.
+   *
+   * @param value or {@link Layer#DELETED}
+   */
+  void flushed(SlotReads.Moment moment, long hash, byte[] key, byte[] value) {
     ReadSegment segment = segment(hash);
-    while (!segment.remove(moment, (int) (hash >>> 32), key)) {
+    while (!segment.lock()) {
       segment = after(segment, hash);
+    }
+    try {
+      if (value == Layer.DELETED) {
+        segment.remove(moment, (int) (hash >>> 32), key);
+      } else {
+        segment.put(moment, (int) (hash >>> 32), key, value, false, false);
+      }
+    } finally {
+      segment.unlock();
     }
   }
 
@@ -179,7 +209,7 @@ final class ReadTier implements AutoCloseable {
     return next;
   }
 
-  private ReadSegment segment(long hash) {
+  ReadSegment segment(long hash) {
     ReadSegment[] now = segments;
     return now[(int) hash & now.length - 1];
   }

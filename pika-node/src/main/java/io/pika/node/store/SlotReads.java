@@ -86,7 +86,7 @@ final class SlotReads {
    * @param most how much of it was asked for
    */
   void put(byte[] key, byte @Nullable [] value, int most) {
-    tier.put(now, ReadTier.hash(now.life(), key), key, value, most > Layout.HEAD_BYTES);
+    tier.offer(now, ReadTier.hash(now.life(), key), key, value, most > Layout.HEAD_BYTES);
   }
 
   /** What a round has written, before the slot lets go of the layer. Without the slot's lock. */
@@ -135,10 +135,8 @@ final class SlotReads {
       tier.readAhead(hashes, count, NONE_READ, new int[count]);
       int put = 0;
       for (int i = 0; i < count; i++) {
-        if (values[i] == Layer.DELETED) {
-          tier.remove(taken, hashes[i], keys[i]);
-        } else {
-          tier.put(taken, hashes[i], keys[i], values[i], false);
+        tier.flushed(taken, hashes[i], keys[i], values[i]);
+        if (values[i] != Layer.DELETED) {
           storedHashes[put++] = storedHashes[i];
         }
       }

@@ -65,6 +65,38 @@ class ColdKeysTest {
     }
   }
 
+  /** Each key of a scan is read ahead and then looked up. Were that two uses, it would push out what is really used again. */
+  @Test
+  void aScanThatIsReadAheadLeavesPopularKeysInMemory() throws LogException {
+    StoreOptions tiny = StoreBench.TINY;
+    try (StoreBench bench = new StoreBench(directory, new StoreOptions(tiny.log(), 1 << 20, 64 << 10, 0,
+        1 << 20, 1 << 20, tiny.openFiles(), Duration.ZERO, Duration.ZERO, 1 << 20))) {
+      bench.run(1, 7,
+          keys -> IntStream.range(0, 2_000)
+              .forEach(i -> keys.put(bytes("key" + i), Entry.string(new byte[200], 0))));
+      bench.store().flush();
+      SlotState slot = bench.store().state(1, 7);
+      slot.reads.forgetAll();
+      IntStream.range(0, 200).forEach(i -> ask(bench.store(), slot, i % 10));
+
+      IntStream.range(10, 2_000).forEach(i -> ask(bench.store(), slot, i));
+      assertThat(IntStream.range(0, 10)).allMatch(i -> ask(bench.store(), slot, i));
+    }
+  }
+
+  /** As a command does. Returns whether the key was in memory. */
+  private static boolean ask(Store store, SlotState slot, int number) {
+    byte[] key = Layout.meta(bytes("key" + number));
+    if (slot.reads.get(HashedKey.of(key), Integer.MAX_VALUE) != null) {
+      return true;
+    }
+    ColdKeys cold = new ColdKeys(store);
+    cold.add(slot, key, ReadTier.hash(slot.reads.life(), key), true, List.of());
+    cold.read();
+    assertThat(slot.reads.get(HashedKey.of(key), Integer.MAX_VALUE)).isNotNull();
+    return false;
+  }
+
   private static ColdKeys cold(Store store, SlotState slot) {
     byte[] key = Layout.meta(KEY);
     ColdKeys cold = new ColdKeys(store);

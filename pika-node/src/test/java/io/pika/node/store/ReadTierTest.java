@@ -5,12 +5,15 @@ import static io.pika.node.store.StoreBench.bytes;
 import static java.util.stream.IntStream.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -223,7 +226,7 @@ class ReadTierTest {
     for (int i = 0; i < 200_000; i++) {
       byte[] key = key((int) Math.pow(keys, random.nextDouble()));
       if (get(key) == null) {
-        tier.putAhead(slot.moment(), ReadTier.hash(slot.life(), key), key, new byte[1000], true);
+        tier.offerAhead(slot.moment(), ReadTier.hash(slot.life(), key), key, new byte[1000], true);
         assertThat(get(key)).isNotNull();
         missed += i < 100_000 ? 0 : 1;
       }
@@ -238,6 +241,29 @@ class ReadTierTest {
     }
     slot.put(key(number), LONG, WHOLE);
     return false;
+  }
+
+  /** As when the flusher has lost the processor while it has the lock. */
+  @Test
+  void commandsDoNotWaitForASegmentAndTheFlusherDoes() throws Exception {
+    byte[] key = bytes("a");
+    slot.put(key, bytes("old"), WHOLE);
+    ReadSegment segment = tier.segment(ReadTier.hash(slot.life(), key));
+    Thread flusher = Thread.ofPlatform().daemon().unstarted(() -> flushed(slot.moment(), key, bytes("new")));
+    assertThat(segment.lock()).isTrue();
+    try {
+      assertThat(CompletableFuture.supplyAsync(() -> {
+        slot.put(key, bytes("old"), WHOLE);
+        return get(key);
+      }).get(10, TimeUnit.SECONDS)).isNull();
+      flusher.start();
+      await().until(() -> flusher.getState() == Thread.State.WAITING);
+      assertThat(get(key)).isEqualTo(bytes("old"));
+    } finally {
+      segment.unlock();
+    }
+    flusher.join();
+    assertThat(get(key)).isEqualTo(bytes("new"));
   }
 
   @Test
