@@ -61,10 +61,13 @@ final class RedisWorld {
         }
         for (RespValue key : client.call("KEYS", "*").items()) {
           byte[] name = ((RespValue.Bulk) key).bytes();
+          if (new String(name, StandardCharsets.ISO_8859_1).startsWith("kept:")) {
+            continue;
+          }
           RespValue length = client.call("STRLEN".getBytes(StandardCharsets.US_ASCII), name);
           if (!length.isError() && length.number() > STRING_MAX) {
             client.call("DEL".getBytes(StandardCharsets.US_ASCII), name);
-          } else if (!new String(name, StandardCharsets.ISO_8859_1).startsWith("kept:")) {
+          } else {
             byte[] kept = ("kept:" + i + ":").getBytes(StandardCharsets.ISO_8859_1);
             byte[] renamed = Arrays.copyOf(kept, kept.length + name.length);
             System.arraycopy(name, 0, renamed, kept.length, name.length);
