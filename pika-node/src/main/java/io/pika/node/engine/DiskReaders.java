@@ -24,11 +24,16 @@ public final class DiskReaders implements AutoCloseable {
   private final ThreadPoolExecutor pool;
 
   public DiskReaders() {
-    int threads = Math.min(FOR_EACH_CORE * Runtime.getRuntime().availableProcessors(), MOST);
+    int threads = threads();
     AtomicInteger number = new AtomicInteger();
     pool = new ThreadPoolExecutor(threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(LINE),
         work -> Thread.ofPlatform().daemon().name("disk-reader-" + number.incrementAndGet()).unstarted(work));
     pool.allowCoreThreadTimeOut(true);
+  }
+
+  /** On this machine. */
+  public static int threads() {
+    return Math.min(FOR_EACH_CORE * Runtime.getRuntime().availableProcessors(), MOST);
   }
 
   /** Reads keys and says when it has, or could not. False: too much waits already. Never blocks. */

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What Linux can be told about a file, and the JDK has nothing for. Nothing depends on it. */
-final class FileHints {
+public final class FileHints {
   private static final Logger LOG = LoggerFactory.getLogger(FileHints.class);
   private static final int O_WRONLY = 1;
   private static final int FALLOC_FL_KEEP_SIZE = 1;
@@ -54,7 +54,7 @@ final class FileHints {
   }
 
   /** Its pages that are on the disk leave the memory. */
-  static void evict(Path file) {
+  public static void evict(Path file) {
     tell(file, descriptor -> (int) Native.FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_DONTNEED));
   }
 

@@ -15,8 +15,10 @@ import picocli.CommandLine.Option;
 
 @Command(name = "large", mixinStandardHelpOptions = true, sortOptions = false, description = {
     "Measure reads of a node whose data is many times its memory, beside a bare loop over its RocksDB files.",
-    "The loop has as many threads as the node has event loops, and a cache as large as what the node has for data; there is no network"
-        + " between it and the files. Needs the space for the data on the disk."}, footer = {"", "Examples:",
+    "The loop has as many threads as read from the disk for the node, and a cache as large as what the node has for data; there is no network"
+        + " between it and the files. Both read while the operating system has the files in its page cache (warm), and while it is made to forget them"
+        + " four times a second (cold). Needs the space for the data on the disk."}, footer = {"",
+            "Examples:",
             "  ./pika bench large", "  ./pika bench large --memory 1024 --times 10 --value 400 --rounds 5"})
 final class LargeCommand extends MeasuringCommand {
   private static final long MEGABYTE = 1 << 20;

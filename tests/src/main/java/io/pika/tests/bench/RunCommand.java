@@ -61,7 +61,7 @@ final class RunCommand extends MeasuringCommand {
 
   @Option(names = "--duration", paramLabel = "TIME", description = "Of a turn, such as 2s. Default: 2s, or 1s with --quick.") private @Nullable String duration;
 
-  @Option(names = "--warm-up", paramLabel = "N", description = "Seconds of load with each command before it is measured, at most: it ends when the server gets no faster. Default: 30, or 15"
+  @Option(names = "--warm-up", paramLabel = "N", description = "Seconds of load with each command and pipeline before it is measured, at most: it ends when the server gets no faster. Default: 30, or 15"
       + " with --quick.") private @Nullable Integer warmUp;
 
   @Option(names = "--against", paramLabel = "MODE", defaultValue = "none", description = "none, everysec or always: what redis-server keeps on disk. kvrocks: the Kvrocks on the PATH in its place."

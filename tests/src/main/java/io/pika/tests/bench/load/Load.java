@@ -10,7 +10,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +24,6 @@ public final class Load implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int LATENCY_DIGITS = 3;
   private static final long LATENCY_MAX_NS = Duration.ofMinutes(2).toNanos();
-  /** Java waits for sockets in whole milliseconds; for less it looks again after this time. */
-  private static final long NAP_NS = 30_000;
 
   private final Selector selector;
   private final List<Connection> connections;
@@ -129,7 +126,7 @@ public final class Load implements AutoCloseable {
 
     private void receive(boolean waiting) throws IOException {
       int ready = switch (pace) {
-        case Pace.Closed() -> selector.select(this::receive, PATIENCE.toMillis());
+        case Pace.Closed() -> selector.select(this::receive, Timeline.LOOK_MS);
         case Pace.Fixed _ -> selector.selectNow(this::receive);
       };
       if (trouble != null) {
@@ -137,13 +134,12 @@ public final class Load implements AutoCloseable {
       }
       if (ready == 0) {
         nowNs = System.nanoTime();
+        timeline.looked(nowNs);
         if (waiting && nowNs - lastReplyNs > PATIENCE.toNanos() && nowNs - startNs > PATIENCE.toNanos()) {
           throw new SocketTimeoutException("no reply for " + PATIENCE.toSeconds() + " s");
         }
-        if (pace instanceof Pace.Fixed) {
-          LockSupport.parkNanos(NAP_NS);
-          nowNs = System.nanoTime();
-        }
+        // At a fixed pace it never sleeps: to wake a virtual core takes up to milliseconds, which would count as the server's.
+        Thread.yield();
       }
     }
 

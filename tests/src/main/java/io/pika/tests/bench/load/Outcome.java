@@ -19,8 +19,9 @@ public record Outcome(long requests, long sentBytes, double seconds, Histogram l
    * @param replies that came in this second
    * @param rssBytes of the server at its end
    * @param longestStallNs of those that ended in it
+   * @param absentNs for so long at least, within that stall, the load itself did not run
    */
-  public record Second(long replies, long rssBytes, long longestStallNs) {}
+  public record Second(long replies, long rssBytes, long longestStallNs, long absentNs) {}
 
   public Outcome {
     timeline = List.copyOf(timeline);

@@ -22,10 +22,12 @@ public final class WritePage {
         "\n## What it takes\n\n| | writes/s | bytes to the disk for each byte | bytes of files for each key |\n|---|---|---|---|\n")
         .append(row("node", found.node())).append(row("RocksDB", found.beside()));
     List<Second> seconds = found.outcome().timeline();
+    int worst = secondOfLongestStall(found.outcome());
     page.append(String.format(Locale.ROOT,
-        "\n## The node\n\n| longest time without a reply, ms | in second | slowest second, writes | most memory, MB | pauses of the collector "
-            + "| over 10 ms | longest, ms |\n|---|---|---|---|---|---|---|\n| %.0f | %d | %,d | %.0f | %d | %d | %.1f |\n",
-        found.outcome().longestStallNs() / 1e6, secondOfLongestStall(found.outcome()),
+        "\n## The node\n\n| longest time without a reply, ms | of it the load itself did not run | in second | slowest second, writes | most memory, MB "
+            + "| pauses of the collector | over 10 ms | longest, ms |\n|---|---|---|---|---|---|---|---|\n| %.0f | %.0f | %d | %,d | %.0f | %d | %d | %.1f |\n",
+        found.outcome().longestStallNs() / 1e6,
+        worst > seconds.size() ? 0 : seconds.get(worst - 1).absentNs() / 1e6, worst,
         seconds.stream().mapToLong(Second::replies).min().orElse(0),
         seconds.stream().mapToLong(Second::rssBytes).max().orElse(0) / MEGABYTE, found.pausesMs().size(),
         found.pausesMs().stream().filter(ms -> ms > 10).count(),

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,8 +30,10 @@ final class BareReads implements AutoCloseable {
   /** As io.pika.node.store.Layout has them: table, slot, the mark of a key's entry. */
   private static final int PREFIX_BYTES = Integer.BYTES + Short.BYTES + 1;
   private static final byte ENTRY = 1;
+  private static final int DIGITS = 8;
   private static final int FILTER_BITS = 10;
-  private static final int DRAWN = 1 << 20;
+  /** Keys for all threads together, which they go through again and again. */
+  private static final int DRAWN = 1 << 21;
   private static final int BETWEEN_LOOKS = 64;
   /** What the node has not brought down yet is not in the files. */
   private static final double LEAST_FOUND = 0.8;
@@ -45,19 +47,23 @@ final class BareReads implements AutoCloseable {
   private final Options options;
   private final RocksDB db;
   private final Keys keys;
+  private final Distribution distribution;
 
   /** Keys of strings in one table. @param prefix before eight digits */
   record Keys(int table, int slots, String prefix) {
     byte[] encoded(int number) {
-      byte[] name = (prefix + String.format(Locale.ROOT, "%08d", number)).getBytes(StandardCharsets.US_ASCII);
+      String digits = Integer.toString(number);
+      byte[] name = (prefix + "0".repeat(DIGITS - digits.length()) + digits)
+          .getBytes(StandardCharsets.US_ASCII);
       return ByteBuffer.allocate(PREFIX_BYTES + name.length).putInt(table)
           .putShort((short) SlotHash.slot(name, slots)).put(ENTRY).put(name).array();
     }
   }
 
   /** @param cacheBytes of blocks */
-  BareReads(Path directory, long cacheBytes, Keys keys) throws IOException {
+  BareReads(Path directory, long cacheBytes, Keys keys, Distribution distribution) throws IOException {
     this.keys = keys;
+    this.distribution = distribution;
     cache = new LRUCache(cacheBytes);
     options = new Options().setTableFormatConfig(
         new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter));
@@ -68,17 +74,17 @@ final class BareReads implements AutoCloseable {
     }
   }
 
+  Distribution distribution() {
+    return distribution;
+  }
+
   /** Keys that were found a second. @param count of all keys */
-  double perSecond(Distribution distribution, int count, int threads, Duration time, long seed)
+  double perSecond(int count, int threads, Duration time, long seed)
       throws IOException, InterruptedException {
     List<byte[][]> drawn = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
-      int[] numbers = distribution.numbers(count, DRAWN, seed + i);
-      byte[][] encoded = new byte[DRAWN][];
-      for (int j = 0; j < DRAWN; j++) {
-        encoded[j] = keys.encoded(numbers[j]);
-      }
-      drawn.add(encoded);
+      int[] numbers = distribution.numbers(count, DRAWN / threads, seed + i);
+      drawn.add(Arrays.stream(numbers).mapToObj(keys::encoded).toArray(byte[][]::new));
     }
     try (ExecutorService loops = Executors.newFixedThreadPool(threads)) {
       List<Future<Double>> rates = new ArrayList<>();

@@ -11,7 +11,6 @@ import java.util.List;
  * shorter makes one ratio of several wrong, and the median does not see it.
  */
 public final class Comparison implements AutoCloseable {
-  private static final int WARM_UP_PIPELINE = 16;
   private static final int WARM_UP_TURNS_LEAST = 6;
   /** As long as turns get faster by this, the compiler is still at work. */
   private static final double FASTER = 1.05;
@@ -35,15 +34,11 @@ public final class Comparison implements AutoCloseable {
   }
 
   public void run(Listener listener) throws IOException, InterruptedException {
-    Workload warm = null;
     for (Case subject : plan.cases()) {
       try {
         ours.fill(subject);
         theirs.fill(subject);
-        if (subject.workload() != warm) {
-          warmUp(subject);
-          warm = subject.workload();
-        }
+        warmUp(subject);
         Measurement full = measure(subject, 0);
         listener.measured(plan.pacing() == RunPlan.Pacing.FULL ? full : measure(subject, half(full)));
       } catch (IOException refused) {
@@ -58,13 +53,14 @@ public final class Comparison implements AutoCloseable {
     return Math.min(full.ours().perSecond(), full.theirs().perSecond()) / 2;
   }
 
+  /** With each pipeline anew: requests that come singly take other ways than those that come together. */
   private void warmUp(Case subject) throws IOException, InterruptedException {
-    Case typical = new Case(subject.workload(), WARM_UP_PIPELINE, subject.valueBytes());
     for (Contestant each : List.of(ours, theirs)) {
       List<Double> rates = new ArrayList<>();
       while (rates.size() < plan.warmUpTurns() && isGettingFaster(rates)) {
-        rates.add(each.turn(typical, Pace.CLOSED, RunPlan.WARM_UP_TURN, -1 - rates.size()).perSecond());
+        rates.add(each.warmUp(subject, -1 - rates.size()));
       }
+      each.rest();
     }
   }
 
@@ -82,7 +78,7 @@ public final class Comparison implements AutoCloseable {
     Pace pace = rate == 0 ? Pace.CLOSED : Pace.rate(rate, subject.pipeline());
     List<Turn> ourTurns = new ArrayList<>();
     List<Turn> theirTurns = new ArrayList<>();
-    // A round that does not count: with another pipeline or pace other code runs, in a server and in the load, and is compiled first.
+    // A round that does not count: at another pace, or after a rest, other code runs, in a server and in the load, and is compiled first.
     if (plan.warmUpTurns() > 0) {
       ours.turn(subject, pace, RunPlan.WARM_UP_TURN, 0);
       theirs.turn(subject, pace, RunPlan.WARM_UP_TURN, 0);

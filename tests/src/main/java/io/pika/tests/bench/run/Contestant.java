@@ -69,24 +69,39 @@ final class Contestant implements AutoCloseable {
     double stolenBefore = ProcessFigures.stolenSeconds();
     Outcome outcome = load.run(requests, pace, Extent.of(time), this::rss);
     double stolen = ProcessFigures.stolenSeconds() - stolenBefore;
-    Quiet.await(target, QUIET);
+    rest();
     Turn turn = Turn.of(outcome, before, target.figures(), pauses.get(), stolen);
-    undo(subject, outcome.requests(), seed);
+    if (undo(subject, outcome.requests(), seed)) {
+      rest();
+    }
     return turn;
+  }
+
+  /** A turn that does not count, with no rest after it. Returns requests a second. */
+  double warmUp(Case subject, long seed) throws IOException {
+    Outcome outcome = load.run(requests(subject, seed), Pace.CLOSED, Extent.of(RunPlan.WARM_UP_TURN),
+        this::rss);
+    undo(subject, outcome.requests(), seed);
+    return outcome.perSecond();
+  }
+
+  void rest() throws InterruptedException {
+    Quiet.await(target, QUIET);
   }
 
   private long rss() {
     return target.figures().rssBytes();
   }
 
-  private void undo(Case subject, long requests, long seed) throws IOException, InterruptedException {
+  /** False: there was nothing to undo. */
+  private boolean undo(Case subject, long requests, long seed) throws IOException {
     Optional<Template> undo = subject.workload().undo(subject.valueBytes());
     if (undo.isPresent()) {
       load.run(new TemplateRequests(undo.get(), draw(subject, seed), load.connections(), UNDO_BATCH),
           Pace.CLOSED,
           Extent.of(requests), this::rss);
-      Quiet.await(target, QUIET);
     }
+    return undo.isPresent();
   }
 
   private Requests requests(Case subject, long seed) throws IOException {

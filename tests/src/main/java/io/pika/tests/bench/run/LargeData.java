@@ -1,6 +1,7 @@
 package io.pika.tests.bench.run;
 
 import io.pika.core.settings.NodeMemory;
+import io.pika.node.engine.DiskReaders;
 import io.pika.testkit.process.AdminApi;
 import io.pika.tests.bench.load.Distribution;
 import io.pika.tests.bench.load.Extent;
@@ -39,16 +40,23 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
   private static final int WARM_UP_TURNS = 4;
   private static final String PREFIX = "s:";
 
-  /** Keys a second, by the node and by the bare loop, in each round. */
-  public record Findings(Distribution distribution, List<Double> node, List<Double> bare, long rssBytes) {}
+  /**
+   * Keys a second, one right after the other.
+   *
+   * @param bare with keys that are drawn as the node's
+   * @param bareUniform with all keys equally likely
+   */
+  public record Round(double node, double bare, double bareUniform) {}
+
+  public record Findings(PageCache pageCache, Distribution distribution, List<Round> rounds, long rssBytes) {}
 
   public int keys() {
     return (int) Math.min(Template.NUMBERS, memoryBytes * times / valueBytes);
   }
 
-  /** Of the bare loop: a node uses all cores too, by its event loops and those who read from the disk for them. */
+  /** Of the bare loop: as many as read from the disk for a node. */
   public static int threads() {
-    return Math.min(Runtime.getRuntime().availableProcessors(), 4);
+    return DiskReaders.threads();
   }
 
   /** What the node may keep of the data outside of the heap, and the loop in its cache. */
@@ -75,10 +83,15 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
       progress.accept("waiting until the node has put it in order");
       Quiet.await(node, SETTLED);
       Path files = pika.directory().resolve("node-1/db");
-      for (Distribution distribution : Distribution.values()) {
-        progress.accept("reading, " + distribution);
-        try (BareReads bare = new BareReads(files, dataBytes(), names)) {
-          all.add(compare(node, load, bare, distribution));
+      try (BareReads uniform = new BareReads(files, dataBytes(), names, Distribution.UNIFORM);
+          BareReads popular = new BareReads(files, dataBytes(), names, Distribution.ZIPF)) {
+        for (PageCache pageCache : PageCache.values()) {
+          try (PageCache.Kept _ = pageCache.keep(files)) {
+            for (BareReads bare : List.of(uniform, popular)) {
+              progress.accept("reading, " + pageCache + ", " + bare.distribution());
+              all.add(compare(node, load, pageCache, bare, uniform));
+            }
+          }
         }
       }
     }
@@ -86,10 +99,10 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
   }
 
   /** One round more than asked, which warms both up and does not count. */
-  private Findings compare(Target node, Load load, BareReads bare, Distribution distribution)
+  private Findings compare(Target node, Load load, PageCache pageCache, BareReads bare, BareReads uniform)
       throws IOException, InterruptedException {
-    List<Double> byNode = new ArrayList<>();
-    List<Double> byLoop = new ArrayList<>();
+    Distribution distribution = bare.distribution();
+    List<Round> all = new ArrayList<>();
     long rss = 0;
     for (int round = 0; round <= rounds; round++) {
       Template get = Template.of("GET s:{key}", valueBytes);
@@ -100,13 +113,13 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
       Quiet.await(node, QUIET);
       rss = Math.max(rss, node.figures().rssBytes());
       // Other keys than the node has read, or will read: those would be in the caches of system and processor.
-      double read = bare.perSecond(distribution, keys(), threads(), time,
-          (rounds + 1L) + (long) round * threads());
+      long seed = (rounds + 1L) * (1 + threads() * distribution.ordinal()) + (long) round * threads();
+      double evenly = uniform.perSecond(keys(), threads(), time, seed);
+      double alike = bare == uniform ? evenly : bare.perSecond(keys(), threads(), time, seed);
       if (round > 0) {
-        byNode.add(served);
-        byLoop.add(read);
+        all.add(new Round(served, alike, evenly));
       }
     }
-    return new Findings(distribution, byNode, byLoop, rss);
+    return new Findings(pageCache, distribution, all, rss);
   }
 }

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  */
 public record LongWrites(int keys, int valueBytes, int pipeline, Duration time, Duration besideTime) {
   private static final int CONNECTIONS = 50;
+  private static final int MOST_BESIDE_THREADS = 4;
   private static final int KEY_BYTES = 10;
   private static final Duration SETTLED = Duration.ofMinutes(1);
   private static final double FILL_BYTES_PER_SECOND = 60 << 20;
@@ -45,9 +46,9 @@ public record LongWrites(int keys, int valueBytes, int pipeline, Duration time, 
   /** @param pausesMs of the node's collector */
   public record Findings(Outcome outcome, List<Double> pausesMs, Side node, Side beside) {}
 
-  /** As many as a node has event loops here. */
+  /** The cores that a node's event loops and its flusher use here. */
   public static int besideThreads() {
-    return LargeData.threads();
+    return Math.min(Runtime.getRuntime().availableProcessors(), MOST_BESIDE_THREADS);
   }
 
   /** @param directory for the RocksDB. @param progress is told what goes on */

@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param keys strings, or elements of collections; fewer where values are so big that it would be too much data
  * @param turn how long each server is under load in a round
- * @param warmUpTurns of each server with each command before it is measured, at most: until it gets no faster
+ * @param warmUpTurns of each server with each case before it is measured, at most: until it gets no faster
  */
 public record RunPlan(List<Workload> workloads, List<Integer> pipelines, List<Integer> valueSizes,
     int connections,

@@ -2,11 +2,14 @@ package io.pika.tests.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.tests.bench.load.Distribution;
 import io.pika.tests.bench.load.Outcome;
 import io.pika.tests.bench.run.Case;
 import io.pika.tests.bench.run.Figures;
+import io.pika.tests.bench.run.LargeData;
 import io.pika.tests.bench.run.LongWrites;
 import io.pika.tests.bench.run.Measurement;
+import io.pika.tests.bench.run.PageCache;
 import io.pika.tests.bench.run.Turn;
 import io.pika.tests.bench.run.Workload;
 import java.util.Collections;
@@ -46,9 +49,19 @@ class ReportTest {
         new LongWrites.Side(2000, 1.5, 130),
         new LongWrites.Side(1000, 3, 120));
     assertThat(WritePage.markdown(List.of("one fact"), found)).contains("| node | 2,000 | 1.50 | 130 |\n",
-        "| RocksDB | 1,000 | 3.00 | 120 |\n", "| 4 | 1 | 2,000 | 1 | 3 | 1 | 12.5 |\n");
+        "| RocksDB | 1,000 | 3.00 | 120 |\n", "| 4 | 1 | 1 | 2,000 | 1 | 3 | 1 | 12.5 |\n");
     assertThat(WritePage.html(List.of("one <fact>"), found, 512 << 20)).doesNotContain("<script", "http")
         .contains("one &lt;fact&gt;", "<h2>Memory, MB</h2>", "512", "<polyline");
+  }
+
+  /** The machine is slow in the first round and gets fast in the middle of the second: medians of each side would say 0.50. */
+  @Test
+  void ratiosOfLargeDataAreTakenWithinRounds() {
+    List<LargeData.Round> rounds = List.of(new LargeData.Round(100, 100, 50),
+        new LargeData.Round(100, 200, 100), new LargeData.Round(200, 200, 100));
+    assertThat(LargePage.of(List.of("one fact"),
+        List.of(new LargeData.Findings(PageCache.COLD, Distribution.ZIPF, rounds, 3 << 20))))
+        .contains("| cold | zipf | 100 | 200 | 1.00 (0.50 to 1.00) | 2.00 (1.00 to 2.00) | 3 |\n");
   }
 
   @Test
@@ -69,7 +82,7 @@ class ReportTest {
     Histogram latency = new Histogram(3);
     latency.recordValueWithCount(1_000_000, rate);
     Outcome outcome = new Outcome(rate, rate, 1, latency,
-        Collections.nCopies(seconds, new Outcome.Second(rate, 1 << 20, 4_000_000)),
+        Collections.nCopies(seconds, new Outcome.Second(rate, 1 << 20, 4_000_000, 1_000_000)),
         4_000_000);
     return Figures.of(List.of(new Turn(outcome, 0.5, 3 << 20, 2L * rate, List.of(1.5), 0.25)));
   }
