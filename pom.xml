@@ -162,6 +162,9 @@
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:deprecation,unchecked,rawtypes,fallthrough,try,cast,divzero,empty,finally</arg>
+            <!-- Each javac is over before the optimising compiler has paid for itself. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
           </compilerArgs>
         </configuration>
       </plugin>
