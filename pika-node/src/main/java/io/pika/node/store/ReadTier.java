@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * here. What is kept when there is no room is decided by {@link ReadSegment}. Any thread; what a slot may believe of it is
  * the business of {@link SlotReads}.
  *
- * <p>Commands do not wait for such a lock. The flusher mostly has a low priority, and may be kept from the processor for a tenth of a second while it
+ * <p>Look-ups do not wait for such a lock. The flusher mostly has a low priority, and may be kept from the processor for tens of milliseconds while it
  * holds one: meanwhile they ask RocksDB for that segment's keys, as if these had been evicted.
  *
  * <p>A part of the memory may be on loan ({@link #keepLent}). A segment that has to give its share back goes with all that it has, and a
