@@ -157,7 +157,6 @@
         <version>3.16.0</version>
         <configuration>
           <fork>true</fork>
-          <maxmem>1g</maxmem>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
