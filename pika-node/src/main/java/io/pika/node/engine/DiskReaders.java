@@ -2,6 +2,7 @@ package io.pika.node.engine;
 
 import io.pika.node.store.ColdKeys;
 import io.pika.node.store.StoreException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -36,21 +37,35 @@ public final class DiskReaders implements AutoCloseable {
     return Math.min(FOR_EACH_CORE * Runtime.getRuntime().availableProcessors(), MOST);
   }
 
-  /** Reads keys and says when it has, or could not. False: too much waits already. Never blocks. */
-  boolean offer(ColdKeys keys, Runnable then) {
+  /**
+   * Reads keys. False: too much waits already. Never blocks.
+   *
+   * @param home where they are kept, and where that is told then; also when they could not be read
+   */
+  boolean offer(ColdKeys keys, Executor home, Runnable then) {
     try {
-      pool.execute(() -> {
-        try {
-          keys.read();
-        } catch (StoreException e) {
-          LOG.warn("Keys could not be read ahead: {}", e.getMessage());
-        } finally {
-          then.run();
-        }
-      });
+      pool.execute(() -> read(keys, home, then));
       return true;
     } catch (RejectedExecutionException full) {
       return false;
+    }
+  }
+
+  private static void read(ColdKeys keys, Executor home, Runnable then) {
+    Runnable back = then;
+    try {
+      ColdKeys.Found found = keys.read();
+      back = () -> {
+        try {
+          found.keep();
+        } finally {
+          then.run();
+        }
+      };
+    } catch (StoreException e) {
+      LOG.warn("Keys could not be read ahead: {}", e.getMessage());
+    } finally {
+      home.execute(back);
     }
   }
 

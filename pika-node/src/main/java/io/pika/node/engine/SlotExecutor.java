@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -282,9 +283,14 @@ public final class SlotExecutor {
   /** The piece comes back when its keys are in memory, or as many of them as have room there. */
   private Ran readAhead(List<SlotTask> piece, Map<Slot, Verdict> refused, ColdKeys cold, Home home) {
     List<SlotTask> waiting = piece.stream().map(SlotTask::waiting).toList();
-    return readers != null && readers.offer(cold, () -> home.execute(() -> home.back(waiting)))
+    return readAhead(cold, home::execute, () -> home.back(waiting))
         ? Ran.away(waiting)
         : runSome(waiting, refused, home);
+  }
+
+  /** False: no other thread reads them. See {@link DiskReaders#offer}. */
+  boolean readAhead(ColdKeys cold, Executor home, Runnable then) {
+    return readers != null && readers.offer(cold, home, then);
   }
 
   private Ran sendAway(SlotTask task, Home home) {

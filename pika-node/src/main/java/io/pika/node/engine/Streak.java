@@ -5,6 +5,8 @@ import io.netty.buffer.Unpooled;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Commands on strings that one client has sent in a row, and what has come of them: see {@link StreakExecutor}. */
 public final class Streak {
@@ -15,6 +17,9 @@ public final class Streak {
   final int from;
   int to;
   private final int read;
+  /** Null: it does not wait for the disk. */
+  final @Nullable Waiter waiter;
+  boolean waits;
 
   int[] slots = {};
   Command[] commands = {};
@@ -24,13 +29,20 @@ public final class Streak {
   long position;
   long lease;
 
-  Streak(int table, int protocol, ByteBuf replies, int from, int to) {
+  /** Whose streak it is; runs what it is given on the event loop, later. */
+  public interface Waiter extends Executor {
+    /** On that loop: the streak that {@linkplain Streak#waits waits} is to be added again. */
+    void keysRead();
+  }
+
+  Streak(int table, int protocol, ByteBuf replies, int from, int to, @Nullable Waiter waiter) {
     this.table = table;
     this.protocol = protocol;
     this.replies = replies;
     this.from = from;
     this.to = to;
     this.read = to - from;
+    this.waiter = waiter;
   }
 
   public int table() {
@@ -40,6 +52,11 @@ public final class Streak {
   /** How many of the first commands have run. The others have done nothing, and go the general way. */
   public int size() {
     return commands.length;
+  }
+
+  /** Whether none has run because keys are being read from the disk. */
+  public boolean waits() {
+    return waits;
   }
 
   /** Whether all have run that were read for it. */

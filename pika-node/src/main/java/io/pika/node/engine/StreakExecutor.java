@@ -5,6 +5,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
+import io.pika.node.store.ColdKeys;
 import io.pika.node.store.Overwritten;
 import io.pika.node.store.Store;
 import io.pika.node.store.StoreException;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * command. Locks, records and what replies wait for are as with the {@link SlotExecutor}.
  *
  * <p>It knows one way out of everything else: the streak ends before that command, which has done nothing and goes the general way with all behind
- * it. So it refuses nothing and waits for nothing. For one event loop; a hot path. Decision: streaks run in place.
+ * it. So it refuses nothing, and waits for nothing but the disk, before it begins. For one event loop; a hot path. Decision: streaks run in place.
  */
 public final class StreakExecutor {
   private static final Logger LOG = LoggerFactory.getLogger(StreakExecutor.class);
@@ -50,6 +51,10 @@ public final class StreakExecutor {
   /** In the first row of a request. */
   private final int[] replyEnds = new int[StreakRequests.MOST];
   private final List<Streak> streaks = new ArrayList<>();
+  private final List<Reading> readings = new ArrayList<>();
+
+  /** What one thread reads from the disk, and who waits for it. */
+  private record Reading(ColdKeys keys, List<Streak> streaks) {}
 
   /** @param self this node's id */
   public StreakExecutor(int self, SlotExecutor general) {
@@ -68,9 +73,11 @@ public final class StreakExecutor {
    * Reads what a client has sent, as far as it is for slots that are led here. The reader index does not move.
    *
    * @param buffers makes one for the replies to so many commands
+   * @param waiter null: it ends before a key that is on the disk only
    * @return null: there is no streak
    */
-  public @Nullable Streak add(Table table, int protocol, ByteBuf in, IntFunction<ByteBuf> buffers) {
+  public @Nullable Streak add(Table table, int protocol, ByteBuf in, IntFunction<ByteBuf> buffers,
+      Streak.@Nullable Waiter waiter) {
     int from = requests.size();
     int to = from;
     requests.open(in);
@@ -80,7 +87,9 @@ public final class StreakExecutor {
     }
     requests
         .keep(from == to || to - from < LEAST_OF_MORE && bytes(from, to) < in.readableBytes() ? from : to);
-    return requests.size() == from ? null : added(table.id(), protocol, buffers.apply(commands), from);
+    return requests.size() == from
+        ? null
+        : added(table.id(), protocol, buffers.apply(commands), from, waiter);
   }
 
   /** The same of what was routed elsewhere: each key is checked against the slot and the epoch that it has there. @param frame see {@link StreakFrame} */
@@ -97,11 +106,11 @@ public final class StreakExecutor {
       }
     }
     requests.keep(to);
-    return to == from ? null : added(table, protocol, buffers.apply(commands), from);
+    return to == from ? null : added(table, protocol, buffers.apply(commands), from, null);
   }
 
-  private Streak added(int table, int protocol, ByteBuf replies, int from) {
-    streaks.add(new Streak(table, protocol, replies, from, requests.size()));
+  private Streak added(int table, int protocol, ByteBuf replies, int from, Streak.@Nullable Waiter waiter) {
+    streaks.add(new Streak(table, protocol, replies, from, requests.size(), waiter));
     return streaks.getLast();
   }
 
@@ -127,12 +136,14 @@ public final class StreakExecutor {
     boolean ran = false;
     try {
       ran = !streaks.isEmpty() && lockAndRun();
+      readings.forEach(this::begin);
     } finally {
       for (Streak streak : streaks) {
         streak.to = ran ? streak.to : streak.from;
         end(streak);
       }
       streaks.clear();
+      readings.clear();
       requests.keep(0);
     }
   }
@@ -166,7 +177,9 @@ public final class StreakExecutor {
       StringsInPlace strings = batch.inPlace(requests.bytes(), requests.size(), general::needsNothingMore,
           overwritten);
       streaks.forEach(streak -> enter(streak, strings, mayWrite));
-      strings.lookAhead();
+      if (strings.lookAhead()) {
+        setAsideCold(strings);
+      }
       StreakCommands commands = new StreakCommands(requests, slots, strings);
       streaks.forEach(streak -> run(streak, commands));
       long position = batch.commit();
@@ -198,6 +211,29 @@ public final class StreakExecutor {
       strings.add(i, requests.keyFrom(i), requests.keyTo(i),
           command != Command.SET && command != Command.MSET);
     }
+  }
+
+  /** Those that need the disk do not run now. Their keys are read together, as far as one thread should. */
+  private void setAsideCold(StringsInPlace strings) {
+    Reading next = new Reading(new ColdKeys(store), new ArrayList<>());
+    for (Streak streak : streaks) {
+      if (streak.waiter != null && strings.addCold(streak.from, streak.to, next.keys)) {
+        streak.to = streak.from;
+        if (next.streaks.isEmpty()) {
+          readings.add(next);
+        }
+        next.streaks.add(streak);
+        next = next.keys.areEnough() ? new Reading(new ColdKeys(store), new ArrayList<>()) : next;
+      }
+    }
+  }
+
+  private void begin(Reading reading) {
+    List<Streak.Waiter> waiters = new ArrayList<>(reading.streaks.size());
+    reading.streaks.forEach(streak -> waiters.add(streak.waiter));
+    boolean isBegun = general.readAhead(reading.keys, waiters.getFirst(),
+        () -> waiters.forEach(Streak.Waiter::keysRead));
+    reading.streaks.forEach(streak -> streak.waits = isBegun);
   }
 
   private void run(Streak streak, StreakCommands commands) {

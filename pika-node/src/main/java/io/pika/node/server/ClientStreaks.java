@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One connection's streaks, see {@link StreakExecutor}. What has been read is left lying until the turn ends; then streaks are taken from its
- * front, and the rest is dispatched. A streak has one place in the order of replies. While one is at other nodes, nothing is dispatched.
+ * front, and the rest is dispatched. A streak has one place in the order of replies. While one is at other nodes or waits for the disk, nothing is dispatched.
  * On the connection's event loop, but for {@link #answer}.
  */
-final class ClientStreaks {
+final class ClientStreaks implements Streak.Waiter {
   /** Stands for all requests of a streak, and names no command: those are counted here. */
   private static final Request ALL = Request.of("streak");
-  /** After a read that brought none, as when keys are on the disk or at other nodes, so many are not looked at. */
+  /** After a read that brought none, as when keys are of other types, so many are not looked at. */
   private static final int READS_LEFT_ALONE = 16;
   private static final int USUAL_BYTES = 64;
   private static final int MOST_REPLY_BYTES = 256 << 10;
@@ -38,6 +38,8 @@ final class ClientStreaks {
   private final ClientInput input;
   private boolean isDue;
   private boolean isAway;
+  /** The next one has waited for the disk, and does not again. */
+  private boolean hasWaited;
   private int leftAlone;
   /** Of the streak that has been added and not ended. */
   private @Nullable Streak running;
@@ -64,7 +66,7 @@ final class ClientStreaks {
 
   boolean isDue() { return isDue; }
 
-  /** Whether a streak is at other nodes. What they leave undone must not be overtaken. */
+  /** Whether a streak is at other nodes, or waits for the disk. What is left undone must not be overtaken. */
   boolean isAway() {
     return isAway;
   }
@@ -89,11 +91,27 @@ final class ClientStreaks {
       return false;
     }
     session.routesBy(table.slots());
-    running = loop.executor().add(table, session.protocol(), input.unread(), this::buffer);
+    running = loop.executor().add(table, session.protocol(), input.unread(), this::buffer,
+        hasWaited ? null : this);
     if (running == null && !session.readsCopies() && table.acks().equals(Acks.NONE)) {
       sendAway(table, loop);
     }
     return running != null;
+  }
+
+  @Override
+  public void execute(Runnable work) {
+    connection.batch().execute(work);
+  }
+
+  @Override
+  public void keysRead() {
+    isAway = false;
+    if (connection.channel().isOpen()) {
+      isDue = true;
+      connection.replies().beginTurn();
+      server.turns().end(connection);
+    }
   }
 
   private void sendAway(Table table, LoopStreaks loop) {
@@ -120,6 +138,8 @@ final class ClientStreaks {
   boolean end(StreakExecutor executor) {
     Streak streak = running;
     running = null;
+    isAway = streak != null && streak.waits();
+    hasWaited = isAway;
     if (streak == null || streak.size() == 0) {
       return false;
     }

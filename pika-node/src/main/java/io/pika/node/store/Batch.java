@@ -129,7 +129,7 @@ public final class Batch {
     views.expect(keys);
     undos.ensureCapacity(keys);
     overwritten.clear();
-    return new StringsInPlace(this, store.reads(), bytes, keys, admission, overwritten);
+    return new StringsInPlace(this, store, bytes, keys, admission, overwritten);
   }
 
   /** Under which a user's key has its entry. */

@@ -18,8 +18,13 @@ import org.jspecify.annotations.Nullable;
  * layer since then is the one that is there now.
  */
 public final class ColdKeys {
-  /** A slot that a long command holds is left alone. */
+  /** For the locks of all keys together: a slot that a long command holds is left alone. */
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  /** Of waiting for the disk: with more, it is worth to hand it to other threads. */
+  static final long LONG_NANOS = 50_000;
+  /** More is for another thread, which waits at the same time. */
+  private static final long ENOUGH_NANOS = 10 * LONG_NANOS;
 
   private final Store store;
   private final List<Key> keys = new ArrayList<>();
@@ -28,29 +33,39 @@ public final class ColdKeys {
    * @param rotations of the slot at that moment
    * @param names of elements to be read along
    */
-  private record Key(SlotState slot, byte[] key, long hash, boolean whole, SlotReads.Moment moment,
-      int rotations, List<byte[]> names) {
+  private record Key(SlotState slot, HashedKey key, boolean whole, SlotReads.Moment moment, int rotations,
+      List<byte[]> names) {
     Key element(long collection, byte[] name) {
-      byte[] element = Layout.element(collection, name);
-      return new Key(slot, element, ReadTier.hash(moment.life(), element), true, moment, rotations,
+      return new Key(slot, HashedKey.of(Layout.element(collection, name)), true, moment, rotations,
           List.of());
     }
   }
 
-  ColdKeys(Store store) {
+  public ColdKeys(Store store) {
     this.store = store;
   }
 
+  /** Whether whoever runs commands should not wait for so many. */
+  static boolean takeLong(Store store, int keys) {
+    return keys * store.base().usualReadNanos() >= LONG_NANOS;
+  }
+
+  /** For one thread to read, one after the other. */
+  public boolean areEnough() {
+    return keys.size() * store.base().usualReadNanos() >= ENOUGH_NANOS;
+  }
+
   /**
-   * Under the slot's lock.
+   * Under the slot's lock. It is left out if a layer says anything of it.
    *
-   * @param key slot-relative
    * @param whole its value is wanted, and not only what it is
    * @param names of elements that are wanted too if it is a collection
    */
-  void add(SlotState slot, byte[] key, long hash, boolean whole, List<byte[]> names) {
-    keys.add(new Key(slot, key, hash, whole, slot.reads.moment(), slot.rotations,
-        slot.flushing == null ? names : List.of()));
+  void add(SlotState slot, HashedKey key, boolean whole, List<byte[]> names) {
+    if (!slot.isInLayers(key)) {
+      keys.add(new Key(slot, key, whole, slot.reads.moment(), slot.rotations,
+          slot.flushing == null ? names : List.of()));
+    }
   }
 
   int size() {
@@ -62,39 +77,60 @@ public final class ColdKeys {
    *
    * @throws StoreException the disk cannot be read
    */
-  public void read() {
-    List<Key> elements = new ArrayList<>();
-    List<byte[]> found = read(keys);
+  public Found read() {
+    List<Key> wanted = new ArrayList<>(keys);
+    List<byte[]> values = new ArrayList<>(read(keys));
     for (int i = 0; i < keys.size(); i++) {
       Key each = keys.get(i);
-      byte[] entry = found.get(i);
-      keep(each, entry);
+      byte[] entry = values.get(i);
       if (entry != null && !each.names.isEmpty() && Layout.isCollection(entry)) {
         long collection = Layout.collectionOf(entry);
-        each.names.forEach(name -> elements.add(each.element(collection, name)));
+        each.names.forEach(name -> wanted.add(each.element(collection, name)));
       }
     }
-    if (!elements.isEmpty()) {
-      found = read(elements);
-      for (int i = 0; i < elements.size(); i++) {
-        keep(elements.get(i), found.get(i));
-      }
+    if (wanted.size() > keys.size()) {
+      values.addAll(read(wanted.subList(keys.size(), wanted.size())));
     }
+    return new Found(wanted, values);
   }
 
   private List<byte[]> read(List<Key> wanted) {
-    return store.base().getAll(wanted.stream().map(each -> Layout.key(each.slot.prefix, each.key)).toList());
+    return store.base()
+        .getAll(wanted.stream().map(each -> Layout.key(each.slot.prefix, each.key.bytes())).toList());
   }
 
-  private void keep(Key each, byte @Nullable [] found) {
-    SlotState slot = each.slot;
-    if (store.locks().tryLock(slot, PATIENCE_NANOS)) {
-      try {
-        if (slot.rotations == each.rotations && !slot.isInLayers(HashedKey.of(each.key))) {
-          store.reads().offerAhead(each.moment, each.hash, each.key, found, each.whole);
+  /** What RocksDB had of them. */
+  public final class Found {
+    private final List<Key> wanted;
+    private final List<byte[]> values;
+
+    private Found(List<Key> wanted, List<byte[]> values) {
+      this.wanted = wanted;
+      this.values = values;
+    }
+
+    /**
+     * Brings it into the read tier; with no lock held. Best by the thread that runs the commands next: those that read are more than there are
+     * processors, and one that lost its turn with a slot's lock would hold up an event loop.
+     */
+    public void keep() {
+      long until = System.nanoTime() + PATIENCE_NANOS;
+      for (int i = 0; i < wanted.size(); i++) {
+        SlotState slot = wanted.get(i).slot;
+        if (store.locks().tryLock(slot, until - System.nanoTime())) {
+          try {
+            offer(wanted.get(i), values.get(i));
+          } finally {
+            store.locks().unlock(slot);
+          }
         }
-      } finally {
-        store.locks().unlock(slot);
+      }
+    }
+
+    private void offer(Key each, byte @Nullable [] value) {
+      if (each.slot.rotations == each.rotations && !each.slot.isInLayers(each.key)) {
+        store.reads().offerAhead(each.moment, ReadTier.hash(each.moment.life(), each.key.hash()),
+            each.key.bytes(), value, each.whole);
       }
     }
   }

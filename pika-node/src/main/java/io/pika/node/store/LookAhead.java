@@ -60,6 +60,10 @@ final class LookAhead {
     return hashes[number];
   }
 
+  boolean isRead(int number) {
+    return (needs[number] & VALUE) != 0;
+  }
+
   /** After {@link #run}, until the slot gets another record: where the key may lie in its active layer. Null: nowhere. */
   byte @Nullable [] page(int number) {
     return pages[number];

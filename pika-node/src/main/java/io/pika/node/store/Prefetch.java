@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Elements of collections come after their keys, whose entries say where they are.
  */
 public final class Prefetch {
-  /** Of waiting for the disk: with more, it is worth to hand it to other threads. */
-  static final long LONG_NANOS = 50_000;
   /** So many keys in a row may have been told that no command asks for, as with wrong arguments. */
   private static final int MOST_SKIPPED = 4;
 
@@ -30,11 +28,7 @@ public final class Prefetch {
    * @param elements names of those that are looked up if it is a collection
    */
   private record Lookup(SlotState slot, byte[] name, HashedKey key, boolean isRead, boolean mayBeStored,
-      List<byte[]> elements) {
-    long tierHash() {
-      return ReadTier.hash(slot.reads.life(), key.hash());
-    }
-  }
+      List<byte[]> elements) {}
 
   /** @param keys about how many are added */
   Prefetch(Store store, Batch batch, int keys) {
@@ -73,7 +67,7 @@ public final class Prefetch {
   /** Returns what is on the disk only, if it takes long to read it; null: there is nothing, or little. */
   public @Nullable ColdKeys run() {
     touch();
-    if (cold.size() * store.base().usualReadNanos() >= LONG_NANOS) {
+    if (ColdKeys.takeLong(store, cold.size())) {
       return coldKeys();
     }
     if (named == 0) {
@@ -120,8 +114,8 @@ public final class Prefetch {
     for (Lookup lookup : cold) {
       byte[] key = lookup.key.bytes();
       boolean cameWithNeighbours = key[0] == Layout.ELEMENT && lookup.slot.ranges.knows(key);
-      if (!lookup.slot.isInLayers(lookup.key) && !cameWithNeighbours) {
-        found.add(lookup.slot, key, lookup.tierHash(), lookup.isRead, lookup.elements);
+      if (!cameWithNeighbours) {
+        found.add(lookup.slot, lookup.key, lookup.isRead, lookup.elements);
       }
     }
     return found.size() == 0 ? null : found;

@@ -1,6 +1,8 @@
 package io.pika.node.store;
 
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ public final class StringsInPlace {
   private static final int NOT_IN_PLACE = LayerEntries.NONE;
 
   private final Batch batch;
+  private final Store store;
   private final Admission admission;
   private final Overwritten overwritten;
   private final byte[] bytes;
@@ -21,6 +24,8 @@ public final class StringsInPlace {
   private final SlotView[] views;
   private final int[] keysFrom;
   private final int[] keysTo;
+  /** Numbers of the keys that are on the disk only. */
+  private final BitSet cold = new BitSet(0);
 
   /** The key that was found last. */
   private int current;
@@ -36,13 +41,14 @@ public final class StringsInPlace {
     boolean admits(int table, int slot, long epoch);
   }
 
-  StringsInPlace(Batch batch, ReadTier reads, byte[] bytes, int keys, Admission admission,
+  StringsInPlace(Batch batch, Store store, byte[] bytes, int keys, Admission admission,
       Overwritten overwritten) {
     this.batch = batch;
+    this.store = store;
     this.admission = admission;
     this.overwritten = overwritten;
     this.bytes = bytes;
-    this.ahead = new LookAhead(reads, keys);
+    this.ahead = new LookAhead(store.reads(), keys);
     this.views = new SlotView[keys];
     this.keysFrom = new int[keys];
     this.keysTo = new int[keys];
@@ -82,8 +88,23 @@ public final class StringsInPlace {
     ahead.add(number, slot, KeyHash.of(bytes, from - 1, to), isRead, slot.stored);
   }
 
-  public void lookAhead() {
-    ahead.run();
+  /** Returns whether it takes long to read those that are on the disk only. */
+  public boolean lookAhead() {
+    int[] missing = ahead.run();
+    for (int number : missing) {
+      cold.set(number);
+    }
+    return ColdKeys.takeLong(store, missing.length);
+  }
+
+  /** Of the keys with the numbers [from, to), adds those that are on the disk only. False: there is none. Before anything is written. */
+  public boolean addCold(int from, int to, ColdKeys keys) {
+    int before = keys.size();
+    for (int number = cold.nextSetBit(from); number >= 0
+        && number < to; number = cold.nextSetBit(number + 1)) {
+      keys.add(views[number].state(), hashedKey(number), ahead.isRead(number), List.of());
+    }
+    return keys.size() > before;
   }
 
   /**
@@ -94,7 +115,7 @@ public final class StringsInPlace {
   public boolean find(int number, int most) {
     current = number;
     if (!findInPlace()) {
-      byte[] known = views[number].state().known(hashedKey(), Layout.ENTRY_HEADER_BYTES + most);
+      byte[] known = views[number].state().known(hashedKey(current), Layout.ENTRY_HEADER_BYTES + most);
       if (known == null) {
         return false;
       }
@@ -123,8 +144,8 @@ public final class StringsInPlace {
     return true;
   }
 
-  private HashedKey hashedKey() {
-    return new HashedKey(Arrays.copyOfRange(bytes, keysFrom[current], keysTo[current]), ahead.hash(current));
+  private HashedKey hashedKey(int number) {
+    return new HashedKey(Arrays.copyOfRange(bytes, keysFrom[number], keysTo[number]), ahead.hash(number));
   }
 
   /** In which the value of the key lies, until anything is written; null: there is no such key. */
@@ -163,7 +184,8 @@ public final class StringsInPlace {
           : Arrays.copyOfRange(entry, entryFrom, entryTo);
       LayerEntries entries = view.state().writable().entries();
       int moves = entries.moves;
-      view.write(Arrays.copyOfRange(bytes, keysFrom[current] + 1, keysTo[current]), hashedKey(), before,
+      view.write(Arrays.copyOfRange(bytes, keysFrom[current] + 1, keysTo[current]), hashedKey(current),
+          before,
           Layout.encode(Entry.STRING, expireAtMs, value, from, to));
       view.isRearranged |= entries.moves != moves;
     }

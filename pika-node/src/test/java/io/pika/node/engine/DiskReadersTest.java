@@ -2,12 +2,22 @@ package io.pika.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.Table;
+import io.pika.core.model.TableState;
+import io.pika.proxy.protocol.Request;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,9 +50,10 @@ class DiskReadersTest {
   }
 
   /** An event loop that hears of what comes back when it asks for it. */
-  private static final class Loop implements Home {
+  private static final class Loop implements Home, Streak.Waiter {
     final BlockingQueue<Runnable> work = new LinkedBlockingQueue<>();
     List<SlotTask> back = List.of();
+    int timesRead;
 
     @Override
     public void execute(Runnable later) {
@@ -52,6 +63,17 @@ class DiskReadersTest {
     @Override
     public void back(List<SlotTask> notTaken) {
       back = notTaken;
+    }
+
+    @Override
+    public void keysRead() {
+      timesRead++;
+    }
+
+    void runNext() throws InterruptedException {
+      Runnable next = work.poll(10, TimeUnit.SECONDS);
+      assertThat(next).isNotNull();
+      next.run();
     }
   }
 
@@ -87,11 +109,42 @@ class DiskReadersTest {
           "RESTORE", "key" + i, "0", "x".repeat(LARGE));
       assertThat(executor.run(List.of(task), loop).away()).hasSize(1);
       assertThat(told.poll(10, TimeUnit.SECONDS)).isEqualTo("value" + i);
-      Runnable back = loop.work.poll(10, TimeUnit.SECONDS);
-      assertThat(back).isNotNull();
-      back.run();
+      loop.runNext();
       assertThat(loop.back).isEmpty();
     }
+  }
+
+  @Test
+  void streaksOfSeveralClientsWaitForOneReadingAndSeeWhatWasWrittenMeanwhile() throws Exception {
+    for (int i = 0; i < SOME; i++) {
+      engine.run(engine.set(0, "key" + i, "old"));
+    }
+    engine.bench.store().flush();
+    engine.bench.crash(engine.bench.disk.copy());
+    executor = new SlotExecutor(engine.bench.store(), engine, Followers.NOT_ASKED, workers, readers);
+    StreakExecutor streaks = new StreakExecutor(1, executor);
+    Loop loop = new Loop();
+    List<Streak> waiting = List.of(gets(streaks, 0, 8, loop), gets(streaks, 8, 16, loop));
+    Streak impatient = gets(streaks, 16, 24, null);
+    streaks.run();
+    assertThat(waiting).allMatch(streak -> streak.waits() && streak.size() == 0);
+    assertThat(impatient.waits()).isFalse();
+
+    engine.run(engine.set(0, "key15", "new"));
+    loop.runNext();
+    assertThat(loop.timesRead).isEqualTo(2);
+    Streak again = gets(streaks, 0, 16, null);
+    streaks.run();
+    assertThat(again.replies().toString(StandardCharsets.US_ASCII))
+        .isEqualTo("$3\r\nold\r\n".repeat(15) + "$3\r\nnew\r\n");
+  }
+
+  private static Streak gets(StreakExecutor streaks, int from, int to, @Nullable Loop waiter) {
+    ByteBuf in = Unpooled.buffer();
+    IntStream.range(from, to).forEach(i -> in.writeBytes(Request.of("GET", "key" + i).raw()));
+    Table table = new Table(1, "t", 1, TableState.READY, false, "",
+        List.of(new SlotRange(0, 0, 1, 1, List.of(1))));
+    return Objects.requireNonNull(streaks.add(table, 2, in, _ -> Unpooled.buffer(), waiter));
   }
 
   private int readAll(int keys, int slots) throws InterruptedException {
@@ -108,9 +161,7 @@ class DiskReadersTest {
       List<SlotTask> left = new ArrayList<>();
       if (!ran.away().isEmpty()) {
         away++;
-        Runnable back = loop.work.poll(10, TimeUnit.SECONDS);
-        assertThat(back).isNotNull();
-        back.run();
+        loop.runNext();
         left.addAll(loop.back);
       }
       left.addAll(tasks.subList(ran.taken(), tasks.size()));

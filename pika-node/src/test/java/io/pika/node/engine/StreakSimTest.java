@@ -77,7 +77,7 @@ class StreakSimTest {
       return clients.stream().map(requests -> {
         ByteBuf in = Unpooled.buffer();
         requests.forEach(request -> in.writeBytes(request.raw()));
-        return streaks.add(TABLE, 2, in, _ -> Unpooled.buffer());
+        return streaks.add(TABLE, 2, in, _ -> Unpooled.buffer(), null);
       }).toList();
     }
 

@@ -20,7 +20,10 @@ import io.pika.node.control.Backing;
 import io.pika.node.control.Lease;
 import io.pika.node.control.Promises;
 import io.pika.node.control.TopologyLeadership;
+import io.pika.node.engine.DiskReaders;
+import io.pika.node.engine.Followers;
 import io.pika.node.engine.SlotExecutor;
+import io.pika.node.engine.Workers;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.settings.NodeSettings;
@@ -68,6 +71,7 @@ final class ServedNode implements AutoCloseable {
   volatile long peerDelayMs = 20;
   private final Store store;
   private final SlotExecutor executor;
+  private final DiskReaders readers = new DiskReaders();
   private final SystemTimer timer = new SystemTimer();
   private final MultiThreadIoEventLoopGroup loops = new MultiThreadIoEventLoopGroup(2,
       NioIoHandler.newFactory());
@@ -95,7 +99,8 @@ final class ServedNode implements AutoCloseable {
         self);
     PeerTransport transport = new PeerTransport(loops, NioSocketChannel.class, NioServerSocketChannel.class,
         ByteBufAllocator.DEFAULT);
-    executor = new SlotExecutor(store, leadership);
+    executor = new SlotExecutor(store, leadership, Followers.NOT_ASKED, new Workers("long-commands", 2, 256),
+        readers);
     server = new NodeServer(new NodeServer.Parts(self, settings, topology, leadership, store,
         executor, transport, upstream == null ? new SlowPeer() : upstream, timer,
         Clock.systemUTC(),
@@ -134,6 +139,11 @@ final class ServedNode implements AutoCloseable {
         new TopologyChange(topology.version() + 1, false, List.of(), List.of(), List.of(), List.of(table)));
   }
 
+  /** All that was written goes to RocksDB's files. */
+  void flush() {
+    store.flush();
+  }
+
   SlotExecutor executor() {
     return executor;
   }
@@ -166,6 +176,7 @@ final class ServedNode implements AutoCloseable {
       each.close();
     }
     server.close();
+    readers.close();
     timer.close();
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(2_000);
     store.close();

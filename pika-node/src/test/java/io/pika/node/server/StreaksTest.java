@@ -88,6 +88,31 @@ class StreaksTest {
   }
 
   @Test
+  void theyWaitForKeysThatAreOnTheDiskOnlyAndNothingOvertakesThem() throws Exception {
+    int keys = 300;
+    StringBuilder counting = new StringBuilder();
+    for (int i = 0; i < keys; i++) {
+      counting.append(request("INCR", "k" + i));
+    }
+    RespConnection writer = node.connect();
+    send(writer, counting.toString());
+    writer.shutdownOutput();
+    writer.readToEnd();
+    node.flush();
+    node.close();
+    start();
+    // The node learns how long its disk takes.
+    assertThat(node.connect().call("STRLEN", "k0").number()).isOne();
+
+    RespConnection client = node.connect();
+    send(client, counting + request("DEL", "k7") + request("GET", "k7"));
+    client.shutdownOutput();
+    assertThat(new String(client.readToEnd(), StandardCharsets.ISO_8859_1))
+        .isEqualTo(":2\r\n".repeat(keys) + ":1\r\n$-1\r\n");
+    assertThat(inStreaks()).isGreaterThan(1);
+  }
+
+  @Test
   void aStreakEndsBeforeAKeyOfAnotherNode() throws IOException {
     node.put(new Table(0, "default", 2, TableState.READY, false, "",
         List.of(new SlotRange(0, 0, 1, 1, List.of(1)), new SlotRange(1, 1, 1, 2, List.of(2)))));

@@ -23,7 +23,7 @@ class ColdKeysTest {
       byte[] element = storedElement(bench);
       SlotState slot = bench.store().state(1, 7);
       ColdKeys cold = cold(bench.store(), slot);
-      cold.read();
+      cold.read().keep();
       assertThat(slot.reads.get(HashedKey.of(element), Integer.MAX_VALUE)).isEqualTo(bytes("old"));
     }
   }
@@ -39,7 +39,7 @@ class ColdKeysTest {
       slot.active = null;
       ColdKeys cold = cold(bench.store(), slot);
       slot.flushing = null;
-      cold.read();
+      cold.read().keep();
       assertThat(slot.reads.get(HashedKey.of(element), Integer.MAX_VALUE)).isNull();
     }
   }
@@ -91,8 +91,8 @@ class ColdKeysTest {
       return true;
     }
     ColdKeys cold = new ColdKeys(store);
-    cold.add(slot, key, ReadTier.hash(slot.reads.life(), key), true, List.of());
-    cold.read();
+    cold.add(slot, HashedKey.of(key), true, List.of());
+    cold.read().keep();
     assertThat(slot.reads.get(HashedKey.of(key), Integer.MAX_VALUE)).isNotNull();
     return false;
   }
@@ -100,7 +100,7 @@ class ColdKeysTest {
   private static ColdKeys cold(Store store, SlotState slot) {
     byte[] key = Layout.meta(KEY);
     ColdKeys cold = new ColdKeys(store);
-    cold.add(slot, key, ReadTier.hash(slot.reads.life(), key), true, List.of(NAME));
+    cold.add(slot, HashedKey.of(key), true, List.of(NAME));
     return cold;
   }
 

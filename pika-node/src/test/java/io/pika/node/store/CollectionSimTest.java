@@ -143,7 +143,7 @@ class CollectionSimTest {
     /** Much may have happened since. */
     private void readCold() {
       if (cold != null && coldIn == bench.store()) {
-        cold.read();
+        cold.read().keep();
         coldReads++;
       }
       cold = null;

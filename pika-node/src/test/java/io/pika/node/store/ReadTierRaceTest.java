@@ -97,7 +97,7 @@ class ReadTierRaceTest {
         store.locks().unlock(stripes);
       }
       if (cold != null) {
-        cold.read();
+        cold.read().keep();
         coldReads++;
       }
     }
@@ -119,7 +119,7 @@ class ReadTierRaceTest {
         return null;
       }
       ColdKeys cold = new ColdKeys(store);
-      cold.add(state, key, ReadTier.hash(state.reads.life(), key), true,
+      cold.add(state, HashedKey.of(key), true,
           List.of(bytes(name()), bytes(name())));
       return cold;
     }

@@ -105,7 +105,7 @@ class StoreSimTest {
     /** Much may have happened since. */
     private void readCold() {
       if (cold != null && coldIn == bench.store()) {
-        cold.read();
+        cold.read().keep();
       }
       cold = null;
     }
