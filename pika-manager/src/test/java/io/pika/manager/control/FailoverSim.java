@@ -514,15 +514,12 @@ final class FailoverSim {
     }
     List<Entry> log = leader.logs.get(slot);
     int needed = Objects.requireNonNull(leader.table).acks().needed(range.counting());
-    if (needed == 0 || asked.acks().equals(Acks.NONE)) {
-      return;
-    }
     List<Integer> counting = Earlier.counting(range);
     long[] have = nodes.stream().filter(node -> counting.contains(node.id))
         .mapToLong(node -> leader.acked[slot][node.number]).sorted().toArray();
-    long enoughHave = have.length < needed ? 0 : have[have.length - needed];
-    for (int index = log.size(); index > 0 && !told.get(slot).containsKey(index); index--) {
-      if (index <= enoughHave && log.get(index - 1).epoch() == range.epoch()) {
+    boolean mayTell = needed > 0 && have.length >= needed && !asked.acks().equals(Acks.NONE);
+    for (int index = log.size(); mayTell && index > 0 && !told.get(slot).containsKey(index); index--) {
+      if (index <= have[have.length - needed] && log.get(index - 1).epoch() == range.epoch()) {
         told.get(slot).put(index, log.get(index - 1).value());
         acknowledged++;
       }
