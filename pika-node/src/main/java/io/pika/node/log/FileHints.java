@@ -53,9 +53,10 @@ public final class FileHints {
         descriptor -> (int) Native.FALLOCATE.invokeExact(descriptor, FALLOC_FL_KEEP_SIZE, from, bytes));
   }
 
-  /** Its pages that are on the disk leave the memory. */
-  public static void evict(Path file) {
-    tell(file, descriptor -> (int) Native.FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_DONTNEED));
+  /** Its pages that are on the disk leave the memory. False: the system has not taken the hint. */
+  public static boolean evict(Path file) {
+    return tell(file,
+        descriptor -> (int) Native.FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_DONTNEED));
   }
 
   private static boolean tell(Path file, Call call) {

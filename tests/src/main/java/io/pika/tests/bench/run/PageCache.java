@@ -34,6 +34,8 @@ public enum PageCache {
   Kept keep(Path directory) throws IOException {
     if (this == WARM) {
       read(directory);
+    } else if (files(directory).stream().noneMatch(FileHints::evict)) {
+      throw new IOException("this system cannot be made to forget the files in " + directory);
     }
     Kept kept = new Kept(Executors.newSingleThreadScheduledExecutor());
     if (this == COLD) {
