@@ -22,7 +22,7 @@ public final class ColdKeys {
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /** Of waiting for the disk: with more, it is worth to hand it to other threads. */
-  static final long LONG_NANOS = 50_000;
+  private static final long LONG_NANOS = 50_000;
   /** More is for another thread, which waits at the same time. */
   private static final long ENOUGH_NANOS = 10 * LONG_NANOS;
 
