@@ -3,6 +3,8 @@ package io.pika.node;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCounted;
 import io.pika.core.bytes.Bytes;
+import io.pika.node.store.RocksLibrary;
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.routing.Router;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -25,6 +27,14 @@ final class EarlyClasses {
   private static final String SUFFIX = ".class";
 
   private EarlyClasses() {}
+
+  /** Has another core make ready what the start needs later: some 50 ms. Before logging is set up, so nothing that logs. */
+  static void initialize() {
+    Thread.ofPlatform().daemon().name("first-classes").start(() -> {
+      RocksLibrary.load();
+      var _ = Command.values();
+    });
+  }
 
   /** A thread that is not waited for. */
   static void load() {

@@ -89,6 +89,7 @@ public final class NodeMain implements AutoCloseable {
 
   /** Serves until the process is told to stop. */
   private static int run(Settings settings, boolean acceptLogDamage) throws InterruptedException {
+    EarlyClasses.initialize();
     Logging.configure(settings);
     CountDownLatch stop = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
@@ -143,17 +144,17 @@ public final class NodeMain implements AutoCloseable {
   /** @param end told with the exit code when the manager has the process end */
   private void start(Settings settings, boolean acceptLogDamage, IntConsumer end)
       throws StartException, IOException, InterruptedException {
-    NodeMemory memory = ProcessMemory.shares(settings);
-    check(memory);
     Clock clock = Clock.systemUTC();
-    SecureRandom random = new SecureRandom();
     long startedAtMs = clock.millis();
     Listeners listeners = Listeners.of(settings);
     Secrets secrets = Secrets.read(settings);
     Certificates certificates = Certificates.read(settings, !listeners.encrypted().isEmpty());
-    Path directory = settings.get(NodeSettings.DIR);
-
     CompletableFuture<ManagerClient> manager = reachManager(settings, secrets, certificates.manager());
+
+    NodeMemory memory = ProcessMemory.shares(settings);
+    check(memory);
+    SecureRandom random = new SecureRandom();
+    Path directory = settings.get(NodeSettings.DIR);
     Store store = open(directory, settings, memory, acceptLogDamage, clock);
     // Before the manager is waited for, who is being connected to meanwhile.
     PeerTransport transport = transport(settings, certificates);

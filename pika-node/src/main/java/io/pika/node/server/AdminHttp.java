@@ -3,14 +3,19 @@ package io.pika.node.server;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The node's page for machines: {@code /metrics} (Prometheus), {@code /health} (JSON; 503 while there is trouble) and
@@ -19,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class AdminHttp implements AutoCloseable {
 
   private static final int BACKLOG = 64;
+  private static final JsonFactory JSON = new JsonFactory();
 
   /**
    * An answer.
@@ -48,7 +54,7 @@ final class AdminHttp implements AutoCloseable {
     return this;
   }
 
-  /** @param content its body is written as JSON */
+  /** @param content its body is written as JSON: maps, lists, text, whole numbers, true and false */
   AdminHttp json(String path, Supplier<Page> content) {
     http.createContext(path, exchange -> answer(exchange, path, content, "application/json"));
     return this;
@@ -71,11 +77,34 @@ final class AdminHttp implements AutoCloseable {
             "the token of admin-token-file is needed: Authorization: Bearer ...\n");
       } else {
         Page page = content.get();
-        String body = page.body instanceof String text
-            ? text
-            : JsonMapper.shared().writeValueAsString(page.body) + "\n";
-        send(exchange, page.good ? 200 : 503, type, body);
+        send(exchange, page.good ? 200 : 503, type,
+            page.body instanceof String text ? text : asJson(page.body));
       }
+    }
+  }
+
+  /** Not by a mapper, whose 600 classes would be megabytes of each node. */
+  static String asJson(Object body) {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
+      write(body, out);
+    }
+    return text + "\n";
+  }
+
+  private static void write(Object value, JsonGenerator out) {
+    if (value instanceof Map<?, ?> fields) {
+      out.writeStartObject();
+      fields.forEach((name, each) -> write(each, out.writeName(name.toString())));
+      out.writeEndObject();
+    } else if (value instanceof List<?> items) {
+      out.writeStartArray();
+      items.forEach(each -> write(each, out));
+      out.writeEndArray();
+    } else if (value instanceof Number || value instanceof Boolean) {
+      out.writeRawValue(value.toString());
+    } else {
+      out.writeString(value.toString());
     }
   }
 

@@ -134,7 +134,7 @@ final class Base implements AutoCloseable {
   };
 
   static {
-    RocksDB.loadLibrary();
+    RocksLibrary.load();
   }
 
   private final List<AutoCloseable> natives = new ArrayList<>();

@@ -6,6 +6,7 @@ import tools.jackson.core.JsonParser;
 import java.util.HashMap;
 import java.util.Map;
 import io.pika.node.store.StoreException.Kind;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -19,7 +20,10 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
 
 /**
  * The store's directory: one process at a time ({@code lock}), of one store ({@code store.json}), with RocksDB in
@@ -29,8 +33,12 @@ final class StoreDirectory implements AutoCloseable {
   static final int FORMAT_VERSION = 1;
 
   private static final String FILE = "store.json";
-  /** For reading. Not a mapper: to make one takes a tenth of a node's start. */
+  /** Not a mapper: to make one takes a tenth of a node's start. */
   private static final JsonFactory JSON = new JsonFactory();
+  private static final ObjectWriteContext INDENTED = new ObjectWriteContext.Base() {
+    @Override
+    public PrettyPrinter getPrettyPrinter() { return new DefaultPrettyPrinter(); }
+  };
 
   private final Path root;
   private final FileChannel lockFile;
@@ -154,14 +162,18 @@ final class StoreDirectory implements AutoCloseable {
 
   /** By a new file that replaces the old one, so that there is always a whole one. */
   private void write(StoreIdentity content) throws IOException {
-    JsonMapper mapper = JsonMapper.shared();
-    byte[] json = mapper.writerWithDefaultPrettyPrinter().writeValueAsBytes(mapper.createObjectNode()
-        .put("formatVersion", FORMAT_VERSION).put("storeId", content.storeId().toString())
-        .put("clusterId", content.clusterId()).put("nodeId", content.nodeId()));
+    ByteArrayOutputStream json = new ByteArrayOutputStream();
+    try (JsonGenerator out = JSON.createGenerator(INDENTED, json)) {
+      out.writeStartObject().writeNumberProperty("formatVersion", FORMAT_VERSION)
+          .writeStringProperty("storeId", content.storeId().toString())
+          .writeStringProperty("clusterId", content.clusterId())
+          .writeNumberProperty("nodeId", content.nodeId())
+          .writeEndObject();
+    }
     Path next = root.resolve(FILE + ".new");
     try (FileChannel file = FileChannel.open(next, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
         StandardOpenOption.TRUNCATE_EXISTING)) {
-      ByteBuffer bytes = ByteBuffer.wrap(json);
+      ByteBuffer bytes = ByteBuffer.wrap(json.toByteArray());
       while (bytes.hasRemaining()) {
         file.write(bytes);
       }
