@@ -110,8 +110,7 @@ public final class LocalCluster {
     ProcessBuilder builder = new ProcessBuilder(programs.command(member, dir, cluster));
     builder.directory(dir.root().toFile());
     builder.environment().putAll(programs.cache().environment(member));
-    // The C library gives each thread that allocates an arena of its own, and gives none of them back: a tenth of a node.
-    builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
+    Programs.environment(member, dir).forEach(builder.environment()::putIfAbsent);
     builder.redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
     builder.redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

@@ -60,6 +60,14 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
     return command;
   }
 
+  /** For the C library. What the user's environment says goes first. */
+  static Map<String, String> environment(Member member, ClusterDir dir) {
+    return switch (member) {
+      case Member.Manager() -> NodeMemory.FEW_ARENAS;
+      case Member.Node node -> NodeMemory.planned(memoryBytes(node, dir)).environment();
+    };
+  }
+
   /** It names its libraries, which lie beside it. With those of the other programs a start would take longer by a tenth. */
   private Path jar(Member member) throws IOException {
     Path libraries = home.resolve("target/dist/lib");

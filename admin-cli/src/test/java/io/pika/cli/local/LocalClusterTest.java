@@ -182,6 +182,16 @@ class LocalClusterTest {
   }
 
   @Test
+  void nativeMemoryHasHugePagesUnlessTheNodeIsSmall() throws Exception {
+    prepare();
+    Member.Node node = new Member.Node(2);
+    assertThat(Programs.environment(node, dir)).containsOnlyKeys("MALLOC_ARENA_MAX", "GLIBC_TUNABLES");
+    Files.writeString(dir.settings(node), "memory: 1023mb\n");
+    assertThat(Programs.environment(node, dir)).containsOnlyKeys("MALLOC_ARENA_MAX");
+    assertThat(Programs.environment(new Member.Manager(), dir)).containsOnlyKeys("MALLOC_ARENA_MAX");
+  }
+
+  @Test
   void tailAndFollowerSeeWholeLinesOnly() throws Exception {
     Path log = temporary.resolve("x.log");
     assertThat(LogTail.read(log, 5)).isEmpty();

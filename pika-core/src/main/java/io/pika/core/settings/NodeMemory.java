@@ -1,6 +1,8 @@
 package io.pika.core.settings;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,9 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
   public static final String HEAP_OPTION = "-Xmx";
   public static final String DIRECT_OPTION = "-XX:MaxDirectMemorySize=";
 
+  /** Else the C library gives each thread that allocates an arena of its own, and none of them back: a tenth of a node. */
+  public static final Map<String, String> FEW_ARENAS = Map.of("MALLOC_ARENA_MAX", "2");
+
   public static final Setting<Long> SETTING = Setting.bytes("memory", "1536mb",
       "Memory of the whole process: 160 MB for the JVM itself; as ./pika up starts a node half of the rest for the heap, at most 4 GB, and"
           + " a quarter for clients' requests and replies, at most 2 GB; and data with all that is left, and with most of what"
@@ -37,6 +42,8 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
   private static final long MOST_HEAP_BYTES = 4096 * MIB;
   private static final long LEAST_DIRECT_BYTES = 32 * MIB;
   private static final long MOST_DIRECT_BYTES = 2048 * MIB;
+  /** A smaller node has no room for the up to 30 MB more that they take. */
+  private static final long LEAST_FOR_HUGE_PAGES = 1024 * MIB;
 
   /** The limits that a JVM should have for this budget, in whole MB. */
   public static NodeMemory planned(long budgetBytes) {
@@ -58,6 +65,15 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
   /** Arguments of a JVM that has these limits. */
   public List<String> jvmArguments() {
     return List.of(HEAP_OPTION + heapBytes / MIB + "m", DIRECT_OPTION + directBytes / MIB + "m");
+  }
+
+  /** Variables for the C library, which reads them when the process begins. Decision: native memory has huge pages. */
+  public Map<String, String> environment() {
+    Map<String, String> variables = new HashMap<>(FEW_ARENAS);
+    if (budgetBytes >= LEAST_FOR_HUGE_PAGES) {
+      variables.put("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864");
+    }
+    return variables;
   }
 
   /**

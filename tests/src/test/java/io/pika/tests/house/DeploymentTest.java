@@ -21,6 +21,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -54,6 +55,20 @@ class DeploymentTest {
       check(Arrays.asList((start + " " + limits.replaceAll("(Environment|PIKA_\\w+)=", "")).split("\\s+")));
       assertThat(unit).contains("[Unit]\n", "[Service]\n", "[Install]\n");
     }
+  }
+
+  @Test
+  void deployedNodesGetTheEnvironmentOfLocalOnes() {
+    List<String> variables = NodeMemory.planned(NodeMemory.SETTING.defaultValue()).environment().entrySet()
+        .stream().map(Object::toString).toList();
+    assertThat(words("etc/systemd/pika-node.service", "Environment=")).containsAll(variables);
+    assertThat(words("etc/docker/Dockerfile", "ENV ")).containsAll(variables);
+  }
+
+  /** Of all lines that begin so. */
+  private static List<String> words(String file, String begin) {
+    return text(file).lines().filter(line -> line.startsWith(begin))
+        .flatMap(line -> Stream.of(line.substring(begin.length()).split(" "))).toList();
   }
 
   /** Each is resolved with its own module's versions, and all share one directory. */
