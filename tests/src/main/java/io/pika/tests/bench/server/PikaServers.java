@@ -1,7 +1,5 @@
 package io.pika.tests.bench.server;
 
-import java.util.stream.Gatherers;
-import java.util.stream.IntStream;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalProcess;
 import io.pika.cli.local.Member;
@@ -27,6 +25,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -176,18 +176,17 @@ public final class PikaServers implements AutoCloseable {
 
   /** How the launcher called a node that runs. */
   public ProcessBuilder call(int node) throws IOException {
-    ProcessBuilder call = new ProcessBuilder(List.of(words(node, "cmdline")));
-    for (String variable : words(node, "environ")) {
-      int equals = variable.indexOf('=');
-      if (equals > 0) {
-        call.environment().put(variable.substring(0, equals), variable.substring(equals + 1));
-      }
-    }
+    Path process = Path.of("/proc", Long.toString(pid(node)));
+    ProcessBuilder call = new ProcessBuilder(Files.readString(process.resolve("cmdline")).split("\0"));
+    call.environment().putAll(variables(Files.readString(process.resolve("environ"))));
     return call;
   }
 
-  private String[] words(int node, String file) throws IOException {
-    return Files.readString(Path.of("/proc", Long.toString(pid(node)), file)).split("\0");
+  /** Some versions of glibc cut their tunables apart where these lie, and Linux shows what lies there. */
+  static Map<String, String> variables(String environ) {
+    return Stream.of(environ.replace("\0glibc.", ":glibc.").split("\0")).map(each -> each.split("=", 2))
+        .filter(pair -> pair.length == 2)
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
   }
 
   /** The load goes to the first of these nodes; what all of them take is counted. */
