@@ -44,10 +44,12 @@ final class BackgroundThreads implements AutoCloseable {
 
   private void run() {
     try {
+      // First: to find a function of the C library takes the start 15 ms.
+      Thread.sleep(BETWEEN_LOOKS);
       MethodHandle setPriority = setPriority();
       while (true) {
-        Thread.sleep(BETWEEN_LOOKS);
         lower(setPriority);
+        Thread.sleep(BETWEEN_LOOKS);
       }
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();

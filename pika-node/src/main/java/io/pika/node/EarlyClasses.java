@@ -31,7 +31,7 @@ final class EarlyClasses {
   /** Has another core make ready what the start needs later: some 50 ms. Before logging is set up, so nothing that logs. */
   static void initialize() {
     Thread.ofPlatform().daemon().name("first-classes").start(() -> {
-      RocksLibrary.load();
+      var _ = RocksLibrary.trouble();
       var _ = Command.values();
     });
   }

@@ -31,6 +31,7 @@ import io.pika.node.server.NodeVersion;
 import io.pika.node.server.ProcessMemory;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.MemoryLoan;
+import io.pika.node.store.RocksLibrary;
 import io.pika.node.store.Store;
 import io.pika.node.store.StoreException;
 import io.pika.node.store.StoreOptions;
@@ -274,6 +275,10 @@ public final class NodeMain implements AutoCloseable {
   private Store open(Path directory, Settings settings, NodeMemory memory, boolean acceptLogDamage,
       Clock clock)
       throws StartException {
+    String trouble = RocksLibrary.trouble();
+    if (trouble != null) {
+      throw new StartException(ExitCode.FAILED, trouble);
+    }
     StoreOptions options = StoreOptions.DEFAULT.withMemory(memory.dataBytes(), memory.heapBytes(),
         memory.lentBytes());
     LogOptions log = new LogOptions(settings.get(NodeSettings.FSYNC), LogOptions.DEFAULT.segmentBytes(),

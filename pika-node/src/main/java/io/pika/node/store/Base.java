@@ -134,7 +134,7 @@ final class Base implements AutoCloseable {
   };
 
   static {
-    RocksLibrary.load();
+    RocksLibrary.require();
   }
 
   private final List<AutoCloseable> natives = new ArrayList<>();
