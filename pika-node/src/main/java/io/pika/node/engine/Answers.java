@@ -74,6 +74,11 @@ final class Answers {
     });
   }
 
+  /** Whether streaks that have just run may be answered at once. */
+  boolean areSafe(long position, long lease) {
+    return store.log().isSafe(position) && leadership.holds(lease);
+  }
+
   /** See {@link StreakExecutor#whenSafe}. No follower needs to have what a streak did. */
   void whenSafe(Streak streak, Consumer<Reply.@Nullable Err> then) {
     store.log().whenSafe(streak.position, failure -> {

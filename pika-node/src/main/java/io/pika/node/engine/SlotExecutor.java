@@ -456,7 +456,7 @@ public final class SlotExecutor {
     for (SlotTask task : tasks) {
       stripes.add(stripe(task));
     }
-    return stripes.ascending();
+    return stripes.takeAscending();
   }
 
   private int stripe(SlotTask task) {

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands on strings that one client has sent in a row, and what has come of them: see {@link StreakExecutor}. */
 public final class Streak {
+  private static final int[] NO_NUMBERS = {};
+  private static final Command[] NO_COMMANDS = {};
+
   private final int table;
   final int protocol;
   ByteBuf replies;
@@ -21,13 +24,14 @@ public final class Streak {
   final @Nullable Waiter waiter;
   boolean waits;
 
-  int[] slots = {};
-  Command[] commands = {};
-  int[] replyEnds = {};
+  int[] slots = NO_NUMBERS;
+  Command[] commands = NO_COMMANDS;
+  int[] replyEnds = NO_NUMBERS;
   int requestBytes;
   /** Of the log: what the replies wait for. */
   long position;
   long lease;
+  boolean isSafe;
 
   /** Whose streak it is; runs what it is given on the event loop, later. */
   public interface Waiter extends Executor {
@@ -59,6 +63,11 @@ public final class Streak {
     return waits;
   }
 
+  /** Whether its replies may be sent as they are, without {@link StreakExecutor#whenSafe}. */
+  public boolean isSafe() {
+    return isSafe;
+  }
+
   /** Whether all have run that were read for it. */
   public boolean isWhole() { return to - from == read; }
 
@@ -72,7 +81,7 @@ public final class Streak {
     return requestBytes;
   }
 
-  /** Encoded, if any command has run; the caller's then. Not to be sent before {@link StreakExecutor#whenSafe} says so. */
+  /** Encoded, if any command has run; the caller's then. Not to be sent before they are safe. */
   public ByteBuf replies() {
     return replies;
   }

@@ -46,6 +46,7 @@ public final class StreakExecutor {
   private final Leadership leadership;
   private final StreakRequests requests = new StreakRequests();
   private final Overwritten overwritten = new Overwritten();
+  private final StripeSet wanted = new StripeSet();
   private final int[] slots = new int[StreakRequests.MOST];
   private final long[] epochs = new long[StreakRequests.MOST];
   /** In the first row of a request. */
@@ -149,13 +150,12 @@ public final class StreakExecutor {
   }
 
   private boolean lockAndRun() {
-    StripeSet wanted = new StripeSet();
     for (Streak streak : streaks) {
       for (int i = streak.from; i < streak.to; i++) {
         wanted.add(store.locks().stripe(streak.table(), slots[i]));
       }
     }
-    int[] stripes = wanted.ascending();
+    int[] stripes = wanted.takeAscending();
     boolean mayWrite = general.room().isThere();
     if (general.gates().lock(stripes) != Gates.OPEN) {
       return false;
@@ -184,7 +184,9 @@ public final class StreakExecutor {
       streaks.forEach(streak -> run(streak, commands));
       long position = batch.commit();
       done = true;
+      boolean isSafe = general.answers().areSafe(position, lease);
       for (Streak streak : streaks) {
+        streak.isSafe = isSafe;
         streak.position = position;
         streak.lease = lease;
       }

@@ -10,8 +10,8 @@ final class StripeSet {
     bits[stripe / Long.SIZE] |= 1L << stripe;
   }
 
-  /** Each once. */
-  int[] ascending() {
+  /** Each once. It is empty then. */
+  int[] takeAscending() {
     int count = 0;
     for (long word : bits) {
       count += Long.bitCount(word);
@@ -22,6 +22,7 @@ final class StripeSet {
       for (long rest = bits[i]; rest != 0; rest &= rest - 1) {
         stripes[next++] = i * Long.SIZE + Long.numberOfTrailingZeros(rest);
       }
+      bits[i] = 0;
     }
     return stripes;
   }

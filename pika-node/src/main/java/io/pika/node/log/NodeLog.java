@@ -234,9 +234,9 @@ public final class NodeLog implements AutoCloseable {
     return synced.get();
   }
 
-  /** Up to here a write may be answered: what is synced with {@code always}, otherwise what is written. */
-  private long safePosition() {
-    return mode == FsyncMode.ALWAYS ? synced.get() : end;
+  /** Whether a write up to there may be answered: it is synced with {@code always}, otherwise written. */
+  public boolean isSafe(long position) {
+    return position <= (mode == FsyncMode.ALWAYS ? synced.get() : end);
   }
 
   public FsyncMode fsync() {
@@ -251,7 +251,7 @@ public final class NodeLog implements AutoCloseable {
 
   /** Calls back at once, on this thread, if the position is safe; otherwise on the log's thread when it is. */
   public void whenSafe(long position, SafeCallback then) {
-    if (position <= safePosition()) {
+    if (isSafe(position)) {
       then.settled(null);
       return;
     }

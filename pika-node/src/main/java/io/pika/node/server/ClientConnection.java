@@ -47,7 +47,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private final ReplyQueue replies;
   private final OutputWatch outputWatch;
   private final MessageQueue messages = new MessageQueue();
-  private final ClientInput input = new ClientInput();
+  private final ClientInput input;
   private final ClientStreaks streaks;
   private final CommandBatch batch;
   private final Tally tally;
@@ -67,16 +67,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private boolean inputEnded;
   /** No more requests are taken; the connection closes when those that were have been answered. */
   private boolean ending;
-  /** What this connection has counted in the node's {@link InputBudget}. */
-  private long accounted;
   /** Bytes of requests that were dispatched and are not answered. */
   private long pendingBytes;
   /** Requests that were dispatched and are not answered, but for PUBLISH: those may follow each other. */
   private int unansweredCommands;
-  private volatile long lastActiveNanos;
-  /** Also read by other threads, who may see an older one. */
+  /** These two are also read by other threads, who may see older ones. */
+  private long lastActiveNanos;
   private String lastCommand = "NULL";
-  private volatile long inputBytes;
+  /** {@link Turns} has it among those whose turn is about to end. */
+  boolean isReady;
 
   ClientConnection(ServerContext server, Channel channel, CommandBatch batch, Topology topology) {
     this.server = server;
@@ -87,9 +86,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     this.session = new Session(Addresses.isLoopback(channel.remoteAddress()));
     this.replies = new ReplyQueue(channel, session, this);
     this.outputWatch = new OutputWatch(server, this, replies::isFetchHeldUp);
+    this.input = new ClientInput(server.inputBudget());
     this.streaks = new ClientStreaks(server, this, input);
     this.batch = batch;
-    this.tally = new Tally(server.statistics(), server.nanoTime());
+    this.tally = server.newTally();
     batch.serve(replies::newestRequest, this::back);
     this.topology = topology;
   }
@@ -129,7 +129,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     } else {
       process();
     }
-    account();
+    // What streaks take is mostly gone when the turn ends.
+    if (!streaks.isDue() || !input.isSmall()) {
+      account();
+    }
   }
 
   @Override
@@ -262,8 +265,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private void process() {
     stopped = true;
     streaks.giveUp();
-    input.limits(
-        server.dispatcher().admits(session) ? server.limits().request() : RequestLimits.UNAUTHENTICATED);
+    if (input.unread().isReadable()) {
+      input.limits(
+          server.dispatcher().admits(session) ? server.limits().request() : RequestLimits.UNAUTHENTICATED);
+    }
     Dispatcher.Next next = Dispatcher.Next.GO_ON;
     try {
       while (!ending && mayGoOn() && !batch.isHeldUp()) {
@@ -460,10 +465,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     if (!channel.isOpen()) {
       return;
     }
-    long now = input.size() + pendingBytes + session.channels().bytes() + session.transactionBytes();
-    inputBytes = now;
-    boolean fits = server.inputBudget().change(accounted, now);
-    accounted = now;
+    boolean fits = input.account(pendingBytes + session.channels().bytes() + session.transactionBytes());
+    long now = input.accounted();
     if (!ending && (!fits || now > server.limits().queryBufferBytes())) {
       LOG.warn("disconnecting client {}: {} bytes of requests, {}", address(), now,
           fits ? "more than client-query-buffer-limit" : "with maxmemory-clients reached");
@@ -512,10 +515,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     messages.close();
     batch.discard();
     Subscribing.leave(server.subscriptions(), this);
-    input.drop();
+    input.close();
     replies.close();
-    server.inputBudget().change(accounted, 0);
-    accounted = 0;
   }
 
   @Override
@@ -576,7 +577,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   /** Bytes of requests, read and not answered. */
   long inputBytes() {
-    return inputBytes;
+    return input.accounted();
   }
 
   /** Bytes of replies and messages that the client has not taken. */

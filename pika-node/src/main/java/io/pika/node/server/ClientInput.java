@@ -19,6 +19,13 @@ final class ClientInput {
   private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
   /** A request that was read and cannot be dispatched yet. */
   private @Nullable Request held;
+  private final InputBudget budget;
+  /** What is counted there. Read by any thread. */
+  private volatile long accounted;
+
+  ClientInput(InputBudget budget) {
+    this.budget = budget;
+  }
 
   /** @throws OutOfMemoryError Netty's own bound of memory outside the heap is reached */
   void add(ByteBufAllocator allocator, ByteBuf read) {
@@ -58,9 +65,40 @@ final class ClientInput {
     return bytes.retainedSlice(from, length);
   }
 
-  /** Of memory that it takes. */
-  long size() {
-    return bytes.readableBytes() > SMALL ? bytes.capacity() : bytes.readableBytes();
+  /** All that is unread is whole requests, which have been run past the parser. */
+  void takeAll() {
+    parser.skip(bytes, bytes.readableBytes());
+    drop();
+  }
+
+  /** Whether it is so little that every client may hold it. */
+  boolean isSmall() {
+    return bytes.readableBytes() <= InputBudget.ALWAYS_BYTES;
+  }
+
+  /**
+   * Counts it in the node's budget. False: see {@link InputBudget#change}.
+   *
+   * @param others bytes of the client's requests that are kept elsewhere
+   */
+  boolean account(long others) {
+    long before = accounted;
+    long now = others + (bytes.readableBytes() > SMALL ? bytes.capacity() : bytes.readableBytes());
+    if (now == before) {
+      return true;
+    }
+    accounted = now;
+    return budget.change(before, now);
+  }
+
+  long accounted() {
+    return accounted;
+  }
+
+  /** The client is gone. */
+  void close() {
+    drop();
+    account(0);
   }
 
   void drop() {

@@ -8,7 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ServerSocketChannel;
-import io.netty.util.concurrent.Future;
+import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Probes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,12 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The listening sockets for clients. Stopping is in order: no new clients, what is under way is answered, then all close. */
 final class ClientServer {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
   /** Bytes of replies in a socket's queue at which the connection is not read any more, and is read again. */
   private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
   private static final long SWEEP_MS = 1_000;
@@ -32,6 +29,7 @@ final class ClientServer {
   private final EventLoopGroup loops;
   private final ServerContext context;
   private final List<Channel> listeners = new ArrayList<>();
+  private volatile boolean stopped;
 
   ClientServer(EventLoopGroup loops, ServerContext context) {
     this.loops = loops;
@@ -77,15 +75,18 @@ final class ClientServer {
     }
   }
 
-  /** Starts looking after idle and slow clients, once a second. @param also done then; must not block */
-  void startSweeping(Runnable also) {
-    Future<?> sweeping = loops.next().scheduleAtFixedRate(() -> {
-      sweep();
-      also.run();
-    }, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
-    sweeping.addListener(ended -> {
-      if (!ended.isCancelled() && ended.cause() != null) {
-        LOG.error("idle and slow clients are no longer looked after", ended.cause());
+  /**
+   * Looks after idle and slow clients once a second, until the stop. Not on an event loop: one that has anything to do later sets a timer of the
+   * kernel's whenever it sleeps, which is a twentieth of what a request costs.
+   *
+   * @param also done then; must not block
+   */
+  void keepSweeping(PeerTimer timer, Runnable also) {
+    timer.after(SWEEP_MS, () -> {
+      if (!stopped) {
+        keepSweeping(timer, also);
+        sweep();
+        also.run();
       }
     });
   }
@@ -106,6 +107,7 @@ final class ClientServer {
 
   /** Returns when no client is connected, or after the time; then the rest is cut. */
   void stop(Duration patience) throws InterruptedException {
+    stopped = true;
     for (Channel listener : listeners) {
       listener.close().await(1, TimeUnit.SECONDS);
     }

@@ -17,12 +17,13 @@ import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.routing.SplitStreak;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One connection's streaks, see {@link StreakExecutor}. What has been read is left lying until the turn ends; then streaks are taken from its
- * front, and the rest is dispatched. A streak has one place in the order of replies. While one is at other nodes or waits for the disk, nothing is dispatched.
+ * front, and the rest is dispatched. A streak has one place in the order of replies, unless it is answered at once. While one is at other nodes or waits for the disk, nothing is dispatched.
  * On the connection's event loop, but for {@link #answer}.
  */
 final class ClientStreaks implements Streak.Waiter {
@@ -36,6 +37,7 @@ final class ClientStreaks implements Streak.Waiter {
   private final ServerContext server;
   private final ClientConnection connection;
   private final ClientInput input;
+  private final IntFunction<ByteBuf> buffers = this::buffer;
   private boolean isDue;
   private boolean isAway;
   /** The next one has waited for the disk, and does not again. */
@@ -91,7 +93,7 @@ final class ClientStreaks implements Streak.Waiter {
       return false;
     }
     session.routesBy(table.slots());
-    running = loop.executor().add(table, session.protocol(), input.unread(), this::buffer,
+    running = loop.executor().add(table, session.protocol(), input.unread(), buffers,
         hasWaited ? null : this);
     if (running == null && !session.readsCopies() && table.acks().equals(Acks.NONE)) {
       sendAway(table, loop);
@@ -135,7 +137,7 @@ final class ClientStreaks implements Streak.Waiter {
   }
 
   /** Returns whether another one may follow. */
-  boolean end(StreakExecutor executor) {
+  boolean end(LoopStreaks loop) {
     Streak streak = running;
     running = null;
     isAway = streak != null && streak.waits();
@@ -147,10 +149,26 @@ final class ClientStreaks implements Streak.Waiter {
     requestBytes = streak.requestBytes() / streak.size();
     replyBytes = Math.ceilDiv(streak.replies().readableBytes(), streak.size());
     connection.ran(streak.commands()[streak.size() - 1], null);
+    if (answersAtOnce(streak, loop.tally())) {
+      return false;
+    }
     ByteBuf requests = input.take(streak.requestBytes());
     PendingReply place = connection.expectReply(ALL);
-    executor.whenSafe(streak, instead -> answer(streak, requests, place, instead));
+    loop.executor().whenSafe(streak, instead -> answer(streak, requests, place, instead));
     return streak.isWhole() && StreakRequests.mayBegin(input.unread());
+  }
+
+  /** Mostly it is all that the client has sent, and nothing is left to wait for or to note. */
+  private boolean answersAtOnce(Streak streak, Tally tally) {
+    long micros = tally.micros(connection.lastActiveNanos());
+    if (!streak.isSafe() || streak.requestBytes() < input.unread().readableBytes()
+        || !connection.replies().isEmpty() || server.isSlow(micros)) {
+      return false;
+    }
+    tally.ran(streak.table(), streak.commands(), micros);
+    input.takeAll();
+    connection.replies().writeAtOnce(streak.replies());
+    return true;
   }
 
   /** Any thread. */
@@ -171,14 +189,10 @@ final class ClientStreaks implements Streak.Waiter {
   }
 
   private void count(Command[] commands, ByteBuf requests, PendingReply place) {
-    long micros = Math.max(0, (server.nanoTime().getAsLong() - place.startedNanos()) / 1000);
-    for (int first = 0, end = 1; end <= commands.length; end++) {
-      if (end == commands.length || commands[end] != commands[first]) {
-        server.statistics().ran(place.table(), commands[first], end - first, micros);
-        first = end;
-      }
-    }
-    server.statistics().commandsInStreaks.add(commands.length);
+    Tally tally = server.newTally();
+    long micros = tally.micros(place.startedNanos());
+    tally.ran(place.table(), commands, micros);
+    tally.end();
     while (server.isSlow(micros) && requests.isReadable()) {
       Request request = parse(requests);
       server.noteSlow(connection, place.table(), request, micros);

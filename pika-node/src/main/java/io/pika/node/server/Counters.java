@@ -34,10 +34,10 @@ final class Counters {
       this.latency = latency;
     }
 
-    private void ran(int times, long tookMicros) {
+    private void ran(int times, long allMicros) {
       calls.add(times);
-      micros.add(times * tookMicros);
-      latency.add(times, tookMicros);
+      micros.add(allMicros);
+      latency.add(Latency.bucket(allMicros / times), times);
     }
   }
 
@@ -62,9 +62,9 @@ final class Counters {
     static final Known NONE = new Known(List.of(), new EnumMap<>(Command.class));
   }
 
-  /** A command that ran so many times, and each time took so long. */
-  void ran(Command command, int times, long tookMicros) {
-    of(command).ran(times, tookMicros);
+  /** See {@link Statistics#ran}. */
+  void ran(Command command, int times, long allMicros) {
+    of(command).ran(times, allMicros);
   }
 
   void failed(Command command) {

@@ -13,8 +13,8 @@ final class LatencyCounts {
     }
   }
 
-  void add(int times, long tookMicros) {
-    buckets[Latency.bucket(tookMicros)].add(times);
+  void add(int bucket, int times) {
+    buckets[bucket].add(times);
   }
 
   long[] sums() {

@@ -10,13 +10,20 @@ final class LoopStreaks {
   private final StreakExecutor executor;
   private final ForwardedStreaks forwarded;
   private final Supplier<StreakRouter> routers;
+  /** Of those that are answered as soon as they have run. */
+  private final Tally tally;
   /** Null: all keys were led here so far. */
   private @Nullable StreakRouter router;
 
-  LoopStreaks(StreakExecutor executor, Supplier<StreakRouter> routers) {
+  LoopStreaks(StreakExecutor executor, Supplier<StreakRouter> routers, Tally tally) {
     this.executor = executor;
     this.forwarded = new ForwardedStreaks(executor);
     this.routers = routers;
+    this.tally = tally;
+  }
+
+  Tally tally() {
+    return tally;
   }
 
   StreakExecutor executor() {

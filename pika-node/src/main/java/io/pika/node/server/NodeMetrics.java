@@ -1,8 +1,8 @@
 package io.pika.node.server;
 
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -11,15 +11,17 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 /** What {@code /metrics} shows. Values are read when they are asked for; nothing is kept here. */
 final class NodeMetrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final JvmGcMetrics garbage = new JvmGcMetrics();
   /** The registry itself refers to what it counts only weakly. */
   private final List<DoubleSupplier> kept = new ArrayList<>();
 
@@ -30,7 +32,14 @@ final class NodeMetrics implements AutoCloseable {
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
-    garbage.bindTo(registry);
+    ManagementFactory.getGarbageCollectorMXBeans().forEach(this::pauses);
+  }
+
+  /** Not Micrometer's JvmGcMetrics: the JVM tells that of each pause, which keeps a core for a quarter as long again. */
+  private void pauses(GarbageCollectorMXBean collector) {
+    FunctionTimer.builder("jvm.gc.pause", collector, GarbageCollectorMXBean::getCollectionCount,
+        GarbageCollectorMXBean::getCollectionTime, TimeUnit.MILLISECONDS).tag("gc", collector.getName())
+        .description("Pauses of the garbage collector").register(registry);
   }
 
   /** A number that goes up and down. */
@@ -68,7 +77,6 @@ final class NodeMetrics implements AutoCloseable {
 
   @Override
   public void close() {
-    garbage.close();
     registry.close();
   }
 }

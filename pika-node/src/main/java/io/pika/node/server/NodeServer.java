@@ -154,8 +154,8 @@ public final class NodeServer implements AutoCloseable {
         new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
         parts.upstream, parts.timer, parts.random, routerOptions(settings));
     this.streaks = ThreadLocal
-        .withInitial(
-            () -> new LoopStreaks(new StreakExecutor(parts.self, parts.executor), router::streakRouter));
+        .withInitial(() -> new LoopStreaks(new StreakExecutor(parts.self, parts.executor),
+            router::streakRouter, new Tally(statistics, parts.nanoTime)));
     this.keyCounts = new KeyCounts(this::count, parts.timer);
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock);
     InputBudget budget = new InputBudget(inputLimit(settings));
@@ -375,7 +375,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   public void start() {
-    clients.startSweeping(this::closeUnreadSnapshots);
+    clients.keepSweeping(parts.timer, this::closeUnreadSnapshots);
   }
 
   /** Whoever reads for a client gives up by then; this is for those that are lost. */

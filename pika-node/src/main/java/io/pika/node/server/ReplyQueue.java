@@ -60,6 +60,8 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private boolean inTurn;
   private boolean closeAfterLast;
   private boolean closed;
+  /** Replies have been written that the channel keeps until it is flushed. */
+  private boolean isFlushDue;
   private @Nullable ByteBuf out;
   /** The first of the replies, on its way in pieces; null: it is not. */
   private @Nullable LongReplyFetch fetch;
@@ -121,6 +123,16 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   void endTurn() {
     inTurn = false;
     drain();
+  }
+
+  /** Takes over replies that need no place in the order, for none is expected. Within a turn, with whose end they leave. */
+  void writeAtOnce(ByteBuf encoded) {
+    if (closed) {
+      encoded.release();
+    } else {
+      isFlushDue = true;
+      channel.write(encoded, channel.voidPromise());
+    }
   }
 
   /** Nothing is added any more; the connection closes when the last reply has left. */
@@ -206,7 +218,8 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   }
 
   private void drainReady() {
-    boolean written = false;
+    boolean written = isFlushDue;
+    isFlushDue = false;
     settled = 0;
     for (PendingReply first = pending.peek(); first != null; first = pending.peek()) {
       Reply reply = first.reply();

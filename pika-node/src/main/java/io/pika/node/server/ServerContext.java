@@ -61,10 +61,18 @@ final class ServerContext {
     if (command == null) {
       return;
     }
-    long micros = tally.ran(pending, command, code != null);
+    long micros = tally.micros(pending.startedNanos());
+    tally.ran(pending.table(), command, micros);
+    if (code != null) {
+      statistics.failed(pending.table(), command);
+    }
     if (isSlow(micros) && !command.has(Flag.BLOCKING) && !mayHoldAPassword(command)) {
       noteSlow(connection, pending.table(), pending.request(), micros);
     }
+  }
+
+  Tally newTally() {
+    return new Tally(statistics, nanoTime);
   }
 
   boolean isSlow(long micros) {

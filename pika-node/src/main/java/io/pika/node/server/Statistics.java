@@ -36,10 +36,10 @@ final class Statistics {
         : tables.computeIfAbsent(table, any -> new Counters(Counters.Of.TABLE));
   }
 
-  /** A command that ran so many times, and each time took so long. */
-  void ran(int table, Command command, int times, long tookMicros) {
-    node.ran(command, times, tookMicros);
-    of(table).ran(command, times, tookMicros);
+  /** A command that ran so many times and took so long in all; the times are of one bucket of {@link io.pika.core.model.Latency}. */
+  void ran(int table, Command command, int times, long allMicros) {
+    node.ran(command, times, allMicros);
+    of(table).ran(command, times, allMicros);
   }
 
   /** One of those that ran has ended in an error. */

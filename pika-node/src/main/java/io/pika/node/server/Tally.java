@@ -1,12 +1,13 @@
 package io.pika.node.server;
 
+import io.pika.core.model.Latency;
 import io.pika.proxy.protocol.Command;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands whose replies leave together. Those that are alike, as most of a pipeline are, came together, so they took
- * equally long: they are counted in one go, and the clock is read once. A hot path. For one event loop.
+ * The commands whose replies leave together. Those that are alike and took about as long, as most of a pipeline do and often those of several clients,
+ * are counted in one go, and the clock is read once. A hot path. For one thread.
  */
 final class Tally {
   private final Statistics statistics;
@@ -17,48 +18,69 @@ final class Tally {
   /** Of those that are not counted yet; null: there are none. */
   private @Nullable Command command;
   private int table;
-  private long startedNanos;
+  private int bucket;
   private int times;
+  private long allMicros;
+  private int inStreaks;
 
   Tally(Statistics statistics, LongSupplier nanoTime) {
     this.statistics = statistics;
     this.nanoTime = nanoTime;
   }
 
-  /** Counts a command whose reply leaves. Returns how many microseconds it took. */
-  long ran(PendingReply pending, Command ran, boolean error) {
+  /** How long a command has taken that was read then. */
+  long micros(long startedNanos) {
     if (!begun) {
       begun = true;
       nowNanos = nanoTime.getAsLong();
     }
-    if (command != ran || table != pending.table() || startedNanos != pending.startedNanos()) {
-      count();
-      command = ran;
-      table = pending.table();
-      startedNanos = pending.startedNanos();
-    }
-    times++;
-    if (error) {
-      statistics.failed(table, ran);
-    }
-    return micros();
+    return Math.max(0, (nowNanos - startedNanos) / 1000);
   }
 
-  private long micros() {
-    return Math.max(0, (nowNanos - startedNanos) / 1000);
+  /** Counts a command whose reply leaves. */
+  void ran(int inTable, Command ran, long micros) {
+    ran(inTable, ran, 1, micros);
+  }
+
+  /** The same for those of a streak, of which each took so long. */
+  void ran(int inTable, Command[] streak, long micros) {
+    for (int first = 0, end = 1; end <= streak.length; end++) {
+      if (end == streak.length || streak[end] != streak[first]) {
+        ran(inTable, streak[first], end - first, micros);
+        first = end;
+      }
+    }
+    inStreaks += streak.length;
+  }
+
+  private void ran(int inTable, Command ran, int more, long micros) {
+    int its = Latency.bucket(micros);
+    if (command != ran || table != inTable || bucket != its) {
+      count();
+      command = ran;
+      table = inTable;
+      bucket = its;
+    }
+    times += more;
+    allMicros += more * micros;
   }
 
   /** No more leave for now. */
   void end() {
     count();
+    if (inStreaks > 0) {
+      statistics.commandsInStreaks.add(inStreaks);
+    }
+    inStreaks = 0;
     begun = false;
   }
 
   private void count() {
     if (command != null) {
-      statistics.ran(table, command, times, micros());
+      statistics.ran(table, command, times, allMicros);
     }
     command = null;
     times = 0;
+    allMicros = 0;
   }
 }

@@ -5,9 +5,7 @@ import io.pika.node.engine.SlotTask;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -43,7 +41,7 @@ final class Turns {
   /** What one loop has read. */
   private final class Loop {
     private final Executor loop;
-    private Set<ClientConnection> ready = new LinkedHashSet<>();
+    private List<ClientConnection> ready = new ArrayList<>();
     /** Of those that are ready. */
     private int commands;
     /** Their turns end when the loop comes past all sockets. */
@@ -54,7 +52,9 @@ final class Turns {
     }
 
     void add(ClientConnection connection) {
-      if (ready.add(connection)) {
+      if (!connection.isReady) {
+        connection.isReady = true;
+        ready.add(connection);
         commands += connection.batch().size() + connection.streaks().commands();
       }
       if (commands >= MOST_TOGETHER) {
@@ -80,8 +80,9 @@ final class Turns {
 
     private void end() {
       commands = 0;
-      Set<ClientConnection> turn = ready;
-      ready = new LinkedHashSet<>();
+      List<ClientConnection> turn = ready;
+      ready = new ArrayList<>(turn.size());
+      turn.forEach(connection -> connection.isReady = false);
       try {
         runStreaks(turn);
         turn.forEach(connection -> guarded(connection, ClientConnection::afterStreaks));
@@ -96,8 +97,8 @@ final class Turns {
       turn.forEach(connection -> guarded(connection, ClientConnection::endTurn));
     }
 
-    private void runStreaks(Set<ClientConnection> turn) {
-      Deque<ClientConnection> due = new ArrayDeque<>();
+    private void runStreaks(List<ClientConnection> turn) {
+      Deque<ClientConnection> due = new ArrayDeque<>(turn.size());
       for (ClientConnection connection : turn) {
         if (connection.streaks().isDue()) {
           due.add(connection);
@@ -111,22 +112,23 @@ final class Turns {
 
   /** As many as there is room for. Who has more comes behind the others. */
   private static void runSome(Deque<ClientConnection> due, LoopStreaks streaks) {
-    List<ClientConnection> added = new ArrayList<>();
+    List<ClientConnection> added = new ArrayList<>(due.size());
+    Consumer<ClientConnection> add = client -> {
+      if (client.streaks().add(streaks)) {
+        added.add(client);
+      }
+    };
+    Consumer<ClientConnection> end = client -> {
+      if (client.streaks().end(streaks)) {
+        due.add(client);
+      }
+    };
     while (!due.isEmpty() && streaks.executor().hasRoom()) {
-      guarded(due.remove(), client -> {
-        if (client.streaks().add(streaks)) {
-          added.add(client);
-        }
-      });
+      guarded(due.remove(), add);
     }
     streaks.run();
-    for (ClientConnection each : added) {
-      guarded(each, client -> {
-        if (client.streaks().end(streaks.executor())) {
-          due.add(client);
-        }
-      });
-    }
+    added.forEach(client -> guarded(client, end));
+    streaks.tally().end();
   }
 
   private static void failed(ClientConnection connection, Throwable why) {
@@ -141,7 +143,7 @@ final class Turns {
     }
   }
 
-  private void runTogether(Set<ClientConnection> turn) {
+  private void runTogether(List<ClientConnection> turn) {
     List<CommandBatch> batches = new ArrayList<>();
     List<SlotTask> tasks = new ArrayList<>();
     long bytes = 0;

@@ -15,12 +15,12 @@ final class LoadMeterTest {
 
   @Test
   void itTellsWhatWasDoneSinceTheLastTime() {
-    statistics.ran(1, Command.GET, 5, 20);
+    statistics.ran(1, Command.GET, 5, 100);
     nanos.addAndGet(1_000_000_000);
     Load first = meter.next();
     assertThat(first.getIntervalMs()).isEqualTo(1000);
     assertThat(first.getLatencyList()).containsExactly(0L, 5L);
-    statistics.ran(1, Command.GET, 2, 5);
+    statistics.ran(1, Command.GET, 2, 10);
     statistics.ran(2, Command.SET, 1, 5);
     nanos.addAndGet(500_000_000);
     Load second = meter.next();
@@ -34,7 +34,7 @@ final class LoadMeterTest {
   @Test
   void ofTenThousandTablesItTellsOfTheBusiestOnly() {
     for (int table = 1; table <= 10_000; table++) {
-      statistics.ran(table, Command.GET, table, 20);
+      statistics.ran(table, Command.GET, table, 20L * table);
     }
     Load load = meter.next();
     assertThat(load.getTablesCount()).isEqualTo(100);

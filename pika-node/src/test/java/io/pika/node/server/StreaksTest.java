@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,34 @@ class StreaksTest {
     assertThat(admin.call("INFO", "commandstats").text()).contains("cmdstat_incr:calls=2,",
         "cmdstat_set:calls=1,");
     assertThat(admin.call("CLIENT", "LIST").text()).contains("cmd=incr");
+  }
+
+  @Test
+  void thoseThatAreAnsweredAtOnceAreCountedTooAndLeaveNothingInTheBudget() throws Exception {
+    node.close();
+    node = new ServedNode(directory, FsyncMode.EVERYSEC);
+    RespConnection admin = node.connect();
+    admin.call("CONFIG", "SET", "slowlog-log-slower-than", "-1");
+    RespConnection client = node.connect();
+    for (int i = 1; i <= 100; i++) {
+      assertThat(client.call("INCR", "k").number()).isEqualTo(i);
+      assertThat(inStreaks()).as("before the client has its reply").isEqualTo(i);
+    }
+    assertThat(admin.call("INFO", "commandstats").text()).contains("cmdstat_incr:calls=100,");
+    assertThat(admin.call("CLIENT", "LIST").text().lines().filter(line -> line.contains("cmd=incr")))
+        .singleElement().asString().contains(" qbuf=0 ");
+  }
+
+  @Test
+  void oneThatNeedNotWaitDoesNotOvertakeOneThatDoes() throws IOException {
+    RespConnection client = node.connect();
+    client.call("SET", "other", "safe");
+    int pairs = 2_000;
+    send(client, request("INCR", "k").repeat(pairs) + request("GET", "other").repeat(pairs));
+    client.shutdownOutput();
+    assertThat(new String(client.readToEnd(), StandardCharsets.ISO_8859_1)).isEqualTo(
+        IntStream.rangeClosed(1, pairs).mapToObj(i -> ":" + i + "\r\n").collect(Collectors.joining())
+            + "$4\r\nsafe\r\n".repeat(pairs));
   }
 
   @Test

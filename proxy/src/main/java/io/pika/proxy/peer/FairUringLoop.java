@@ -22,10 +22,13 @@ import java.util.concurrent.ThreadFactory;
 final class FairUringLoop extends SingleThreadIoEventLoop {
   /** Long enough for a batch of commands, or of requests to a peer, to come together. */
   private static final long TURN_NANOS = 100_000;
+  /** The clock costs a third of what the least event does. */
+  private static final int EVENTS_BETWEEN_LOOKS = 4;
 
   /** False: the loop has had no event since it ran its tasks by itself, and may have slept. */
   private boolean inTurn;
   private long turnEndsNanos;
+  private int events;
 
   private FairUringLoop(IoEventLoopGroup parent, Executor thread, IoHandlerFactory uring) {
     super(parent, thread, loop -> new ForwardingIoHandler(uring.newHandler(loop)) {
@@ -52,6 +55,9 @@ final class FairUringLoop extends SingleThreadIoEventLoop {
   }
 
   private void afterEvent() {
+    if (inTurn && ++events % EVENTS_BETWEEN_LOOKS != 0) {
+      return;
+    }
     long now = System.nanoTime();
     if (!inTurn) {
       inTurn = true;

@@ -68,17 +68,20 @@ public final class StreakRequests {
 
   /** Whether what is at the reader index begins as one of these requests does. */
   public static boolean mayBegin(ByteBuf in) {
-    byte[] first = new byte[SLACK_BYTES];
-    in.getBytes(in.readerIndex(), first, 0, Math.min(first.length, in.readableBytes()));
-    int words = ShortLines.number(ShortLines.word(first, 0), '*');
-    int form = words == ShortLines.NONE ? NONE : form(first, ShortLines.bytes(words));
+    int words = ShortLines.number(word(in, 0), '*');
+    int at = ShortLines.bytes(words);
+    int form = words == ShortLines.NONE ? NONE : form(word(in, at), word(in, at + ShortLines.bytes(1)));
     return form != NONE && FORMS[form].keys(words) > 0;
   }
 
-  /** Of the name that is the argument there. */
-  private static int form(byte[] bytes, int at) {
-    int letters = ShortLines.number(ShortLines.word(bytes, at), '$');
-    long name = ShortLines.word(bytes, at + ShortLines.bytes(1));
+  /** So far behind the reader index; 0: it is not all there. None of these requests is that short. */
+  private static long word(ByteBuf in, int at) {
+    return at + Long.BYTES <= in.readableBytes() ? in.getLongLE(in.readerIndex() + at) : 0;
+  }
+
+  /** Of the argument that begins with this line and goes on with this name. */
+  private static int form(long line, long name) {
+    int letters = ShortLines.number(line, '$');
     for (int i = 0; i < FORMS.length; i++) {
       Form form = FORMS[i];
       if (letters == form.letters && (name & form.mask) == form.name) {
@@ -105,7 +108,9 @@ public final class StreakRequests {
     int at = from(size);
     int words = ShortLines.number(ShortLines.word(bytes, at), '*');
     at += ShortLines.bytes(words);
-    int number = words == ShortLines.NONE ? NONE : form(bytes, at);
+    int number = words == ShortLines.NONE
+        ? NONE
+        : form(ShortLines.word(bytes, at), ShortLines.word(bytes, at + ShortLines.bytes(1)));
     int keys = number == NONE ? 0 : FORMS[number].keys(words);
     if (keys <= 0 || size + keys > MOST) {
       return false;

@@ -52,6 +52,16 @@ class StreakRequestsTest {
   }
 
   @Test
+  void theShortestRequestMayBeginOneAndNoPartOfItIsReadPastItsEnd() {
+    String whole = request("GET", "");
+    for (int length = 0; length < 2 * Long.BYTES; length++) {
+      assertThat(StreakRequests.mayBegin(buffer(whole.substring(0, length)))).isFalse();
+    }
+    assertThat(StreakRequests.mayBegin(buffer("PING\r\n" + whole).skipBytes(6))).isTrue();
+    assertThat(StreakRequests.mayBegin(buffer(request("DEL", "key")))).isFalse();
+  }
+
+  @Test
   void whatAnEarlierClientHasLeftCompletesNoRequest() {
     String whole = request("SET", "key", "value");
     for (int length = 0; length < whole.length(); length++) {

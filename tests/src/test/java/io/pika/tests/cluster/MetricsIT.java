@@ -66,6 +66,11 @@ class MetricsIT {
     }
   }
 
+  @Test
+  void aNodeTellsOfItsCollectorsPauses() {
+    assertThat(ofNode).contains("jvm_gc_pause_seconds_count{gc=", "jvm_gc_pause_seconds_sum{gc=");
+  }
+
   private static Set<String> names(String metrics) {
     Set<String> names = new TreeSet<>();
     for (Matcher each = TYPE.matcher(metrics); each.find();) {
