@@ -63,7 +63,7 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
   /** For the C library. What the user's environment says goes first. */
   static Map<String, String> environment(Member member, ClusterDir dir) {
     return switch (member) {
-      case Member.Manager() -> NodeMemory.FEW_ARENAS;
+      case Member.Manager() -> NodeMemory.THRIFTY_MALLOC;
       case Member.Node node -> NodeMemory.planned(memoryBytes(node, dir)).environment();
     };
   }

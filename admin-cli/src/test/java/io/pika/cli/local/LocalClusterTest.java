@@ -185,10 +185,13 @@ class LocalClusterTest {
   void nativeMemoryHasHugePagesUnlessTheNodeIsSmall() throws Exception {
     prepare();
     Member.Node node = new Member.Node(2);
-    assertThat(Programs.environment(node, dir)).containsOnlyKeys("MALLOC_ARENA_MAX", "GLIBC_TUNABLES");
+    assertThat(Programs.environment(node, dir)).containsOnlyKeys("MALLOC_ARENA_MAX", "MALLOC_MMAP_THRESHOLD_",
+        "GLIBC_TUNABLES");
     Files.writeString(dir.settings(node), "memory: 1023mb\n");
-    assertThat(Programs.environment(node, dir)).containsOnlyKeys("MALLOC_ARENA_MAX");
-    assertThat(Programs.environment(new Member.Manager(), dir)).containsOnlyKeys("MALLOC_ARENA_MAX");
+    assertThat(Programs.environment(node, dir)).containsOnlyKeys("MALLOC_ARENA_MAX",
+        "MALLOC_MMAP_THRESHOLD_");
+    assertThat(Programs.environment(new Member.Manager(), dir)).containsOnlyKeys("MALLOC_ARENA_MAX",
+        "MALLOC_MMAP_THRESHOLD_");
   }
 
   @Test

@@ -27,8 +27,12 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
   public static final String HEAP_OPTION = "-Xmx";
   public static final String DIRECT_OPTION = "-XX:MaxDirectMemorySize=";
 
-  /** Else the C library gives each thread that allocates an arena of its own, and none of them back: a tenth of a node. */
-  public static final Map<String, String> FEW_ARENAS = Map.of("MALLOC_ARENA_MAX", "2");
+  /**
+   * Else the C library gives each thread that allocates an arena of its own, and none of them back: a tenth of a node. And once a large piece has been
+   * freed, it takes such pieces from its arenas too, where they leave holes: 120 MB with values of 8 MB. The size is its default, which stays when it is named.
+   */
+  public static final Map<String, String> THRIFTY_MALLOC = Map.of("MALLOC_ARENA_MAX", "2",
+      "MALLOC_MMAP_THRESHOLD_", "131072");
 
   public static final Setting<Long> SETTING = Setting.bytes("memory", "1536mb",
       "Memory of the whole process: 160 MB for the JVM itself; as ./pika up starts a node half of the rest for the heap, at most 4 GB, and"
@@ -69,7 +73,7 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
 
   /** Variables for the C library, which reads them when the process begins. Decision: native memory has huge pages. */
   public Map<String, String> environment() {
-    Map<String, String> variables = new HashMap<>(FEW_ARENAS);
+    Map<String, String> variables = new HashMap<>(THRIFTY_MALLOC);
     if (budgetBytes >= LEAST_FOR_HUGE_PAGES) {
       variables.put("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864");
     }
