@@ -7,6 +7,7 @@ import io.pika.node.store.RocksLibrary;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.routing.Router;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * all its clients wait for the disk: 600 ms were seen beside a program that writes much.
  */
 final class EarlyClasses {
-  private static final Logger LOG = LoggerFactory.getLogger(EarlyClasses.class);
   /** One of each jar that serves clients. */
   private static final List<Class<?>> SAMPLES = List.of(NodeMain.class, Router.class, Bytes.class,
       ByteBuf.class, ReferenceCounted.class);
@@ -28,11 +28,21 @@ final class EarlyClasses {
 
   private EarlyClasses() {}
 
-  /** Has another core make ready what the start needs later: some 50 ms. Before logging is set up, so nothing that logs. */
+  /**
+   * Has another core make ready what the start needs later, before logging is set up: so nothing that logs. BigDecimal, which Jackson uses, computes
+   * powers of five for 20 ms.
+   */
   static void initialize() {
     Thread.ofPlatform().daemon().name("first-classes").start(() -> {
-      var _ = RocksLibrary.trouble();
+      var _ = BigDecimal.ONE;
       var _ = Command.values();
+    });
+  }
+
+  /** The same for what may have to be unpacked, which --help does without. */
+  static void loadLibrary() {
+    Thread.ofPlatform().daemon().name("rocksdb-library").start(() -> {
+      var _ = RocksLibrary.trouble();
     });
   }
 
@@ -40,7 +50,7 @@ final class EarlyClasses {
   static void load() {
     Thread.ofPlatform().daemon().name("early-classes").start(() -> {
       int loaded = SAMPLES.stream().mapToInt(EarlyClasses::loadAllBeside).sum();
-      LOG.debug("{} classes are loaded", loaded);
+      log().debug("{} classes are loaded", loaded);
     });
   }
 
@@ -61,9 +71,14 @@ final class EarlyClasses {
         }
       }
     } catch (IOException | URISyntaxException | SecurityException e) {
-      LOG.info("Classes are loaded when they are needed first: {}", e.toString());
+      log().info("Classes are loaded when they are needed first: {}", e.toString());
     }
     return loaded;
+  }
+
+  /** Not a constant: to set up logging is among what goes on meanwhile. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(EarlyClasses.class);
   }
 
   private static boolean isLoaded(String name, Class<?> sample) {

@@ -66,6 +66,10 @@ import org.slf4j.LoggerFactory;
  * reverse order, at SIGTERM as well as when the start fails half-way.
  */
 public final class NodeMain implements AutoCloseable {
+  static {
+    EarlyClasses.initialize();
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
   private static final Switch ACCEPT_LOG_DAMAGE = new Switch("--accept-log-damage",
       "Go on although the log is damaged: it is cut at the damage, what follows is kept in side files. Loses data.");
@@ -90,7 +94,7 @@ public final class NodeMain implements AutoCloseable {
 
   /** Serves until the process is told to stop. */
   private static int run(Settings settings, boolean acceptLogDamage) throws InterruptedException {
-    EarlyClasses.initialize();
+    EarlyClasses.loadLibrary();
     Logging.configure(settings);
     CountDownLatch stop = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
