@@ -36,8 +36,11 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
   private static final double FILL_BYTES_PER_SECOND = 60 << 20;
   private static final Duration SETTLED = Duration.ofMinutes(2);
   private static final Duration QUIET = Duration.ofSeconds(3);
-  /** Caches that are full of other keys learn the popular ones from a million requests or so. */
   private static final int WARM_UP_TURNS = 4;
+  /** For each key that memory has room for. The least popular of those is asked for once in some twenty such requests, and no cache knows it before. */
+  private static final int REQUESTS_TO_LEARN = 20;
+  /** A draw repeats itself after about so many. */
+  private static final int REQUESTS_OF_A_DRAW = 1_000_000;
   private static final String PREFIX = "s:";
 
   /**
@@ -88,6 +91,9 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
         for (PageCache pageCache : PageCache.values()) {
           try (PageCache.Kept _ = pageCache.keep(files)) {
             for (BareReads bare : List.of(uniform, popular)) {
+              if (bare == popular && pageCache == PageCache.WARM) {
+                learnPopularKeys(node, load, progress);
+              }
               progress.accept("reading, " + pageCache + ", " + bare.distribution());
               all.add(compare(node, load, pageCache, bare, uniform));
             }
@@ -98,6 +104,21 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
     return all;
   }
 
+  /** With other draws than any round has. The node keeps what it has learnt while keys are read evenly. */
+  private void learnPopularKeys(Target node, Load load, Consumer<String> progress) throws IOException {
+    long all = dataBytes() / valueBytes * REQUESTS_TO_LEARN;
+    for (long done = 0; done < all; done += REQUESTS_OF_A_DRAW) {
+      progress.accept("the node learns the popular keys, " + done * 100 / all + " %");
+      load.run(gets(Distribution.ZIPF, Long.MIN_VALUE + done), Pace.CLOSED,
+          Extent.of(Math.min(REQUESTS_OF_A_DRAW, all - done)), () -> node.figures().rssBytes());
+    }
+  }
+
+  private TemplateRequests gets(Distribution distribution, long seed) {
+    return new TemplateRequests(Template.of("GET s:{key}", valueBytes), distribution.draw(keys(), 1, seed),
+        CONNECTIONS, pipeline);
+  }
+
   /** One round more than asked, which warms both up and does not count. */
   private Findings compare(Target node, Load load, PageCache pageCache, BareReads bare, BareReads uniform)
       throws IOException, InterruptedException {
@@ -105,11 +126,11 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
     List<Round> all = new ArrayList<>();
     long rss = 0;
     for (int round = 0; round <= rounds; round++) {
-      Template get = Template.of("GET s:{key}", valueBytes);
       Duration time = round == 0 ? turn.multipliedBy(WARM_UP_TURNS) : turn;
-      double served = load.run(
-          new TemplateRequests(get, distribution.draw(keys(), 1, round), CONNECTIONS, pipeline), Pace.CLOSED,
-          Extent.of(time), () -> node.figures().rssBytes()).perSecond();
+      double served = load
+          .run(gets(distribution, -1L - pageCache.ordinal() * (rounds + 1L) - round), Pace.CLOSED,
+              Extent.of(time), () -> node.figures().rssBytes())
+          .perSecond();
       Quiet.await(node, QUIET);
       rss = Math.max(rss, node.figures().rssBytes());
       // Other keys than the node has read, or will read: those would be in the caches of system and processor.
