@@ -18,10 +18,13 @@ public interface Disk {
   File open(Path path) throws IOException;
 
   /**
-   * Creates a file of so many zeros, which have their room on the disk and their pages in memory, but are not written. Takes a while.
+   * Creates a file of so many zeros, which have their room on the disk, but are not written. May take a while.
    * False: there is no room, or no such thing here, and no file.
    */
   boolean reserve(Path path, long bytes) throws IOException;
+
+  /** A part of a file is about to be written over: it should have its pages in memory. */
+  void cache(Path path, long from, long bytes);
 
   /** Nobody is likely to read the file, if it is still there: it need not stay in memory. */
   void evict(Path path);

@@ -15,6 +15,7 @@ public final class FileHints {
   private static final Logger LOG = LoggerFactory.getLogger(FileHints.class);
   private static final int O_WRONLY = 1;
   private static final int FALLOC_FL_KEEP_SIZE = 1;
+  private static final int POSIX_FADV_WILLNEED = 3;
   private static final int POSIX_FADV_DONTNEED = 4;
   private static final boolean LINUX = "Linux".equals(System.getProperty("os.name"));
 
@@ -51,6 +52,14 @@ public final class FileHints {
   static boolean reserve(Path file, long from, long bytes) {
     return tell(file,
         descriptor -> (int) Native.FALLOCATE.invokeExact(descriptor, FALLOC_FL_KEEP_SIZE, from, bytes));
+  }
+
+  /**
+   * Room that was never written gets clean pages of zeros, without the disk. They are single pages: to read it would leave pieces of up to 2 MB, of which
+   * ext4 goes through all blocks for each write, however short.
+   */
+  static void cache(Path file, long from, long bytes) {
+    tell(file, descriptor -> (int) Native.FADVISE.invokeExact(descriptor, from, bytes, POSIX_FADV_WILLNEED));
   }
 
   /** Its pages that are on the disk leave the memory. False: the system has not taken the hint. */

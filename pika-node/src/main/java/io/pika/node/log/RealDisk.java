@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 public final class RealDisk implements Disk {
   /** The JDK copies a heap buffer into a cached direct one of the same size: large ones would stay for good. */
   private static final int WRITE_BYTES = 256 << 10;
-  private static final int READ_BYTES = 64 << 10;
   /** Room for a file that grows is taken by so much at a time. */
   private static final long ROOM_BYTES = 16 << 20;
   /** A file that stays smaller needs none. */
@@ -39,7 +38,9 @@ public final class RealDisk implements Disk {
   public boolean reserve(Path path, long bytes) throws IOException {
     Files.createFile(path);
     if (FileHints.reserve(path, 0, bytes)) {
-      takePages(path, bytes);
+      try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+        file.setLength(bytes);
+      }
       return true;
     }
     // It may have got a part, which others need.
@@ -47,15 +48,9 @@ public final class RealDisk implements Disk {
     return false;
   }
 
-  /** Room that was never written is read without the disk, and leaves clean pages of zeros. */
-  private static void takePages(Path path, long bytes) throws IOException {
-    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-      file.setLength(bytes);
-      byte[] zeros = new byte[READ_BYTES];
-      for (long left = bytes; left > 0; left -= zeros.length) {
-        file.readFully(zeros, 0, (int) Math.min(left, zeros.length));
-      }
-    }
+  @Override
+  public void cache(Path path, long from, long bytes) {
+    FileHints.cache(path, from, bytes);
   }
 
   @Override

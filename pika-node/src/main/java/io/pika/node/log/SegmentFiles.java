@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>To find room a file system may have to read from a busy disk, 135 ms were seen. To find pages takes the kernel up to 2 ms for each MB.
  * So another thread has both found ahead, for a spare file of zeros, which becomes the next segment by a new name. Nobody waits for that, and nothing depends on it.
+ * While there is time it rests between small steps: where no core is free, clients would wait for it for milliseconds, again and again.
  */
 final class SegmentFiles {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentFiles.class);
@@ -24,6 +26,9 @@ final class SegmentFiles {
   /** So many of the newest stay in the system's memory, for followers. The pages of older ones are of more use to RocksDB and the next spare. */
   static final int CACHED = 6;
   private static final Duration LAST_WAIT = Duration.ofSeconds(5);
+  /** No more than Linux reads ahead by default, or it ignores the rest. */
+  static final int STEP_BYTES = 128 << 10;
+  private static final long REST_NANOS = 1_000_000;
 
   private final Disk disk;
   private final Path directory;
@@ -35,6 +40,7 @@ final class SegmentFiles {
   private @Nullable Thread reserving;
   /** Written by that thread, read when it has ended. */
   private boolean isReserved;
+  private volatile boolean isUrgent;
 
   SegmentFiles(Disk disk, Path directory, UUID storeId, long segmentBytes) {
     this.disk = disk;
@@ -45,9 +51,13 @@ final class SegmentFiles {
 
   /** The last segment has so many bytes now. A hot path. */
   void filled(long bytes) {
-    if (reserving == null && bytes > segmentBytes / 4 && segmentBytes >= LEAST_BYTES) {
+    if (reserving == null && bytes > segmentBytes / 8 && segmentBytes >= LEAST_BYTES) {
       isReserved = false;
+      isUrgent = false;
       reserving = Thread.ofPlatform().daemon().name("spare-segment").start(this::reserve);
+    }
+    if (bytes > segmentBytes / 3 && !isUrgent) {
+      isUrgent = true;
     }
   }
 
@@ -55,10 +65,16 @@ final class SegmentFiles {
     while (cached.size() > CACHED) {
       disk.evict(cached.remove());
     }
+    Path spare = directory.resolve(SPARE);
+    long bytes = SegmentHeader.BYTES + segmentBytes;
     try {
       // What an earlier process has left may not be empty.
-      disk.delete(directory.resolve(SPARE));
-      isReserved = disk.reserve(directory.resolve(SPARE), SegmentHeader.BYTES + segmentBytes);
+      disk.delete(spare);
+      isReserved = disk.reserve(spare, bytes);
+      for (long from = 0; isReserved && from < bytes; from += STEP_BYTES) {
+        disk.cache(spare, from, STEP_BYTES);
+        LockSupport.parkNanos(isUrgent ? 0 : REST_NANOS);
+      }
     } catch (IOException e) {
       LOG.debug("The next segment of the log gets its room as it grows: {}", e.toString());
     }
@@ -114,6 +130,7 @@ final class SegmentFiles {
 
   /** Returns when nothing goes on in the directory any more, or after some seconds. */
   void awaitSpare() {
+    isUrgent = true;
     try {
       if (reserving != null) {
         reserving.join(LAST_WAIT);

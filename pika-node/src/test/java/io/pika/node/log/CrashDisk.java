@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,6 +18,7 @@ import java.util.random.RandomGenerator;
  * as before.
  */
 public final class CrashDisk implements Disk {
+  final AtomicLong cachedBytes = new AtomicLong();
   final List<Path> evicted = new CopyOnWriteArrayList<>();
   private static final int SECTOR = 64;
 
@@ -155,6 +157,11 @@ public final class CrashDisk implements Disk {
   public synchronized File open(Path path) {
     openFiles++;
     return new OpenFile(files.computeIfAbsent(path, key -> new Content()));
+  }
+
+  @Override
+  public void cache(Path path, long from, long bytes) {
+    cachedBytes.addAndGet(bytes);
   }
 
   @Override

@@ -59,6 +59,19 @@ class SegmentFilesTest {
   }
 
   @Test
+  void aSpareIsBegunEarlyAndGetsAllItsPages() {
+    CrashDisk disk = new CrashDisk();
+    SegmentFiles files = new SegmentFiles(disk, directory, new UUID(1, 2), SegmentFiles.LEAST_BYTES);
+    files.filled(SegmentFiles.LEAST_BYTES / 10);
+    files.awaitSpare();
+    assertThat(disk.cachedBytes).hasValue(0);
+
+    files.filled(SegmentFiles.LEAST_BYTES / 6);
+    files.awaitSpare();
+    assertThat(disk.cachedBytes).hasValue(SegmentFiles.LEAST_BYTES + SegmentFiles.STEP_BYTES);
+  }
+
+  @Test
   void aSpareThatSomebodyHasDeletedIsNotMissed() throws IOException {
     SegmentFiles files = halfFull(SegmentFiles.LEAST_BYTES);
     Files.delete(spare());
