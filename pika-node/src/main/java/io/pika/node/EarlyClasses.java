@@ -4,13 +4,16 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCounted;
 import io.pika.core.bytes.Bytes;
 import io.pika.node.store.RocksLibrary;
-import io.pika.proxy.protocol.Command;
+import io.pika.node.server.ProcessMemory;
+import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.routing.Router;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.List;
 import java.util.jar.JarFile;
 import org.slf4j.Logger;
@@ -21,9 +24,10 @@ import org.slf4j.LoggerFactory;
  * all its clients wait for the disk: 600 ms were seen beside a program that writes much.
  */
 final class EarlyClasses {
-  /** One of each jar that serves clients. */
+  /** One of each part that serves clients: a package of three names, with those below it. */
   private static final List<Class<?>> SAMPLES = List.of(NodeMain.class, Router.class, Bytes.class,
       ByteBuf.class, ReferenceCounted.class);
+  private static final int PART_NAMES = 3;
   private static final String SUFFIX = ".class";
 
   private EarlyClasses() {}
@@ -35,7 +39,9 @@ final class EarlyClasses {
   static void initialize() {
     Thread.ofPlatform().daemon().name("first-classes").start(() -> {
       var _ = BigDecimal.ONE;
-      var _ = Command.values();
+      var _ = new SecureRandom();
+      var _ = ProcessMemory.machineBytes();
+      var _ = SubCommand.values();
     });
   }
 
@@ -54,8 +60,9 @@ final class EarlyClasses {
     });
   }
 
-  /** Returns how many its jar has. */
+  /** Returns how many its part has. Its jar may have others too. */
   static int loadAllBeside(Class<?> sample) {
+    String part = String.join("/", Arrays.copyOf(sample.getName().split("\\.", -1), PART_NAMES)) + "/";
     int loaded = 0;
     try {
       Path jar = Path.of(sample.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -63,9 +70,9 @@ final class EarlyClasses {
         return 0;
       }
       try (JarFile entries = new JarFile(jar.toFile())) {
-        for (String name : entries.stream().map(entry -> entry.getName()).toList()) {
-          if (name.endsWith(SUFFIX) && !name.startsWith("META-INF/")
-              && isLoaded(name.substring(0, name.length() - SUFFIX.length()).replace('/', '.'), sample)) {
+        for (String name : entries.stream().map(entry -> entry.getName())
+            .filter(each -> each.startsWith(part) && each.endsWith(SUFFIX)).toList()) {
+          if (isLoaded(name.substring(0, name.length() - SUFFIX.length()).replace('/', '.'), sample)) {
             loaded++;
           }
         }

@@ -34,7 +34,9 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
   }
 
   /** The same, but processes leave behind what makes later ones start fast: the build's training run. */
-  public Programs training() {
+  public Programs training() throws IOException {
+    Member node = new Member.Node(1);
+    cache.join(node, jar(node));
     return new Programs(home, java, path, new StartCache(cache.dist(), StartCache.Use.MAKE));
   }
 
@@ -49,7 +51,7 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
     command.addAll(cache.arguments(member));
     command.add("-Dpika.process=" + member.name());
     command.add("-cp");
-    command.add(jar(member).toString());
+    command.add(cache.jar(member, jar(member)).toString());
     command.add(mainClass(member));
     command.add("--config");
     command.add(dir.settings(member).toString());

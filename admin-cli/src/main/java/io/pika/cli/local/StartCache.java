@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What the build prepares so that processes start fast: for each program the JVM's AOT cache of its classes, and RocksDB's
+ * What the build prepares so that processes start fast: for each program the JVM's AOT cache of its classes, a node's jars as one, and RocksDB's
  * library, which otherwise every start unpacks. All of it can be missing: then a start only takes longer. The JVM itself
  * refuses a cache that was made from other jars, and says so in the process's log.
  *
@@ -43,6 +43,27 @@ public record StartCache(Path dist, Use use) {
         yield List.copyOf(arguments);
       }
     };
+  }
+
+  /**
+   * The class path of a process. Who builds with Maven alone makes new jars and no cache: then the joined one has old code.
+   *
+   * @param own the program's jar, which names the libraries beside it
+   */
+  Path jar(Member member, Path own) throws IOException {
+    long joinedAt = joined(member).toFile().lastModified();
+    try (Stream<Path> jars = Files.list(own.resolveSibling(""))) {
+      return jars.allMatch(jar -> jar.toFile().lastModified() < joinedAt) ? joined(member) : own;
+    }
+  }
+
+  /** Before the program runs for its cache, which holds for one class path. */
+  void join(Member member, Path own) throws IOException {
+    JoinedJar.write(own, joined(member));
+  }
+
+  private Path joined(Member member) {
+    return dist.resolve("aot").resolve(Programs.program(member) + ".jar");
   }
 
   private static boolean isFirst(Member member) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,19 @@ class StartCacheTest {
     assertThat(reading().arguments(NODE)).containsExactly("-XX:AOTCache=" + node);
     assertThat(reading().arguments(new Member.Node(2))).containsExactly("-XX:AOTCache=" + node);
     assertThat(reading().arguments(new Member.Manager())).isEmpty();
+  }
+
+  @Test
+  void jarsThatWereJoinedAreTakenUntilOneIsNewer() throws Exception {
+    Path own = Files.setLastModifiedTime(write("lib/own.jar"), FileTime.fromMillis(1_000));
+    assertThat(reading().jar(NODE, own)).isEqualTo(own);
+    Path joined = write("aot/pika-node.jar");
+    assertThat(reading().jar(NODE, own)).isEqualTo(joined);
+    assertThat(making().jar(NODE, own)).isEqualTo(joined);
+    assertThat(reading().jar(new Member.Manager(), own)).isEqualTo(own);
+
+    Files.setLastModifiedTime(write("lib/library.jar"), Files.getLastModifiedTime(joined));
+    assertThat(reading().jar(NODE, own)).isEqualTo(own);
   }
 
   @Test

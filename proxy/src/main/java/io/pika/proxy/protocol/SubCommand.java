@@ -39,12 +39,12 @@ import static io.pika.proxy.protocol.Service.TRACKING;
 import static io.pika.proxy.protocol.Service.USERS;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The second half of the command table: what the first argument of a container command names, CLIENT LIST and so on. */
@@ -242,12 +242,10 @@ public enum SubCommand {
 
   private static Map<Command, List<SubCommand>> byCommand() {
     Map<Command, List<SubCommand>> map = new EnumMap<>(Command.class);
-    for (Command command : Command.values()) {
-      List<SubCommand> rows = Stream.of(values()).filter(row -> row.command == command).toList();
-      if (!rows.isEmpty()) {
-        map.put(command, rows);
-      }
+    for (SubCommand row : values()) {
+      map.computeIfAbsent(row.command, _ -> new ArrayList<>()).add(row);
     }
+    map.replaceAll((_, rows) -> List.copyOf(rows));
     return map;
   }
 

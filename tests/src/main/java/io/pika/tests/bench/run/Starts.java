@@ -16,7 +16,8 @@ public final class Starts {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration REPLY = Duration.ofSeconds(5);
 
-  private static final long BETWEEN_LOOKS_MS = 2;
+  /** Adds half of it to each figure. With 2 ms the looks took a fifth of a core from the node that starts. */
+  private static final long BETWEEN_LOOKS_MS = 10;
   private static final long END_SECONDS = 20;
 
   private final PikaServers pika;
