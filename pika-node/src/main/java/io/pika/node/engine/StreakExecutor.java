@@ -39,6 +39,8 @@ public final class StreakExecutor {
   private static final int LEAST_OF_MORE = 8;
   /** Of one streak: it ends behind the command that makes them longer. */
   private static final int REPLY_BYTES = 256 << 10;
+  /** So many batches work with the same objects. Not all: to store a reference costs several times as much once G1 takes an object for old. */
+  private static final int BATCHES_ALIKE = 64;
 
   private final int self;
   private final SlotExecutor general;
@@ -53,6 +55,9 @@ public final class StreakExecutor {
   private final int[] replyEnds = new int[StreakRequests.MOST];
   private final List<Streak> streaks = new ArrayList<>();
   private final List<Reading> readings = new ArrayList<>();
+  /** Null: nothing has run yet, or the last batch was taken back. */
+  private @Nullable StreakCommands commands;
+  private int batchesLeft;
 
   /** What one thread reads from the disk, and who waits for it. */
   private record Reading(ColdKeys keys, List<Streak> streaks) {}
@@ -82,32 +87,32 @@ public final class StreakExecutor {
     int from = requests.size();
     int to = from;
     requests.open(in);
-    int commands = 0;
-    for (; requests.next() && route(table, to); commands++) {
+    int count = 0;
+    for (; requests.next() && route(table, to); count++) {
       to = requests.size();
     }
     requests
         .keep(from == to || to - from < LEAST_OF_MORE && bytes(from, to) < in.readableBytes() ? from : to);
     return requests.size() == from
         ? null
-        : added(table.id(), protocol, buffers.apply(commands), from, waiter);
+        : added(table.id(), protocol, buffers.apply(count), from, waiter);
   }
 
   /** The same of what was routed elsewhere: each key is checked against the slot and the epoch that it has there. @param frame see {@link StreakFrame} */
   public @Nullable Streak addForwarded(int table, int protocol, ByteBuf frame, IntFunction<ByteBuf> buffers) {
     int from = requests.size();
     int to = from;
-    int commands = 0;
+    int count = 0;
     int rows = StreakFrame.rows(frame);
     requests.open(StreakFrame.requests(frame));
-    for (; requests.next() && requests.size() - from <= rows; commands++) {
+    for (; requests.next() && requests.size() - from <= rows; count++) {
       for (; to < requests.size(); to++) {
         slots[to] = StreakFrame.slot(frame, to - from);
         epochs[to] = StreakFrame.epoch(frame, to - from);
       }
     }
     requests.keep(to);
-    return to == from ? null : added(table, protocol, buffers.apply(commands), from, null);
+    return to == from ? null : added(table, protocol, buffers.apply(count), from, null);
   }
 
   private Streak added(int table, int protocol, ByteBuf replies, int from, Streak.@Nullable Waiter waiter) {
@@ -137,7 +142,9 @@ public final class StreakExecutor {
     boolean ran = false;
     try {
       ran = !streaks.isEmpty() && lockAndRun();
-      readings.forEach(this::begin);
+      for (Reading reading : readings) {
+        begin(reading);
+      }
     } finally {
       for (Streak streak : streaks) {
         streak.to = ran ? streak.to : streak.from;
@@ -170,18 +177,21 @@ public final class StreakExecutor {
   /** False: nothing has happened. */
   private boolean runLocked(boolean mayWrite) {
     long lease = leadership.lease();
-    Batch batch = store.batch();
+    StreakCommands running = commandsFor(requests.size());
+    StringsInPlace strings = running.strings();
+    Batch batch = strings.open(requests.size());
     boolean done = false;
     try {
       batch.expect(requests.size(), bytes(0, requests.size()));
-      StringsInPlace strings = batch.inPlace(requests.bytes(), requests.size(), general::needsNothingMore,
-          overwritten);
-      streaks.forEach(streak -> enter(streak, strings, mayWrite));
+      for (Streak streak : streaks) {
+        enter(streak, strings, mayWrite);
+      }
       if (strings.lookAhead()) {
         setAsideCold(strings);
       }
-      StreakCommands commands = new StreakCommands(requests, slots, strings);
-      streaks.forEach(streak -> run(streak, commands));
+      for (Streak streak : streaks) {
+        run(streak, running);
+      }
       long position = batch.commit();
       done = true;
       boolean isSafe = general.answers().areSafe(position, lease);
@@ -195,11 +205,23 @@ public final class StreakExecutor {
     } catch (RuntimeException | OutOfMemoryError bug) {
       LOG.error("Streaks failed, and go the general way: a bug", bug);
     } finally {
-      if (!done) {
+      if (done) {
+        strings.close();
+      } else {
+        commands = null;
         batch.undo();
       }
     }
     return done;
+  }
+
+  private StreakCommands commandsFor(int keys) {
+    if (commands == null || --batchesLeft == 0 || !commands.strings().hasRoomFor(keys)) {
+      batchesLeft = BATCHES_ALIKE;
+      commands = new StreakCommands(requests, slots,
+          new StringsInPlace(store, requests.bytes(), 2 * keys, general::needsNothingMore, overwritten));
+    }
+    return commands;
   }
 
   private void enter(Streak streak, StringsInPlace strings, boolean mayWrite) {
@@ -238,10 +260,10 @@ public final class StreakExecutor {
     reading.streaks.forEach(streak -> streak.waits = isBegun);
   }
 
-  private void run(Streak streak, StreakCommands commands) {
+  private void run(Streak streak, StreakCommands running) {
     int next = streak.from;
     while (next < streak.to && streak.replies.writerIndex() < REPLY_BYTES
-        && commands.run(next, streak.protocol, streak.replies)) {
+        && running.run(next, streak.protocol, streak.replies)) {
       replyEnds[next] = streak.replies.writerIndex();
       next += requests.rows(next);
     }

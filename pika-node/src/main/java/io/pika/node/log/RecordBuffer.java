@@ -32,8 +32,9 @@ public final class RecordBuffer {
   private static final int MOST_SPARE = 32 << 20;
   private static final int NONE = -1;
 
-  /** Made when the first record comes: most batches only read. */
-  private ByteBuffer bytes = withoutRoom();
+  private final ByteBuffer withoutRoom = ByteBuffer.allocate(Frame.HEADER_BYTES).position(Frame.HEADER_BYTES);
+  /** Gets room when the first record comes: most batches only read. */
+  private ByteBuffer bytes = withoutRoom;
   private long expected = FIRST_BYTES;
   private int recordAt = NONE;
   private int newestBytes;
@@ -49,14 +50,12 @@ public final class RecordBuffer {
     this.spares = spares;
   }
 
-  private static ByteBuffer withoutRoom() {
-    return ByteBuffer.allocate(Frame.HEADER_BYTES).position(Frame.HEADER_BYTES);
-  }
-
   /** The log has the records: it is empty again, and its memory is another one's. */
   public void release() {
-    spares.give(bytes);
-    bytes = withoutRoom();
+    if (bytes != withoutRoom) {
+      spares.give(bytes);
+      bytes = withoutRoom;
+    }
   }
 
   /** About so many bytes will come, if any do. */
@@ -173,6 +172,6 @@ public final class RecordBuffer {
     }
     long spare = Math.max(expected, needed + Math.min(needed / 2, MOST_SPARE));
     ByteBuffer grown = spares.take((int) Math.min(MAX_BYTES, spare));
-    bytes = grown.put(bytes.flip());
+    bytes = grown.put(bytes.array(), 0, bytes.position());
   }
 }

@@ -83,14 +83,14 @@ final class ClientStreaks implements Streak.Waiter {
     return isDue ? input.unread().readableBytes() / requestBytes : 0;
   }
 
-  /** Whether there is a streak, which {@link #end} is called for when the executor has run. */
-  boolean add(LoopStreaks loop) {
+  /** Adds a streak if there is one. {@link #end} is called when the executor has run. */
+  void add(LoopStreaks loop) {
     Session session = connection.session();
     Table table = isDue && !isAway && connection.hasOutputRoom()
         ? server.dispatcher().tableOfStreaks(session)
         : null;
     if (table == null) {
-      return false;
+      return;
     }
     session.routesBy(table.slots());
     running = loop.executor().add(table, session.protocol(), input.unread(), buffers,
@@ -98,7 +98,6 @@ final class ClientStreaks implements Streak.Waiter {
     if (running == null && !session.readsCopies() && table.acks().equals(Acks.NONE)) {
       sendAway(table, loop);
     }
-    return running != null;
   }
 
   @Override
@@ -139,10 +138,13 @@ final class ClientStreaks implements Streak.Waiter {
   /** Returns whether another one may follow. */
   boolean end(LoopStreaks loop) {
     Streak streak = running;
+    if (streak == null) {
+      return false;
+    }
     running = null;
-    isAway = streak != null && streak.waits();
+    isAway = streak.waits();
     hasWaited = isAway;
-    if (streak == null || streak.size() == 0) {
+    if (streak.size() == 0) {
       return false;
     }
     leftAlone = 0;

@@ -57,9 +57,11 @@ final class ForwardedStreaks {
 
   /** The executor has run. */
   void end() {
-    List<Part> ran = List.copyOf(parts);
-    parts.clear();
-    ran.forEach(this::answer);
+    if (!parts.isEmpty()) {
+      List<Part> ran = List.copyOf(parts);
+      parts.clear();
+      ran.forEach(this::answer);
+    }
   }
 
   private void answer(Part part) {

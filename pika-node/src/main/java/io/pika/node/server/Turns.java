@@ -2,9 +2,7 @@ package io.pika.node.server;
 
 import io.pika.node.engine.SlotExecutor;
 import io.pika.node.engine.SlotTask;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -46,6 +44,10 @@ final class Turns {
     private int commands;
     /** Their turns end when the loop comes past all sockets. */
     private boolean isDue;
+    private final Runnable behindOthers = () -> {
+      isDue = false;
+      end();
+    };
 
     Loop(Executor loop) {
       this.loop = loop;
@@ -68,13 +70,9 @@ final class Turns {
     private void endBehindOthers() {
       isDue = true;
       try {
-        loop.execute(() -> {
-          isDue = false;
-          end();
-        });
+        loop.execute(behindOthers);
       } catch (RejectedExecutionException stopping) {
-        isDue = false;
-        end();
+        behindOthers.run();
       }
     }
 
@@ -96,39 +94,54 @@ final class Turns {
       }
       turn.forEach(connection -> guarded(connection, ClientConnection::endTurn));
     }
+  }
 
-    private void runStreaks(List<ClientConnection> turn) {
-      Deque<ClientConnection> due = new ArrayDeque<>(turn.size());
-      for (ClientConnection connection : turn) {
-        if (connection.streaks().isDue()) {
-          due.add(connection);
+  /** As many together as there is room for. Who has more comes behind the others. */
+  private void runStreaks(List<ClientConnection> turn) {
+    for (List<ClientConnection> due = turn; hasStreaks(due);) {
+      LoopStreaks loop = streaks.get();
+      List<ClientConnection> again = List.of();
+      for (int from = 0, to = 0; from < due.size(); from = to) {
+        while (to < due.size() && loop.executor().hasRoom()) {
+          addStreak(due.get(to++), loop);
         }
+        loop.run();
+        for (int i = from; i < to; i++) {
+          if (endStreak(due.get(i), loop)) {
+            again = again.isEmpty() ? new ArrayList<>() : again;
+            again.add(due.get(i));
+          }
+        }
+        loop.tally().end();
       }
-      while (!due.isEmpty()) {
-        runSome(due, streaks.get());
-      }
+      due = again;
     }
   }
 
-  /** As many as there is room for. Who has more comes behind the others. */
-  private static void runSome(Deque<ClientConnection> due, LoopStreaks streaks) {
-    List<ClientConnection> added = new ArrayList<>(due.size());
-    Consumer<ClientConnection> add = client -> {
-      if (client.streaks().add(streaks)) {
-        added.add(client);
+  private static boolean hasStreaks(List<ClientConnection> connections) {
+    for (int i = 0; i < connections.size(); i++) {
+      if (connections.get(i).streaks().isDue()) {
+        return true;
       }
-    };
-    Consumer<ClientConnection> end = client -> {
-      if (client.streaks().end(streaks)) {
-        due.add(client);
-      }
-    };
-    while (!due.isEmpty() && streaks.executor().hasRoom()) {
-      guarded(due.remove(), add);
     }
-    streaks.run();
-    added.forEach(client -> guarded(client, end));
-    streaks.tally().end();
+    return false;
+  }
+
+  private static void addStreak(ClientConnection connection, LoopStreaks loop) {
+    try {
+      connection.streaks().add(loop);
+    } catch (RuntimeException | Error e) {
+      failed(connection, e);
+    }
+  }
+
+  private static boolean endStreak(ClientConnection connection, LoopStreaks loop) {
+    try {
+      return connection.streaks().end(loop);
+    } catch (RuntimeException | Error e) {
+      failed(connection, e);
+      return false;
+    }
   }
 
   private static void failed(ClientConnection connection, Throwable why) {

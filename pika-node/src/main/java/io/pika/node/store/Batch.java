@@ -25,7 +25,8 @@ public final class Batch {
   private static final int COLLECTIONS_MAX = 1 << COLLECTION_BITS;
 
   private final Store store;
-  private final long nowMs;
+  private final InstantSource clock;
+  private long nowMs;
   private final RecordBuffer records;
   private final SlotViews views = new SlotViews();
   private final ArrayList<Undo> undos = new ArrayList<>();
@@ -85,6 +86,7 @@ public final class Batch {
   Batch(Store store, InstantSource clock, SpareBuffers spares) {
     this.records = new RecordBuffer(spares);
     this.store = store;
+    this.clock = clock;
     this.nowMs = clock.millis();
     this.meter = new WorkMeter(clock);
   }
@@ -117,19 +119,19 @@ public final class Batch {
     return prefetch;
   }
 
-  /**
-   * For a batch of nothing but commands on strings.
-   *
-   * @param bytes in which their keys lie
-   * @param keys how many at most
-   * @param overwritten this batch's until it has ended
-   */
-  public StringsInPlace inPlace(byte[] bytes, int keys, StringsInPlace.Admission admission,
-      Overwritten overwritten) {
+  /** So many keys are about to be asked for, in a batch that has not begun or has been {@linkplain #forget forgotten}. Its time is now. */
+  void renew(int keys) {
+    nowMs = clock.millis();
     views.expect(keys);
     undos.ensureCapacity(keys);
-    overwritten.clear();
-    return new StringsInPlace(this, store, bytes, keys, admission, overwritten);
+  }
+
+  /** It has been committed, and lets go of all that it has seen. */
+  void forget() {
+    views.clear();
+    undos.clear();
+    announcements.clear();
+    records.release();
   }
 
   /** Under which a user's key has its entry. */

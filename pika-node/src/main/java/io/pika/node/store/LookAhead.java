@@ -1,6 +1,5 @@
 package io.pika.node.store;
 
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +30,11 @@ final class LookAhead {
   private final byte[] @Nullable [] pages;
   private final int[] addresses;
   private final int[] offsets;
+  /** Of the keys that one step asks about, in its own order. */
+  private final int[] asked;
+  private final LayerEntries[] layers;
+  private final byte[][] found;
+  private final int[] foundAt;
 
   /** @param keys at most */
   LookAhead(ReadTier reads, int keys) {
@@ -42,6 +46,21 @@ final class LookAhead {
     this.pages = new byte[keys][];
     this.addresses = new int[keys];
     this.offsets = new int[keys];
+    this.asked = new int[keys];
+    this.layers = new LayerEntries[keys];
+    this.found = new byte[keys][];
+    this.foundAt = new int[keys];
+  }
+
+  /** It is as new, and keeps nothing from the collector. @param keys more than the highest number that was added */
+  void clear(int keys) {
+    missing = 0;
+    for (int i = 0; i < keys; i++) {
+      slots[i] = null;
+      pages[i] = null;
+      layers[i] = null;
+      found[i] = null;
+    }
   }
 
   /**
@@ -79,23 +98,27 @@ final class LookAhead {
     return offsets[number];
   }
 
-  /** Returns the numbers of the keys of which RocksDB may have more than is in memory. */
-  int[] run() {
+  /** After {@link #run}: the number of one of the keys that it has counted. */
+  int missing(int place) {
+    return wanted[place];
+  }
+
+  /** Returns of how many keys RocksDB may have more than is in memory. */
+  int run() {
     touchLayers(slot -> slot.active, true);
     if (missing > 0) {
       touchLayers(slot -> slot.flushing, false);
       touchReadTier();
     }
-    return Arrays.copyOf(wanted, missing);
+    return missing;
   }
 
   /** @param notes for each key where the first record with its hash lies */
   private void touchLayers(Function<SlotState, @Nullable Layer> layerOf, boolean notes) {
-    int[] asked = new int[missing];
-    LayerEntries[] layers = new LayerEntries[asked.length];
+    int left = missing;
     int count = 0;
     missing = 0;
-    for (int i = 0; i < asked.length; i++) {
+    for (int i = 0; i < left; i++) {
       Layer layer = layerOf.apply(slots[wanted[i]]);
       if (layer == null) {
         wanted[missing++] = wanted[i];
@@ -108,8 +131,6 @@ final class LookAhead {
     for (int i = 0; i < count; i++) {
       sum += layers[i].index().touch((int) hashes[asked[i]]);
     }
-    byte[][] found = new byte[count][];
-    int[] foundAt = new int[count];
     int hits = 0;
     for (int i = 0; i < count; i++) {
       LayerIndex index = layers[i].index();
@@ -145,7 +166,6 @@ final class LookAhead {
   }
 
   private void touchReadTier() {
-    int[] asked = new int[missing];
     long[] tierHashes = new long[missing];
     BitSet whole = new BitSet(missing);
     int count = 0;

@@ -85,8 +85,9 @@ public final class Prefetch {
       Lookup lookup = lookups.get(i);
       ahead.add(i, lookup.slot, lookup.key.hash(), lookup.isRead, lookup.mayBeStored);
     }
-    for (int number : ahead.run()) {
-      cold.add(lookups.get(number));
+    int missing = ahead.run();
+    for (int i = 0; i < missing; i++) {
+      cold.add(lookups.get(ahead.missing(i)));
     }
   }
 

@@ -37,6 +37,12 @@ final class SlotViews {
     put(view);
   }
 
+  void clear() {
+    Arrays.fill(inOrder, 0, size, null);
+    Arrays.fill(places, null);
+    size = 0;
+  }
+
   /** There may be so many. */
   void expect(int slots) {
     if (slots > inOrder.length) {

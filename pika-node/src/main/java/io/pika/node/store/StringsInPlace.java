@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * mostly nothing is allocated for them. What does not lie there, or does not fit, goes through the {@link SlotView}; records are the same either
  * way. It never waits for the disk. One thread, under the locks of the slots; a hot path.
  *
- * <p>First all keys are added, then they are looked ahead for, then one after the other is found, and perhaps written.
+ * <p>First all keys are added, then they are looked ahead for, then one after the other is found, and perhaps written. It serves one batch after the other, each from
+ * {@link #open} to {@link #close}.
  */
 public final class StringsInPlace {
   private static final int NOT_IN_PLACE = LayerEntries.NONE;
@@ -27,6 +28,8 @@ public final class StringsInPlace {
   /** Numbers of the keys that are on the disk only. */
   private final BitSet cold = new BitSet(0);
 
+  /** Of this batch. */
+  private int keys;
   /** The key that was found last. */
   private int current;
   /** In which its entry lies; null: there is no such key. */
@@ -41,9 +44,13 @@ public final class StringsInPlace {
     boolean admits(int table, int slot, long epoch);
   }
 
-  StringsInPlace(Batch batch, Store store, byte[] bytes, int keys, Admission admission,
-      Overwritten overwritten) {
-    this.batch = batch;
+  /**
+   * @param bytes in which the keys lie
+   * @param keys of a batch, at most
+   * @param overwritten may be shared with others of which none is open at the same time
+   */
+  public StringsInPlace(Store store, byte[] bytes, int keys, Admission admission, Overwritten overwritten) {
+    this.batch = store.batch();
     this.store = store;
     this.admission = admission;
     this.overwritten = overwritten;
@@ -52,6 +59,27 @@ public final class StringsInPlace {
     this.views = new SlotView[keys];
     this.keysFrom = new int[keys];
     this.keysTo = new int[keys];
+  }
+
+  public boolean hasRoomFor(int count) {
+    return count <= views.length;
+  }
+
+  /** Begins a batch of keys whose numbers are less than that. The caller commits it; if it undoes it, no other one follows. */
+  public Batch open(int count) {
+    keys = count;
+    overwritten.clear();
+    batch.renew(count);
+    return batch;
+  }
+
+  /** The batch has been committed. Nothing of it is kept. */
+  public void close() {
+    batch.forget();
+    ahead.clear(keys);
+    Arrays.fill(views, 0, keys, null);
+    cold.clear();
+    entry = null;
   }
 
   /**
@@ -90,21 +118,21 @@ public final class StringsInPlace {
 
   /** Returns whether it takes long to read those that are on the disk only. */
   public boolean lookAhead() {
-    int[] missing = ahead.run();
-    for (int number : missing) {
-      cold.set(number);
+    int missing = ahead.run();
+    for (int i = 0; i < missing; i++) {
+      cold.set(ahead.missing(i));
     }
-    return ColdKeys.takeLong(store, missing.length);
+    return ColdKeys.takeLong(store, missing);
   }
 
   /** Of the keys with the numbers [from, to), adds those that are on the disk only. False: there is none. Before anything is written. */
-  public boolean addCold(int from, int to, ColdKeys keys) {
-    int before = keys.size();
+  public boolean addCold(int from, int to, ColdKeys wanted) {
+    int before = wanted.size();
     for (int number = cold.nextSetBit(from); number >= 0
         && number < to; number = cold.nextSetBit(number + 1)) {
-      keys.add(views[number].state(), hashedKey(number), ahead.isRead(number), List.of());
+      wanted.add(views[number].state(), hashedKey(number), ahead.isRead(number), List.of());
     }
-    return keys.size() > before;
+    return wanted.size() > before;
   }
 
   /**
