@@ -11,6 +11,9 @@ import java.util.List;
  * and that forget on power loss what was not synced. Used by many threads.
  */
 public interface Disk {
+  /** See {@link #cache}. No more than Linux reads ahead by default. */
+  int SHORT_BYTES = 128 << 10;
+
   /** Names of the plain files in a directory, sorted; the directory is made if it is not there. */
   List<String> list(Path directory) throws IOException;
 
@@ -23,8 +26,11 @@ public interface Disk {
    */
   boolean reserve(Path path, long bytes) throws IOException;
 
-  /** A part of a file is about to be written over: it should have its pages in memory. */
-  void cache(Path path, long from, long bytes);
+  /**
+   * A part of a reserved file is about to be written over: it should have its pages in memory. Up to {@link #SHORT_BYTES} get single pages, into which short
+   * writes take half as long. More get large pieces, which take less for long writes and on their way to the disk.
+   */
+  void cache(Path path, long from, long bytes) throws IOException;
 
   /** Nobody is likely to read the file, if it is still there: it need not stay in memory. */
   void evict(Path path);

@@ -176,7 +176,7 @@ public final class NodeLog implements AutoCloseable {
       last = files.create(end);
       segments.add(last);
     }
-    files.filled(end - last.start);
+    files.filled(end - last.start, mode);
     return last;
   }
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 public final class RealDisk implements Disk {
   /** The JDK copies a heap buffer into a cached direct one of the same size: large ones would stay for good. */
   private static final int WRITE_BYTES = 256 << 10;
+  private static final int READ_BYTES = 64 << 10;
   /** Room for a file that grows is taken by so much at a time. */
   private static final long ROOM_BYTES = 16 << 20;
   /** A file that stays smaller needs none. */
@@ -49,8 +50,18 @@ public final class RealDisk implements Disk {
   }
 
   @Override
-  public void cache(Path path, long from, long bytes) {
-    FileHints.cache(path, from, bytes);
+  public void cache(Path path, long from, long bytes) throws IOException {
+    if (bytes <= SHORT_BYTES) {
+      FileHints.cache(path, from, bytes);
+      return;
+    }
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+      file.seek(from);
+      byte[] zeros = new byte[READ_BYTES];
+      for (long left = bytes; left > 0; left -= zeros.length) {
+        file.readFully(zeros, 0, (int) Math.min(left, zeros.length));
+      }
+    }
   }
 
   @Override

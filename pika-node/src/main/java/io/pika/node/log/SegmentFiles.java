@@ -26,8 +26,6 @@ final class SegmentFiles {
   /** So many of the newest stay in the system's memory, for followers. The pages of older ones are of more use to RocksDB and the next spare. */
   static final int CACHED = 6;
   private static final Duration LAST_WAIT = Duration.ofSeconds(5);
-  /** No more than Linux reads ahead by default, or it ignores the rest. */
-  static final int STEP_BYTES = 128 << 10;
   private static final long REST_NANOS = 1_000_000;
 
   private final Disk disk;
@@ -50,18 +48,19 @@ final class SegmentFiles {
   }
 
   /** The last segment has so many bytes now. A hot path. */
-  void filled(long bytes) {
+  void filled(long bytes, FsyncMode mode) {
     if (reserving == null && bytes > segmentBytes / 8 && segmentBytes >= LEAST_BYTES) {
       isReserved = false;
       isUrgent = false;
-      reserving = Thread.ofPlatform().daemon().name("spare-segment").start(this::reserve);
+      reserving = Thread.ofPlatform().daemon().name("spare-segment").start(() -> reserve(mode));
     }
     if (bytes > segmentBytes / 3 && !isUrgent) {
       isUrgent = true;
     }
   }
 
-  private void reserve() {
+  /** Where each append is synced a segment gets zeros, with which come larger pieces of memory: those go to the disk faster than single pages. */
+  private void reserve(FsyncMode mode) {
     while (cached.size() > CACHED) {
       disk.evict(cached.remove());
     }
@@ -71,12 +70,23 @@ final class SegmentFiles {
       // What an earlier process has left may not be empty.
       disk.delete(spare);
       isReserved = disk.reserve(spare, bytes);
-      for (long from = 0; isReserved && from < bytes; from += STEP_BYTES) {
-        disk.cache(spare, from, STEP_BYTES);
-        LockSupport.parkNanos(isUrgent ? 0 : REST_NANOS);
+      if (isReserved && mode != FsyncMode.ALWAYS) {
+        cache(spare, bytes);
       }
     } catch (IOException e) {
       LOG.debug("The next segment of the log gets its room as it grows: {}", e.toString());
+    }
+  }
+
+  /** A log that fills slowly has short appends, and one that fills fast has long ones: each gets the pages that suit it. */
+  private void cache(Path spare, long bytes) throws IOException {
+    long from = 0;
+    for (; from < bytes && !isUrgent; from += Disk.SHORT_BYTES) {
+      disk.cache(spare, from, Math.min(Disk.SHORT_BYTES, bytes - from));
+      LockSupport.parkNanos(REST_NANOS);
+    }
+    if (from < bytes) {
+      disk.cache(spare, from, bytes - from);
     }
   }
 

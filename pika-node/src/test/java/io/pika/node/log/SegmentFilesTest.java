@@ -20,7 +20,7 @@ class SegmentFilesTest {
 
   private SegmentFiles halfFull(long segmentBytes) {
     SegmentFiles files = new SegmentFiles(new RealDisk(), directory, new UUID(1, 2), segmentBytes);
-    files.filled(segmentBytes / 2);
+    files.filled(segmentBytes / 2, FsyncMode.EVERYSEC);
     files.awaitSpare();
     return files;
   }
@@ -52,7 +52,7 @@ class SegmentFilesTest {
     List<Path> made = new ArrayList<>();
     for (int start = 0; start < SegmentFiles.CACHED + 2; start++) {
       made.add(files.create(start).path);
-      files.filled(SegmentFiles.LEAST_BYTES);
+      files.filled(SegmentFiles.LEAST_BYTES, FsyncMode.EVERYSEC);
       files.awaitSpare();
     }
     assertThat(disk.evicted).isEqualTo(made.subList(0, 2));
@@ -62,13 +62,13 @@ class SegmentFilesTest {
   void aSpareIsBegunEarlyAndGetsAllItsPages() {
     CrashDisk disk = new CrashDisk();
     SegmentFiles files = new SegmentFiles(disk, directory, new UUID(1, 2), SegmentFiles.LEAST_BYTES);
-    files.filled(SegmentFiles.LEAST_BYTES / 10);
+    files.filled(SegmentFiles.LEAST_BYTES / 10, FsyncMode.EVERYSEC);
     files.awaitSpare();
     assertThat(disk.cachedBytes).hasValue(0);
 
-    files.filled(SegmentFiles.LEAST_BYTES / 6);
+    files.filled(SegmentFiles.LEAST_BYTES / 6, FsyncMode.EVERYSEC);
     files.awaitSpare();
-    assertThat(disk.cachedBytes).hasValue(SegmentFiles.LEAST_BYTES + SegmentFiles.STEP_BYTES);
+    assertThat(disk.cachedBytes).hasValue(SegmentHeader.BYTES + SegmentFiles.LEAST_BYTES);
   }
 
   @Test
