@@ -201,7 +201,7 @@ public final class NodeMain implements AutoCloseable {
 
     listen(NodeSettings.PEER_PORT.name(), listeners.peers(), peerServer::start);
     listenForClients(listeners, server, certificates.clients());
-    startBackgroundWork(executor, clock, topology, new MemoryLoan(store, timer, memory.directBytes()));
+    startBackgroundWork(executor, clock, topology, new MemoryLoan(store, memory, new ProcessMemory()));
     server.start();
     replication.start(server::requestTimes);
     closing(new Backers(self, topology, lease, peers, System::nanoTime)).start();
@@ -233,7 +233,7 @@ public final class NodeMain implements AutoCloseable {
 
   /** What is done with keys that nobody asks for, and that it makes way for those who ask. */
   private void startBackgroundWork(SlotExecutor executor, Clock clock, Topology topology, MemoryLoan loan) {
-    loan.start();
+    closing(loan).start();
     closing(new BackgroundThreads()).start();
     closing(new Expirer(executor, clock)).start();
     BigKeySearch bigKeys = closing(new BigKeySearch(executor));

@@ -37,11 +37,12 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
   public static final Setting<Long> SETTING = Setting.bytes("memory", "1536mb",
       "Memory of the whole process: 160 MB for the JVM itself; as ./pika up starts a node half of the rest for the heap, at most 4 GB, and"
           + " a quarter for clients' requests and replies, at most 2 GB; and data with all that is left, and with most of what"
-          + " requests and replies do not need. At most what the machine has.")
+          + " the others do not need. At most what the machine has.")
       .between("288mb", "1024gb");
 
-  /** Of the requests' share, this part is theirs alone. */
+  /** Of the heap's share and of the requests', this part is theirs alone. */
   private static final int NEVER_LENT = 4;
+  private static final int KEPT_FREE = 8;
   private static final long LEAST_HEAP_BYTES = 64 * MIB;
   private static final long MOST_HEAP_BYTES = 4096 * MIB;
   private static final long LEAST_DIRECT_BYTES = 32 * MIB;
@@ -61,9 +62,23 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
     return budgetBytes - heapBytes - directBytes - JVM_BYTES;
   }
 
-  /** What data may have of the requests' and replies' share while they do not need it. */
+  /** The most that data may have of the other shares. */
   public long lentBytes() {
-    return directBytes - directBytes / NEVER_LENT;
+    return spareBytes(0, 0);
+  }
+
+  /**
+   * What data may have of the other shares now. An eighth of each stays free, for what comes before that is called back.
+   *
+   * @param heapTaken from the system, in use or not
+   * @param directTaken by requests and replies
+   */
+  public long spareBytes(long heapTaken, long directTaken) {
+    return spare(heapBytes, heapTaken) + spare(directBytes, directTaken);
+  }
+
+  private static long spare(long share, long taken) {
+    return Math.clamp(share - share / KEPT_FREE - taken, 0, share - share / NEVER_LENT);
   }
 
   /** Arguments of a JVM that has these limits. */

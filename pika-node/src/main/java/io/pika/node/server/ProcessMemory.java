@@ -1,18 +1,24 @@
 package io.pika.node.server;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import io.netty.util.internal.PlatformDependent;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.Settings;
 import io.pika.node.settings.NodeSettings;
+import io.pika.node.store.MemoryLoan;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** What this process has of memory, and may have. Any thread. */
-public final class ProcessMemory {
+public final class ProcessMemory implements MemoryLoan.Lender {
   private static final Path STATUS = Path.of("/proc/self/status");
+  private static final String LEAST_FREE = "MinHeapFreeRatio";
+  private static final String MOST_FREE = "MaxHeapFreeRatio";
+  /** Per cent of a heap that has shrunk. With less, what lives in it would be at the mark where G1 looks for garbage. */
+  private static final String FREE_AFTER_SHRINKING = "55";
 
   /** The budget that was set, and the limits that the JVM runs with. */
   public static NodeMemory shares(Settings settings) {
@@ -39,5 +45,27 @@ public final class ProcessMemory {
     return 0;
   }
 
-  private ProcessMemory() {}
+  @Override
+  public long directBytes() {
+    return PlatformDependent.usedDirectMemory();
+  }
+
+  @Override
+  public long heapBytes() {
+    return Runtime.getRuntime().totalMemory();
+  }
+
+  /** G1 gives memory back only when it has marked all that lives, and then by these ratios. It does so beside the clients: see etc/jvm. */
+  @Override
+  public void shrinkHeap() {
+    HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    String least = jvm.getVMOption(LEAST_FREE).getValue();
+    String most = jvm.getVMOption(MOST_FREE).getValue();
+    // In this order: the least is never more than the most.
+    jvm.setVMOption(LEAST_FREE, "0");
+    jvm.setVMOption(MOST_FREE, FREE_AFTER_SHRINKING);
+    System.gc();
+    jvm.setVMOption(MOST_FREE, most);
+    jvm.setVMOption(LEAST_FREE, least);
+  }
 }

@@ -73,6 +73,8 @@ final class Flusher {
   private volatile boolean wanted;
   /** A slot is to be flushed because it alone has much. */
   private volatile boolean hurried;
+  /** Effects from before this position of the log count as old. */
+  private volatile long oldBefore;
   private volatile long inRoundBytes;
   private volatile @Nullable String trouble;
 
@@ -133,6 +135,12 @@ final class Flusher {
       hurried = true;
       wake();
     }
+  }
+
+  /** What is there now goes to RocksDB soon, round by round. @param end of the log */
+  void takeForOld(long end) {
+    oldBefore = end;
+    wake();
   }
 
   private void wake() {
@@ -247,7 +255,8 @@ final class Flusher {
       return FOR_EVER;
     }
     long now = System.nanoTime();
-    long old = dirty.isAwaited() ? interval : INTERVALS_UNTIL_OLD * interval;
+    long usual = dirty.isAwaited() ? interval : INTERVALS_UNTIL_OLD * interval;
+    long old = dirty.oldest() < oldBefore ? 0 : usual;
     return Math.max(Math.min(interval, old - (now - since)), patientUntilNanos - now);
   }
 

@@ -1,40 +1,100 @@
 package io.pika.node.store;
 
-import io.netty.util.internal.PlatformDependent;
-import io.pika.proxy.peer.PeerTimer;
-import java.util.function.LongSupplier;
+import io.pika.core.settings.NodeMemory;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Lends the memory of clients' requests and replies to the store's read tier while they do not need it, which is nearly always. It is
- * looked at a few times a second: for so long both may have it, and the process a little more than it should.
+ * Lends to the store's read tier what clients' requests and replies do not need of their memory, which is nearly always nearly all, and what the heap has not
+ * taken of its own. It is looked at a few times a second: for so long both may have it, and the process a little more than it should.
+ *
+ * <p>Writes make the heap grow, and nothing makes it shrink when they are over. So where reads are short of memory and little is written, the write
+ * tier is flushed and the collector asked to give back what it can. Decision: idle memory is lent to reads.
  */
-public final class MemoryLoan {
+public final class MemoryLoan implements AutoCloseable {
   private static final long LOOK_MS = 250;
   /** While the read tier is far from using it. */
   private static final long UNUSED_LOOK_MS = 2_000;
-  /** Of the memory, so much may be in use before anything is given back. */
-  private static final int USUALLY_USED = 8;
+  /** For so many looks reads must have been short of memory, and writes few. */
+  static final int LOOKS_UNTIL_SHRINKING = 60;
+  /** Few: less than this part of the heap. At that rate the write tier would not be full before its effects are old. */
+  private static final int FEW_WRITES = 64;
+  /** Each try is a pause: one that gains less than this part of the heap is the last. */
+  private static final int LEAST_GAIN = 8;
 
-  private final ReadTier reads;
-  private final PeerTimer timer;
-  private final long bytes;
-  private final LongSupplier used;
+  private final Store store;
+  private final NodeMemory shares;
+  private final Lender lender;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Thread thread = Thread.ofPlatform().name("memory-loan").daemon().unstarted(this::run);
+  private int looks;
+  /** When these looks began. */
+  private long evictionsBefore;
+  private long logBefore;
+  /** With which the heap got hardly any smaller. It is left alone until it has grown. */
+  private long leastHeapBytes;
 
-  /** @param bytes that requests and replies may take */
-  public MemoryLoan(Store store, PeerTimer timer, long bytes) {
-    this(store.reads(), timer, bytes, PlatformDependent::usedDirectMemory);
+  /** The rest of the process. */
+  public interface Lender {
+    /** Bytes that requests and replies take now. */
+    long directBytes();
+
+    /** Bytes that the heap has taken from the system, in use or not. */
+    long heapBytes();
+
+    /** Returns when the heap is not much larger than what lives in it. */
+    void shrinkHeap();
   }
 
-  /** @param used how many are in use now */
-  MemoryLoan(ReadTier reads, PeerTimer timer, long bytes, LongSupplier used) {
-    this.reads = reads;
-    this.timer = timer;
-    this.bytes = bytes;
-    this.used = used;
+  public MemoryLoan(Store store, NodeMemory shares, Lender lender) {
+    this.store = store;
+    this.shares = shares;
+    this.lender = lender;
   }
 
   public void start() {
-    reads.keepLent(bytes - bytes / USUALLY_USED - used.getAsLong());
-    timer.after(reads.mayNeedLoan() ? LOOK_MS : UNUSED_LOOK_MS, this::start);
+    thread.start();
+  }
+
+  private void run() {
+    try {
+      do {
+        look();
+      } while (!closed.await(store.reads().mayNeedLoan() ? LOOK_MS : UNUSED_LOOK_MS, TimeUnit.MILLISECONDS));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  void look() {
+    store.reads().keepLent(shares.spareBytes(lender.heapBytes(), lender.directBytes()));
+    if (++looks % LOOKS_UNTIL_SHRINKING != 0) {
+      return;
+    }
+    long evictions = store.reads().stats().evictions();
+    long log = store.log().endPosition();
+    long few = shares.heapBytes() / FEW_WRITES;
+    if (evictions > evictionsBefore && log - logBefore < few && lender.heapBytes() > leastHeapBytes) {
+      if (store.room().bytes() > few) {
+        store.flusher().takeForOld(log);
+      } else {
+        shrinkHeap();
+      }
+    }
+    evictionsBefore = evictions;
+    logBefore = log;
+  }
+
+  private void shrinkHeap() {
+    long before = lender.heapBytes();
+    lender.shrinkHeap();
+    leastHeapBytes = lender.heapBytes() < before - before / LEAST_GAIN ? 0 : before;
+  }
+
+  /** Returns when it does nothing to the store any more. */
+  @Override
+  public void close() throws InterruptedException {
+    closed.countDown();
+    thread.join();
   }
 }

@@ -20,7 +20,7 @@ final class ReadIndex implements AutoCloseable {
   static final long NONE = -1;
 
   private final LooseReads looseReads;
-  private final int maxCapacity;
+  private int maxCapacity;
   private Arena arena;
   /** Replaced before what it was is freed. */
   private volatile MemorySegment table;
@@ -64,6 +64,19 @@ final class ReadIndex implements AutoCloseable {
   }
 
   boolean isFull() { return isFull(count, capacity) && capacity == maxCapacity; }
+
+  /** Whether all that it has would fit into that capacity. */
+  boolean hasRoomAt(int smaller) {
+    return count == 0 || !isFull(count - 1, smaller);
+  }
+
+  /** Its capacity stays within this, at which it {@link #hasRoomAt has room}. */
+  void bound(int most) {
+    maxCapacity = most;
+    if (capacity > most) {
+      resize(most);
+    }
+  }
 
   /** The place where the probe for a hash begins. */
   int first(int hash) {
@@ -126,7 +139,7 @@ final class ReadIndex implements AutoCloseable {
   /** There is room: see {@link #isFull}. */
   void add(int hash, long address) {
     if (isFull(count, capacity)) {
-      grow();
+      resize((int) Math.min(maxCapacity, 2L * capacity));
     }
     insert(encode(hash, address));
     count++;
@@ -136,11 +149,11 @@ final class ReadIndex implements AutoCloseable {
     return (long) hash << 32 | (address >>> 3) + 1;
   }
 
-  private void grow() {
+  private void resize(int places) {
     Arena arenaBefore = arena;
     LongBuffer before = entries;
     int capacityBefore = capacity;
-    capacity = (int) Math.min(maxCapacity, 2L * capacityBefore);
+    capacity = places;
     arena = Arena.ofShared();
     allocate();
     for (int i = 0; i < capacityBefore; i++) {

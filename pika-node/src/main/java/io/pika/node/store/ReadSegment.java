@@ -1,9 +1,5 @@
 package io.pika.node.store;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -12,7 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of the {@link ReadTier}: entries in two rings of native memory, in the order of arrival. What is kept follows
+ * A part of the {@link ReadTier}: entries in two {@linkplain ReadRing rings} of native memory, in the order of arrival. What is kept follows
  * S3-FIFO (Yang et al., SOSP 2023): new entries go into a small ring; who leaves it without having been asked for is only
  * remembered by its hash, the others go into the main ring, and so does who comes back while it is remembered. So a
  * scan passes through a tenth of the memory. In the main ring who was asked for goes another round.
@@ -38,7 +34,7 @@ final class ReadSegment implements AutoCloseable {
   private static final int LENGTH_AT = 20;
 
   private static final int MOST_USED = 3;
-  private static final int DEAD = 1 << 31;
+  private static final int DEAD = ReadRing.DEAD;
   /** It was read for a command that has not come yet. Were that counted as a use, all of a scan would go into the main ring. */
   private static final int AHEAD = 1 << 30;
   private static final int MOST_KEY_BYTES = (1 << 14) - 1;
@@ -56,7 +52,9 @@ final class ReadSegment implements AutoCloseable {
   private static final int LEAST_CHUNK_BITS = 7;
   private static final int MOST_CHUNK_BITS = 20;
   private static final int LEAST_CHUNKS = 3;
+  /** About so many it has when it is largest, and no fewer than the others when it is smallest. */
   private static final int CHUNKS = 32;
+  private static final int FEW_CHUNKS = 4;
   /** Entries that a single new one sends on another round. */
   private static final int MOST_ROUNDS = 16;
   /** Who has the lock and runs is through with it many times over. */
@@ -65,76 +63,81 @@ final class ReadSegment implements AutoCloseable {
       ByteOrder.nativeOrder());
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final LooseReads looseReads;
-  private final Arena arena = Arena.ofShared();
-  private final long boundBytes;
-  private final int chunkBits;
-  private final int chunkMask;
+  private final ReadChunks chunks;
+  /** Zero: it has no room for anything. */
   private final int maxEntryBytes;
-  /** Null: not reserved yet. Buffers check as memory segments do, and are many times as fast until the last compiler has come to them. */
-  private final @Nullable ByteBuffer[] chunks;
-  /** Where they lie in memory; 0: not reserved yet. */
-  private final long[] addresses;
-  private final Ring small;
-  private final Ring main;
+  private final ReadRing small;
+  private final ReadRing main;
   private final ReadIndex index;
-  private final int maxGhosts;
-  /** Hashes of those that had to go unused; zero: none. A newer one takes the place of an older one. */
-  private @Nullable MemorySegment ghosts;
+  private Ghosts ghosts = new Ghosts(0);
 
-  private int reserved;
   private long usedBytes;
   private long hits;
   private long misses;
   private long evictions;
   private boolean closed;
 
-  /** Filled around and around. An entry does not lie across the end of a chunk. */
-  private static final class Ring {
-    final long first;
-    final long capacity;
-    /** Where the next entry goes, and where the oldest is, counted on without end. */
-    long head;
-    long tail;
-
-    Ring(long first, long capacity) {
-      this.first = first;
-      this.capacity = capacity;
-    }
-
-    long at(long position) {
-      return first + position % capacity;
-    }
-
-    long room() {
-      return capacity - (head - tail);
-    }
-
-    boolean isEmpty() { return head == tail; }
-  }
-
-  ReadSegment(LooseReads looseReads, long bytes) {
-    this.looseReads = looseReads;
-    boundBytes = bytes;
-    int indexCapacity = (int) Math.min(ReadIndex.MOST_CAPACITY, bytes / INDEX_SHARE);
-    maxGhosts = (int) Math.min(Integer.MAX_VALUE / 2, bytes / GHOST_SHARE);
-    long dataBytes = bytes - (long) indexCapacity * Long.BYTES - (long) maxGhosts * Integer.BYTES;
-    chunkBits = Math.clamp(63 - Long.numberOfLeadingZeros(Math.max(1, dataBytes / CHUNKS)), LEAST_CHUNK_BITS,
+  /** It may take the least, until it gets another {@link #bound}. */
+  ReadSegment(LooseReads looseReads, long leastBytes, long mostBytes) {
+    long wanted = Math.min(dataBytes(mostBytes) / CHUNKS, dataBytes(leastBytes) / FEW_CHUNKS);
+    int bits = Math.clamp(63 - Long.numberOfLeadingZeros(Math.max(1, wanted)), LEAST_CHUNK_BITS,
         MOST_CHUNK_BITS);
-    chunkMask = (1 << chunkBits) - 1;
-    int count = (int) (dataBytes >> chunkBits);
-    boolean any = count >= LEAST_CHUNKS;
-    chunks = new ByteBuffer[any ? count : 0];
-    addresses = new long[chunks.length];
-    maxEntryBytes = any ? Math.min(MOST_ENTRY_BYTES, 1 << chunkBits - 1) : 0;
-    long smallBytes = (long) Math.max(1, count / 10) << chunkBits;
-    small = new Ring(0, smallBytes);
-    main = new Ring(smallBytes, ((long) count << chunkBits) - smallBytes);
-    index = new ReadIndex(looseReads, indexCapacity);
+    int numbers = (int) (mostBytes >> bits);
+    chunks = new ReadChunks(looseReads, bits, numbers);
+    maxEntryBytes = dataBytes(leastBytes) >> bits >= LEAST_CHUNKS
+        ? Math.min(MOST_ENTRY_BYTES, 1 << bits - 1)
+        : 0;
+    small = new ReadRing(chunks, numbers);
+    main = new ReadRing(chunks, numbers);
+    index = new ReadIndex(looseReads, indexCapacity(leastBytes));
+    bound(leastBytes);
   }
 
-  long boundBytes() {
-    return boundBytes;
+  private static int indexCapacity(long bytes) {
+    return (int) Math.min(ReadIndex.MOST_CAPACITY, bytes / INDEX_SHARE);
+  }
+
+  private static int mostGhosts(long bytes) {
+    return (int) Math.min(Integer.MAX_VALUE / 2, bytes / GHOST_SHARE);
+  }
+
+  private static long dataBytes(long bytes) {
+    return bytes - (long) indexCapacity(bytes) * Long.BYTES - (long) mostGhosts(bytes) * Integer.BYTES;
+  }
+
+  /** It takes no more than so many bytes from now on, which lie between its least and its most. If it has more, the oldest entries go, used or not. */
+  void bound(long bytes) {
+    if (maxEntryBytes == 0) {
+      return;
+    }
+    int count = (int) (dataBytes(bytes) / chunks.chunkBytes());
+    int inSmall = Math.max(1, count / 10);
+    bound(small, inSmall);
+    bound(main, count - inSmall);
+    while (!index.hasRoomAt(indexCapacity(bytes))) {
+      evictOldest(main.isEmpty() ? small : main);
+    }
+    index.bound(indexCapacity(bytes));
+    ghosts.close();
+    ghosts = new Ghosts(mostGhosts(bytes));
+  }
+
+  private void bound(ReadRing ring, int count) {
+    ring.bound(count);
+    while (ring.isTooLarge()) {
+      if (!ring.shrink()) {
+        evictOldest(ring);
+      }
+    }
+  }
+
+  private void evictOldest(ReadRing ring) {
+    long at = ring.oldest();
+    int shape = shapeAt(at);
+    if (shape >= 0) {
+      evict(at, chunk(at).getInt(offset(at) + HASH_AT));
+    }
+    ring.dropOldest(size(shape));
   }
 
   /** False: it is closed, and not locked. */
@@ -207,16 +210,12 @@ final class ReadSegment implements AutoCloseable {
   }
 
   /**
-   * Within {@link LooseReads}: the address in memory of an entry that has the hash, or had it a moment ago; 0: it is just being made;
+   * Within {@link LooseReads}: the address in memory of an entry that has the hash, or had it a moment ago; 0: it is just being made, or gone;
    * {@link ReadTier#NOWHERE}: there is none.
    */
   long where(int hash) {
     long at = index.likelyAddress(hash);
-    if (at == ReadIndex.NONE) {
-      return ReadTier.NOWHERE;
-    }
-    long chunk = addresses[(int) (at >>> chunkBits)];
-    return chunk == 0 ? 0 : chunk + offset(at);
+    return at == ReadIndex.NONE ? ReadTier.NOWHERE : chunks.memoryAddress(at);
   }
 
   /**
@@ -259,11 +258,13 @@ final class ReadSegment implements AutoCloseable {
         writeValue(at, moment, key, value, length);
         return;
       }
-      proven = at >= main.first;
+      proven = main.has(at);
       remove(at, hash);
     }
     if (key.length <= MOST_KEY_BYTES && size <= maxEntryBytes) {
-      Ring ring = proven || wasHere(hash) || small.head == 0 && hasRoom(size) ? main : small;
+      ReadRing ring = proven || ghosts.remove(hash, index.count()) || small.isNew() && hasRoom(size)
+          ? main
+          : small;
       writeValue(
           add(ring, moment.life(), hash, key, size >> 3 << 16 | key.length << 2 | (isAhead ? AHEAD : 0)),
           moment,
@@ -272,7 +273,7 @@ final class ReadSegment implements AutoCloseable {
   }
 
   private boolean hasRoom(int size) {
-    return !index.isFull() && fits(main, size);
+    return !index.isFull() && main.fits(size);
   }
 
   private boolean isCut(long at) {
@@ -288,7 +289,7 @@ final class ReadSegment implements AutoCloseable {
   }
 
   /** Returns where the entry is, which still needs its value. */
-  private long add(Ring ring, long life, int hash, byte[] key, int shape) {
+  private long add(ReadRing ring, long life, int hash, byte[] key, int shape) {
     int size = size(shape);
     int rounds = MOST_ROUNDS;
     while (index.isFull()) {
@@ -299,7 +300,7 @@ final class ReadSegment implements AutoCloseable {
       }
     }
     makeRoom(ring, size);
-    long at = reserve(ring, size);
+    long at = ring.add(size);
     ByteBuffer chunk = chunk(at);
     int offset = offset(at);
     chunk.putInt(offset, shape);
@@ -332,7 +333,7 @@ final class ReadSegment implements AutoCloseable {
   }
 
   private long find(long life, int hash, byte[] key) {
-    if (chunks.length == 0) {
+    if (maxEntryBytes == 0) {
       return -1;
     }
     for (int place = index.first(hash); !index.isFree(place); place = index.next(place)) {
@@ -386,18 +387,9 @@ final class ReadSegment implements AutoCloseable {
     evictions++;
   }
 
-  private boolean fits(Ring ring, int size) {
-    long chunkRoom = chunkRoom(ring);
-    return ring.room() >= (size <= chunkRoom ? size : size + chunkRoom);
-  }
-
-  private long chunkRoom(Ring ring) {
-    return chunkMask + 1 - (ring.head & chunkMask);
-  }
-
-  private void makeRoom(Ring ring, int size) {
+  private void makeRoom(ReadRing ring, int size) {
     int rounds = MOST_ROUNDS;
-    while (!fits(ring, size)) {
+    while (!ring.fits(size)) {
       if (ring == small) {
         shiftSmall();
       } else {
@@ -408,7 +400,7 @@ final class ReadSegment implements AutoCloseable {
 
   /** The oldest of the small ring leaves it. */
   private void shiftSmall() {
-    long at = small.at(small.tail);
+    long at = small.oldest();
     int shape = shapeAt(at);
     int size = size(shape);
     if (shape >= 0) {
@@ -418,10 +410,10 @@ final class ReadSegment implements AutoCloseable {
         move(at, hash, shape & ~MOST_USED);
       } else {
         evict(at, hash);
-        remember(hash);
+        ghosts.add(hash, index.count());
       }
     }
-    small.tail += size;
+    small.dropOldest(size);
   }
 
   /**
@@ -430,15 +422,15 @@ final class ReadSegment implements AutoCloseable {
    * @return how many went another round
    */
   private int shiftMain(int unusedUpTo) {
-    long at = main.at(main.tail);
+    long at = main.oldest();
     int shape = shapeAt(at);
     int size = size(shape);
-    main.tail += size;
+    main.dropOldest(size);
     if (shape < 0) {
       return 0;
     }
     int hash = chunk(at).getInt(offset(at) + HASH_AT);
-    if ((shape & MOST_USED) <= unusedUpTo || !fits(main, size)) {
+    if ((shape & MOST_USED) <= unusedUpTo || !main.fits(size)) {
       evict(at, hash);
       return 0;
     }
@@ -472,48 +464,10 @@ final class ReadSegment implements AutoCloseable {
 
   /** To the head of the main ring, where there is room. The bytes may overlap; a pad before them does not. */
   private void move(long from, int hash, int shape) {
-    long to = reserve(main, size(shape));
+    long to = main.add(size(shape));
     chunk(to).put(offset(to), chunk(from), offset(from), size(shape));
     chunk(to).putInt(offset(to), shape);
     index.move(hash, from, to);
-  }
-
-  /** There is room. */
-  private long reserve(Ring ring, int size) {
-    long chunkRoom = chunkRoom(ring);
-    if (size > chunkRoom) {
-      long at = ring.at(ring.head);
-      chunk(at).putInt(offset(at), DEAD | (int) chunkRoom);
-      ring.head += chunkRoom;
-    }
-    long at = ring.at(ring.head);
-    ring.head += size;
-    return at;
-  }
-
-  private void remember(int hash) {
-    if (ghosts == null) {
-      ghosts = arena.allocate((long) maxGhosts * Integer.BYTES, Integer.BYTES);
-    }
-    ghosts.setAtIndex(JAVA_INT, ghostPlace(hash), hash);
-  }
-
-  /** About as many are remembered as there are entries: who comes back after more than that would not be used in the main ring either. */
-  private int ghostPlace(int hash) {
-    return Integer.remainderUnsigned(hash,
-        Math.clamp(Integer.highestOneBit(2 * index.count()), 1, maxGhosts));
-  }
-
-  private boolean wasHere(int hash) {
-    if (ghosts == null || hash == 0) {
-      return false;
-    }
-    int place = ghostPlace(hash);
-    boolean was = ghosts.getAtIndex(JAVA_INT, place) == hash;
-    if (was) {
-      ghosts.setAtIndex(JAVA_INT, place, 0);
-    }
-    return was;
   }
 
   private int shapeAt(long at) {
@@ -533,23 +487,11 @@ final class ReadSegment implements AutoCloseable {
   }
 
   private int offset(long at) {
-    return (int) at & chunkMask;
+    return chunks.offset(at);
   }
 
   private ByteBuffer chunk(long at) {
-    int number = (int) (at >>> chunkBits);
-    ByteBuffer chunk = chunks[number];
-    return chunk == null ? reserveChunk(number) : chunk;
-  }
-
-  private ByteBuffer reserveChunk(int number) {
-    // With what touchRest may read behind an entry that is not there any more.
-    MemorySegment memory = arena.allocate(chunkMask + 1L + LookAhead.SHORT_BYTES, Long.BYTES);
-    ByteBuffer chunk = memory.asByteBuffer().order(ByteOrder.nativeOrder()).limit(chunkMask + 1);
-    chunks[number] = chunk;
-    addresses[number] = memory.address();
-    reserved++;
-    return chunk;
+    return chunks.buffer(at);
   }
 
   ReadTierStats stats() {
@@ -558,7 +500,7 @@ final class ReadSegment implements AutoCloseable {
     }
     try {
       return new ReadTierStats(hits, misses, index.count(), evictions, usedBytes,
-          ((long) reserved << chunkBits) + index.bytes() + (ghosts == null ? 0 : ghosts.byteSize()));
+          chunks.reservedBytes() + index.bytes() + ghosts.bytes());
     } finally {
       unlock();
     }
@@ -571,7 +513,8 @@ final class ReadSegment implements AutoCloseable {
       try {
         closed = true;
         index.close();
-        looseReads.free(arena);
+        chunks.close();
+        ghosts.close();
       } finally {
         unlock();
       }

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Look-ups do not wait for such a lock. The flusher mostly has a low priority, and may be kept from the processor for tens of milliseconds while it
  * holds one: meanwhile they ask RocksDB for that segment's keys, as if these had been evicted.
  *
- * <p>A part of the memory may be on loan ({@link #keepLent}). A segment that has to give its share back goes with all that it has, and a
- * smaller one takes its place.
+ * <p>A part of the memory may be on loan ({@link #keepLent}).
  */
 final class ReadTier implements AutoCloseable {
   /** RocksDB does not have the key; told from an empty value by identity. */
@@ -26,72 +25,58 @@ final class ReadTier implements AutoCloseable {
   static final long NOWHERE = Long.MIN_VALUE;
   private static final long SEGMENT_BYTES = 2 << 20;
   private static final int MOST_SEGMENTS = 64;
+  /** A loan grows by this part of the most at least: else it would follow each request up and down. */
+  private static final int LEAST_GROWTH = 16;
 
   private final LooseReads looseReads = new LooseReads();
-  /** Replaced as a whole, by {@link #keepLent} only. */
-  private volatile ReadSegment[] segments;
+  private final ReadSegment[] segments;
   /** Set before any memory is freed: {@link #readAhead} has nothing else that would keep it from reading there. */
   private volatile boolean closed;
   private final long ownBytes;
-  private final long lentBytes;
-  private ReadTierStats ended = ReadTierStats.NONE;
+  private final long mostLentBytes;
+  private long lentBytes;
   private final AtomicLong lives = new AtomicLong();
   /** Written by {@link LookAhead} and {@link #readAhead}, so that no compiler leaves out what it reads. */
   long seenAhead;
 
   /**
    * @param ownBytes the bound; if it is too small for anything, nothing is kept
-   * @param lentBytes so much more, until its owner wants it back
+   * @param mostLentBytes so much more may be lent to it; at first nothing is
    */
-  ReadTier(long ownBytes, long lentBytes) {
+  ReadTier(long ownBytes, long mostLentBytes) {
     this.ownBytes = ownBytes;
-    this.lentBytes = lentBytes;
-    long parts = Math.clamp(Long.highestOneBit(Math.max(1, (ownBytes + lentBytes) / SEGMENT_BYTES)), 1,
-        MOST_SEGMENTS);
-    segments = new ReadSegment[(int) parts];
-    Arrays.setAll(segments, i -> new ReadSegment(looseReads, (ownBytes + lentBytes) / parts));
+    this.mostLentBytes = mostLentBytes;
+    int parts = Math.clamp(Long.highestOneBit(2 * ownBytes / SEGMENT_BYTES), 1, MOST_SEGMENTS);
+    segments = new ReadSegment[parts];
+    Arrays.setAll(segments,
+        _ -> new ReadSegment(looseReads, ownBytes / parts, (ownBytes + mostLentBytes) / parts));
   }
 
   /**
-   * Gives memory that was lent back at once, and takes it again little by little, for what a segment has is lost both times.
+   * Returns when it takes no more than its own memory and this. One segment after the other evicts its oldest entries for that, and does not answer meanwhile.
    *
-   * @param bytes what its owner can do without now; more than was ever lent is as much as was lent
+   * @param bytes what others can do without now; more than the most is the most
    */
   synchronized void keepLent(long bytes) {
-    int parts = segments.length;
-    long small = ownBytes / parts;
-    long large = (ownBytes + lentBytes) / parts;
-    // The last one is the first to get small and the last to grow.
-    if (small == large || bytes >= lentBytes && segments[parts - 1].boundBytes() == large) {
+    long lent = Math.clamp(bytes, 0, mostLentBytes);
+    if (lent >= lentBytes && lent <= lentBytes + mostLentBytes / LEAST_GROWTH) {
       return;
     }
-    long mayBeLarge = parts * Math.clamp(bytes, 0, lentBytes) / lentBytes;
-    boolean grown = false;
-    for (int i = 0; i < parts; i++) {
-      boolean isLarge = segments[i].boundBytes() == large;
-      if (i >= mayBeLarge && isLarge) {
-        replace(i, new ReadSegment(looseReads, small));
-      } else if (i < mayBeLarge && !isLarge && !grown) {
-        replace(i, new ReadSegment(looseReads, large));
-        grown = true;
+    lentBytes = lent;
+    for (ReadSegment segment : segments) {
+      if (segment.lock()) {
+        try {
+          segment.bound((ownBytes + lent) / segments.length);
+        } finally {
+          segment.unlock();
+        }
       }
     }
   }
 
   /** False: it has next to nothing. Hashes spread keys evenly, so one segment stands for all. */
   boolean mayNeedLoan() {
-    ReadSegment[] now = segments;
-    return now[0].stats().usedBytes() * now.length > ownBytes / 8;
-  }
-
-  /** Those who still have the one before find it closed. */
-  private void replace(int place, ReadSegment next) {
-    ReadSegment[] changed = segments.clone();
-    ReadSegment before = changed[place];
-    changed[place] = next;
-    segments = changed;
-    before.close();
-    ended = ended.plus(before.stats());
+    return segments[0].stats().usedBytes() * segments.length > ownBytes / 8;
   }
 
   /** Under a name of its own, so that it finds nothing that went in before. */
@@ -128,12 +113,11 @@ final class ReadTier implements AutoCloseable {
       if (closed) {
         throw new IllegalStateException("the read tier is closed");
       }
-      ReadSegment[] now = segments;
       for (int i = 0; i < count; i++) {
-        sum += now[(int) hashes[i] & now.length - 1].firstEntry((int) (hashes[i] >>> 32));
+        sum += segment(hashes[i]).firstEntry((int) (hashes[i] >>> 32));
       }
       for (int i = 0; i < count; i++) {
-        addresses[i] = now[(int) hashes[i] & now.length - 1].where((int) (hashes[i] >>> 32));
+        addresses[i] = segment(hashes[i]).where((int) (hashes[i] >>> 32));
       }
       for (int i = 0; i < count; i++) {
         sum += addresses[i] > 0 ? RawMemory.getInt(addresses[i]) : 0;
@@ -186,8 +170,8 @@ final class ReadTier implements AutoCloseable {
    */
   void flushed(SlotReads.Moment moment, long hash, byte[] key, byte[] value) {
     ReadSegment segment = segment(hash);
-    while (!segment.lock()) {
-      segment = after(segment, hash);
+    if (!segment.lock()) {
+      throw new IllegalStateException("the read tier is closed");
     }
     try {
       if (value == Layer.DELETED) {
@@ -200,18 +184,8 @@ final class ReadTier implements AutoCloseable {
     }
   }
 
-  /** What has taken the place of a closed segment. */
-  private ReadSegment after(ReadSegment closed, long hash) {
-    ReadSegment next = segment(hash);
-    if (next == closed) {
-      throw new IllegalStateException("the read tier is closed");
-    }
-    return next;
-  }
-
   ReadSegment segment(long hash) {
-    ReadSegment[] now = segments;
-    return now[(int) hash & now.length - 1];
+    return segments[(int) hash & segments.length - 1];
   }
 
   static long hash(long life, byte[] key) {
@@ -223,8 +197,8 @@ final class ReadTier implements AutoCloseable {
     return KeyHash.mix(hash, life);
   }
 
-  synchronized ReadTierStats stats() {
-    ReadTierStats sum = ended;
+  ReadTierStats stats() {
+    ReadTierStats sum = ReadTierStats.NONE;
     for (ReadSegment segment : segments) {
       sum = sum.plus(segment.stats());
     }

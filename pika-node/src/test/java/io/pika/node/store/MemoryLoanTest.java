@@ -1,60 +1,148 @@
 package io.pika.node.store;
 
+import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.pika.proxy.peer.PeerTimer;
-import java.util.ArrayDeque;
-import java.util.Queue;
+import io.pika.core.settings.NodeMemory;
+import io.pika.node.log.FsyncMode;
+import io.pika.node.log.LogException;
+import io.pika.node.log.LogOptions;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-class MemoryLoanTest {
+@SuppressWarnings("NullAway.Init") // JUnit
+class MemoryLoanTest implements MemoryLoan.Lender {
   private static final long MIB = 1 << 20;
+  private static final NodeMemory SHARES = new NodeMemory(0, 4 * MIB, 4 * MIB);
+  private static final long OWN = 2 * MIB;
 
-  private final Queue<Runnable> due = new ArrayDeque<>();
-  private long used;
+  @TempDir Path directory;
+  private Store store;
+  private MemoryLoan loan;
+  private SlotReads slot;
+  private long direct;
+  private long heap;
+  private int shrinkings;
 
-  private final class ByHand implements PeerTimer {
-    @Override
-    public long nowMs() {
-      return 0;
-    }
-
-    @Override
-    public void after(long delayMs, Runnable task) {
-      due.add(task);
-    }
+  @Override
+  public long directBytes() {
+    return direct;
   }
 
-  private void look(int times) {
-    for (int i = 0; i < times; i++) {
-      due.remove().run();
-    }
+  @Override
+  public long heapBytes() {
+    return heap;
   }
 
-  private static long taken(ReadTier tier, SlotReads slot) {
+  @Override
+  public void shrinkHeap() {
+    shrinkings++;
+    heap = Math.min(heap, MIB / 2);
+  }
+
+  @BeforeEach
+  void open() {
+    store = Store.open(directory,
+        new StoreOptions(new LogOptions(FsyncMode.NO, MIB, false), 16 * MIB, OWN, SHARES.lentBytes(), MIB,
+            MIB,
+            64, Duration.ofHours(1), Duration.ofSeconds(30), 64 * MIB),
+        Clock.systemUTC());
+    loan = new MemoryLoan(store, SHARES, this);
+    slot = new SlotReads(store.reads(), StoredKeys.unknown(new StoredKeys.Room(0)));
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  /** After more has been read than it can ever have. */
+  private long taken() {
     for (int i = 0; i < 60_000; i++) {
-      slot.put(StoreBench.bytes("key:" + i), new byte[200], Integer.MAX_VALUE);
+      slot.put(bytes("key:" + i), new byte[200], Integer.MAX_VALUE);
     }
-    return tier.stats().reservedBytes();
+    return store.reads().stats().reservedBytes();
+  }
+
+  private void lookForLong() {
+    for (int i = 0; i < MemoryLoan.LOOKS_UNTIL_SHRINKING; i++) {
+      loan.look();
+    }
+  }
+
+  private void write(int valueBytes) throws LogException {
+    int[] stripes = {store.locks().stripe(1, 0)};
+    store.locks().lock(stripes);
+    try {
+      Batch batch = store.batch();
+      batch.begin(1, 0, 1).put(bytes("written"), Entry.string(new byte[valueBytes], 0));
+      batch.end();
+      batch.commit();
+    } finally {
+      store.locks().unlock(stripes);
+    }
   }
 
   @Test
-  void readsHaveWhatRequestsDoNotNeed() {
-    try (ReadTier tier = new ReadTier(2 * MIB, 6 * MIB)) {
-      SlotReads slot = new SlotReads(tier, StoredKeys.unknown(new StoredKeys.Room(0)));
-      new MemoryLoan(tier, new ByHand(), 8 * MIB, () -> used).start();
-      assertThat(taken(tier, slot)).isGreaterThan(6 * MIB);
+  void readsHaveWhatRequestsAndTheHeapDoNotNeed() {
+    assertThat(taken()).as("before anybody has looked").isLessThanOrEqualTo(OWN);
+    direct = MIB / 2;
+    loan.look();
+    assertThat(taken()).isBetween(6 * MIB, 8 * MIB);
 
-      used = MIB;
-      look(1);
-      assertThat(taken(tier, slot)).as("an eighth is usual").isGreaterThan(6 * MIB);
-      used = 8 * MIB;
-      look(1);
-      assertThat(taken(tier, slot)).isLessThanOrEqualTo(2 * MIB);
+    direct = 4 * MIB;
+    loan.look();
+    assertThat(store.reads().stats().reservedBytes()).isBetween(4 * MIB, 5 * MIB);
+    heap = 4 * MIB;
+    loan.look();
+    assertThat(store.reads().stats().reservedBytes()).isBetween(MIB, OWN);
 
-      used = 0;
-      look(10);
-      assertThat(taken(tier, slot)).isGreaterThan(6 * MIB);
+    direct = 0;
+    loan.look();
+    assertThat(taken()).isBetween(4 * MIB, 5 * MIB);
+  }
+
+  @Test
+  void whereOnlyReadsAreShortOfMemoryTheWriteTierGoesAndThenTheHeapShrinks() throws LogException {
+    heap = 4 * MIB;
+    write(1 << 20);
+    taken();
+    lookForLong();
+    assertThat(store.room().bytes()).as("much was written in that time").isGreaterThan(MIB);
+
+    taken();
+    lookForLong();
+    await().until(() -> store.room().bytes() == 0);
+    assertThat(shrinkings).isZero();
+
+    taken();
+    lookForLong();
+    loan.look();
+    assertThat(shrinkings).isOne();
+    assertThat(taken()).isGreaterThan(6 * MIB);
+  }
+
+  @Test
+  void theHeapIsLeftAloneWhileReadsHaveEnoughOrItGetsNoSmaller() {
+    heap = MIB / 2;
+    lookForLong();
+    assertThat(shrinkings).isZero();
+
+    for (int i = 0; i < 3; i++) {
+      taken();
+      lookForLong();
     }
+    assertThat(shrinkings).isOne();
+
+    heap = MIB;
+    taken();
+    lookForLong();
+    assertThat(shrinkings).isEqualTo(2);
   }
 }

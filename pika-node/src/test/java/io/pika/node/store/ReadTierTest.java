@@ -31,8 +31,12 @@ class ReadTierTest {
   }
 
   private void begin(long bytes) {
+    begin(bytes, 0);
+  }
+
+  private void begin(long bytes, long mostLent) {
     tier.close();
-    tier = new ReadTier(bytes, 0);
+    tier = new ReadTier(bytes, mostLent);
     slot = new SlotReads(tier, StoredKeys.unknown(new StoredKeys.Room(0)));
   }
 
@@ -304,18 +308,24 @@ class ReadTierTest {
 
   @Test
   void whatIsFoundIsAlwaysTheNewestValue() {
-    for (int seed = 0; seed < 60; seed++) {
+    for (int seed = 0; seed < 120; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
-      begin(random.nextInt(400, 1 << random.nextInt(10, 20)));
-      compareWithAModel(random, seed);
+      int own = random.nextInt(400, 1 << random.nextInt(10, 20));
+      begin(own, seed % 2 * 8L * own);
+      compareWithAModel(random, seed, own);
     }
   }
 
-  private void compareWithAModel(SplittableRandom random, int seed) {
+  private void compareWithAModel(SplittableRandom random, int seed, int own) {
     Map<Integer, byte[]> model = new HashMap<>();
     int keys = 1 << random.nextInt(2, 10);
     int longest = 1 << random.nextInt(1, 10);
     for (int i = 0; i < 3000; i++) {
+      if (random.nextInt(200) == 0) {
+        long lent = random.nextInt(3) * random.nextLong(4L * own);
+        tier.keepLent(lent);
+        assertThat(tier.stats().reservedBytes()).as("seed " + seed).isLessThanOrEqualTo(own + lent);
+      }
       int number = random.nextInt(keys);
       switch (random.nextInt(20)) {
         case 0 -> {
@@ -349,38 +359,32 @@ class ReadTierTest {
   }
 
   @Test
-  void lentMemoryGoesAtOnceAndComesBackSlowly() {
-    tier.close();
-    tier = new ReadTier(4 << 20, 12 << 20);
-    slot = new SlotReads(tier, StoredKeys.unknown(new StoredKeys.Room(0)));
-    int keys = 100_000;
-    for (int i = 0; i < keys; i++) {
-      slot.put(key(i), LONG, WHOLE);
-    }
-    long before = tier.stats().reservedBytes();
-    assertThat(before).isBetween(12L << 20, 16L << 20);
+  void whatItHasStaysWhenItGrowsAndTheNewestWhenItShrinks() {
+    begin(4 << 20, 12 << 20);
+    range(0, 40_000).forEach(i -> slot.put(key(i), LONG, WHOLE));
+    int[] kept = range(0, 40_000).filter(this::has).toArray();
+    assertThat(tier.stats().reservedBytes()).isBetween(3L << 20, 4L << 20);
 
     tier.keepLent(Long.MAX_VALUE);
-    assertThat(tier.stats().reservedBytes()).isEqualTo(before);
-    tier.keepLent(6 << 20);
-    assertThat(tier.stats().reservedBytes()).isBetween(before / 3, 10L << 20);
-    assertThat(range(0, keys).filter(this::has).count()).isPositive();
-    tier.keepLent(-1);
-    assertThat(tier.stats().reservedBytes()).isLessThanOrEqualTo(4 << 20);
+    range(40_000, 80_000).forEach(i -> slot.put(key(i), LONG, WHOLE));
+    assertThat(IntStream.of(kept).filter(this::has).count()).isGreaterThan(kept.length * 9L / 10);
+    range(80_000, 200_000).forEach(i -> slot.put(key(i), LONG, WHOLE));
+    assertThat(tier.stats().reservedBytes()).isBetween(13L << 20, 16L << 20);
 
-    for (int i = 0; i < keys; i++) {
-      slot.put(key(i), LONG, WHOLE);
-    }
-    assertThat(tier.stats().evictions()).isPositive();
-    long small = tier.stats().reservedBytes();
-    assertThat(small).isBetween(2L << 20, 4L << 20);
-    tier.keepLent(12 << 20);
-    assertThat(tier.stats().reservedBytes()).as("one segment began anew").isBetween(small / 2, small);
-    range(0, 8).forEach(i -> tier.keepLent(12 << 20));
-    for (int i = 0; i < keys; i++) {
-      slot.put(key(i), LONG, WHOLE);
-    }
-    assertThat(tier.stats().reservedBytes()).isBetween(12L << 20, 16L << 20);
+    tier.keepLent(6 << 20);
+    assertThat(tier.stats().reservedBytes()).isBetween(8L << 20, 10L << 20);
+    assertThat(tier.stats().usedBytes()).isGreaterThan(7L << 20);
+    tier.keepLent(-1);
+    assertThat(tier.stats().reservedBytes()).isBetween(3L << 20, 4L << 20);
+    assertThat(range(199_900, 200_000)).allMatch(this::has);
+  }
+
+  @Test
+  void aLoanDoesNotFollowEachRequest() {
+    begin(4 << 20, 32 << 20);
+    tier.keepLent(1 << 20);
+    range(0, 40_000).forEach(i -> slot.put(key(i), LONG, WHOLE));
+    assertThat(tier.stats().reservedBytes()).isLessThanOrEqualTo(4 << 20);
   }
 
   @Test

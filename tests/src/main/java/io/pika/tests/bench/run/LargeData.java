@@ -62,7 +62,7 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
     return DiskReaders.threads();
   }
 
-  /** What the node may keep of the data outside of the heap, and the loop in its cache. */
+  /** The most that the node may keep of the data outside of the heap, and the loop in its cache. */
   public long dataBytes() {
     NodeMemory shares = NodeMemory.planned(memoryBytes);
     return shares.dataBytes() + shares.lentBytes();
