@@ -3,6 +3,8 @@ package io.pika.node.store;
 import io.pika.core.settings.NodeMemory;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lends to the store's read tier what clients' requests and replies do not need of their memory, which is nearly always nearly all, and what the heap has not
@@ -12,6 +14,7 @@ import java.util.concurrent.TimeUnit;
  * tier is flushed and the collector asked to give back what it can. Decision: idle memory is lent to reads.
  */
 public final class MemoryLoan implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MemoryLoan.class);
   private static final long LOOK_MS = 250;
   /** While the read tier is far from using it. */
   private static final long UNUSED_LOOK_MS = 2_000;
@@ -59,10 +62,19 @@ public final class MemoryLoan implements AutoCloseable {
   private void run() {
     try {
       do {
-        look();
+        lookOrSay();
       } while (!closed.await(store.reads().mayNeedLoan() ? LOOK_MS : UNUSED_LOOK_MS, TimeUnit.MILLISECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Without this thread no loan would be called back. */
+  private void lookOrSay() {
+    try {
+      look();
+    } catch (RuntimeException | OutOfMemoryError e) {
+      LOG.warn("Memory could not be shared out anew; it is tried again", e);
     }
   }
 
