@@ -284,7 +284,7 @@ public final class NodeMain implements AutoCloseable {
       throw new StartException(ExitCode.FAILED, trouble);
     }
     StoreOptions options = StoreOptions.DEFAULT.withMemory(memory.dataBytes(), memory.heapBytes(),
-        memory.lentBytes());
+        memory.lentBytes(), ProcessMemory.mostOpenFiles());
     LogOptions log = new LogOptions(settings.get(NodeSettings.FSYNC), LogOptions.DEFAULT.segmentBytes(),
         acceptLogDamage, settings.get(NodeSettings.REPL_LOG_SIZE));
     try {

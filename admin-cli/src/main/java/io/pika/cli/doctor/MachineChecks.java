@@ -111,7 +111,7 @@ public final class MachineChecks {
         boolean few = !hard.equals("unlimited") && Long.parseLong(hard) < FEW_FILES;
         return few
             ? Finding.warn("open files", "at most " + hard + " for a process",
-                "raise the limit (ulimit -Hn 65536, or LimitNOFILE= of a systemd unit): each connection takes one")
+                "raise the limit (ulimit -Hn 65536, or LimitNOFILE= of a systemd unit): each connection takes one, and so does each 64 MB of data")
             : Finding.ok("open files", "at most " + hard + " for a process");
       }
     }

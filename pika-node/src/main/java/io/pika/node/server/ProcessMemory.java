@@ -2,6 +2,7 @@ package io.pika.node.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.util.internal.PlatformDependent;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.Settings;
@@ -12,7 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What this process has of memory, and may have. Any thread. */
+/** What this process has of memory, and may have of it and of files. Any thread. */
 public final class ProcessMemory implements MemoryLoan.Lender {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final String LEAST_FREE = "MinHeapFreeRatio";
@@ -29,6 +30,13 @@ public final class ProcessMemory implements MemoryLoan.Lender {
   /** Of the machine, or of the control group that the process is in. */
   public static long machineBytes() {
     return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+  }
+
+  /** That the process may have open at once, sockets among them. */
+  public static long mostOpenFiles() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? unix.getMaxFileDescriptorCount()
+        : Long.MAX_VALUE;
   }
 
   /** As the kernel counts it; 0: this system does not tell. */
@@ -63,9 +71,12 @@ public final class ProcessMemory implements MemoryLoan.Lender {
     String most = jvm.getVMOption(MOST_FREE).getValue();
     // In this order: the least is never more than the most.
     jvm.setVMOption(LEAST_FREE, "0");
-    jvm.setVMOption(MOST_FREE, FREE_AFTER_SHRINKING);
-    System.gc();
-    jvm.setVMOption(MOST_FREE, most);
-    jvm.setVMOption(LEAST_FREE, least);
+    try {
+      jvm.setVMOption(MOST_FREE, FREE_AFTER_SHRINKING);
+      System.gc();
+    } finally {
+      jvm.setVMOption(MOST_FREE, most);
+      jvm.setVMOption(LEAST_FREE, least);
+    }
   }
 }

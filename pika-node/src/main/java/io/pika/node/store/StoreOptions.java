@@ -28,6 +28,12 @@ public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long 
 
   private static final long LEAST_TIER_IN_SLABS = 64L << 20;
   private static final long MAX_MEMTABLE_BYTES = 256L << 20;
+  private static final int LEAST_FILES = 16;
+  /**
+   * Of memory for data. A file holds up to 64 MB, so all stay open of data that is some hundred times as large; one that is open takes some kilobytes. To open one for a
+   * look-up takes many times as long as the look-up.
+   */
+  private static final long BYTES_FOR_A_FILE = 64 << 10;
 
   public static final StoreOptions DEFAULT = new StoreOptions(LogOptions.DEFAULT, 128L << 20, 224L << 20, 0,
       64L << 20,
@@ -35,7 +41,7 @@ public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long 
 
   public StoreOptions {
     if (tierBytes < 4 || readBytes < 0 || lentBytes < 0 || blockCacheBytes < 0 || memtableBytes < 1
-        || openFiles < 16
+        || openFiles < LEAST_FILES
         || logRetainBytes < 1) {
       throw new IllegalArgumentException("a bound of the store is too small");
     }
@@ -52,13 +58,16 @@ public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long 
    * @param bytes outside of the heap
    * @param heapBytes of which the write tier may take three tenths
    * @param lentBytes for the read tier, on loan
+   * @param processFiles that may be open at once; RocksDB gets a quarter at most
    */
-  public StoreOptions withMemory(long bytes, long heapBytes, long lentBytes) {
+  public StoreOptions withMemory(long bytes, long heapBytes, long lentBytes, long processFiles) {
     long memtable = Math.min(bytes / 12, MAX_MEMTABLE_BYTES);
     long blockCache = bytes / 12 * 5;
     long tier = heapBytes / 10 * 3;
+    int files = Math.clamp(Math.min(bytes / BYTES_FOR_A_FILE, processFiles / 4), LEAST_FILES,
+        Integer.MAX_VALUE);
     return new StoreOptions(log, tier, bytes - MEMTABLES * memtable - blockCache, lentBytes, blockCache,
-        memtable, openFiles, flushInterval, stallDeadline, Math.max(logRetainBytes, LOG_PER_TIER * tier));
+        memtable, files, flushInterval, stallDeadline, Math.max(logRetainBytes, LOG_PER_TIER * tier));
   }
 
   public StoreOptions withLog(LogOptions newLog) {
