@@ -31,6 +31,9 @@ final class BackgroundThreads implements AutoCloseable {
       "compare-slots", "early-classes");
   /** Of 19, with which a thread would get next to nothing: writers wait for compactions in the end. There are many of them together. */
   static final int NICENESS = 10;
+  /** Clients wait for them. But they are more than there are processors, and hold up the event loop that brings their work and takes what they have read. */
+  private static final String READERS = "disk-reader-";
+  static final int READERS_NICENESS = 5;
   private static final int PRIO_PROCESS = 0;
 
   private final Set<String> known = new HashSet<>();
@@ -73,27 +76,31 @@ final class BackgroundThreads implements AutoCloseable {
       for (Path each : threads) {
         String id = each.getFileName().toString();
         here.add(id);
-        if (known.add(id) && isInBackground(each)) {
-          lower(setPriority, Integer.parseInt(id));
+        int niceness = known.add(id) ? nicenessOf(each) : 0;
+        if (niceness > 0) {
+          lower(setPriority, Integer.parseInt(id), niceness);
         }
       }
     }
     known.retainAll(here);
   }
 
-  private static boolean isInBackground(Path thread) {
+  private static int nicenessOf(Path thread) {
     try {
       String name = Files.readString(thread.resolve("comm"));
-      return NAMES.stream().anyMatch(name::startsWith);
+      if (name.startsWith(READERS)) {
+        return READERS_NICENESS;
+      }
+      return NAMES.stream().anyMatch(name::startsWith) ? NICENESS : 0;
     } catch (IOException ended) {
-      return false;
+      return 0;
     }
   }
 
-  private static void lower(MethodHandle setPriority, int thread) {
+  private static void lower(MethodHandle setPriority, int thread, int niceness) {
     try {
       // One that has ended meanwhile is refused, and that is all right.
-      int _ = (int) setPriority.invokeExact(PRIO_PROCESS, thread, NICENESS);
+      int _ = (int) setPriority.invokeExact(PRIO_PROCESS, thread, niceness);
     } catch (Throwable e) {
       throw new IllegalStateException("setpriority cannot be called", e);
     }

@@ -18,17 +18,20 @@ class BackgroundThreadsTest {
     CountDownLatch end = new CountDownLatch(1);
     Thread copier = start("copy-test", end);
     Thread search = start("big-key-search", end);
+    Thread reader = start("disk-reader-999", end);
     Thread loop = start("loop-test", end);
     try {
       int usual = niceness("loop-test");
       BackgroundThreads threads = new BackgroundThreads();
       threads.lower(BackgroundThreads.setPriority());
       assertThat(niceness("copy-test")).isEqualTo(BackgroundThreads.NICENESS);
+      assertThat(niceness("disk-reader-999")).isEqualTo(BackgroundThreads.READERS_NICENESS);
       assertThat(niceness("loop-test")).isEqualTo(usual);
       assertThat(niceness("big-key-search")).as("who holds the locks of slots").isEqualTo(usual);
     } finally {
       end.countDown();
       copier.join();
+      reader.join();
       loop.join();
       search.join();
     }

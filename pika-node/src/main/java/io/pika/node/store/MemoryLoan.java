@@ -18,6 +18,7 @@ public final class MemoryLoan implements AutoCloseable {
   private static final long LOOK_MS = 250;
   /** While the read tier is far from using it. */
   private static final long UNUSED_LOOK_MS = 2_000;
+  private static final long END_MS = 5_000;
   /** For so many looks reads must have been short of memory, and writes few. */
   static final int LOOKS_UNTIL_SHRINKING = 60;
   /** Few: less than this part of the heap. At that rate the write tier would not be full before its effects are old. */
@@ -99,14 +100,15 @@ public final class MemoryLoan implements AutoCloseable {
 
   private void shrinkHeap() {
     long before = lender.heapBytes();
+    store.slabs().dropSpare();
     lender.shrinkHeap();
     leastHeapBytes = lender.heapBytes() < before - before / LEAST_GAIN ? 0 : before;
   }
 
-  /** Returns when it does nothing to the store any more. */
+  /** Returns when it does nothing to the store any more, or still waits for the collector: a store that is closed has nothing to lend to. */
   @Override
   public void close() throws InterruptedException {
     closed.countDown();
-    thread.join();
+    thread.join(END_MS);
   }
 }

@@ -7,7 +7,7 @@ import java.nio.LongBuffer;
 
 /**
  * Where a segment's entries lie, by hash: open addressing with linear probing, one long to an entry. Zero is free.
- * In native memory, twice as much when it is full.
+ * In native memory. Its segment gives it more when it is full.
  *
  * <pre>
  * | hash 32 | address / 8 + 1, 32 |
@@ -16,11 +16,9 @@ import java.nio.LongBuffer;
 final class ReadIndex implements AutoCloseable {
   /** What a buffer can hold. */
   static final int MOST_CAPACITY = Integer.MAX_VALUE / Long.BYTES - 1;
-  private static final int FIRST_CAPACITY = 64;
   static final long NONE = -1;
 
   private final LooseReads looseReads;
-  private int maxCapacity;
   private Arena arena;
   /** Replaced before what it was is freed. */
   private volatile MemorySegment table;
@@ -29,10 +27,9 @@ final class ReadIndex implements AutoCloseable {
   private int capacity;
   private int count;
 
-  ReadIndex(LooseReads looseReads, int maxCapacity) {
+  ReadIndex(LooseReads looseReads, int capacity) {
     this.looseReads = looseReads;
-    this.maxCapacity = maxCapacity;
-    this.capacity = Math.min(FIRST_CAPACITY, maxCapacity);
+    this.capacity = capacity;
     this.arena = Arena.ofShared();
     allocate();
   }
@@ -54,6 +51,10 @@ final class ReadIndex implements AutoCloseable {
     return count;
   }
 
+  int capacity() {
+    return capacity;
+  }
+
   long bytes() {
     return (long) capacity * Long.BYTES;
   }
@@ -63,19 +64,11 @@ final class ReadIndex implements AutoCloseable {
     return count >= capacity - capacity / 5 - 1;
   }
 
-  boolean isFull() { return isFull(count, capacity) && capacity == maxCapacity; }
+  boolean isFull() { return isFull(count, capacity); }
 
   /** Whether all that it has would fit into that capacity. */
   boolean hasRoomAt(int smaller) {
     return count == 0 || !isFull(count - 1, smaller);
-  }
-
-  /** Its capacity stays within this, at which it {@link #hasRoomAt has room}. */
-  void bound(int most) {
-    maxCapacity = most;
-    if (capacity > most) {
-      resize(most);
-    }
   }
 
   /** The place where the probe for a hash begins. */
@@ -138,9 +131,6 @@ final class ReadIndex implements AutoCloseable {
 
   /** There is room: see {@link #isFull}. */
   void add(int hash, long address) {
-    if (isFull(count, capacity)) {
-      resize((int) Math.min(maxCapacity, 2L * capacity));
-    }
     insert(encode(hash, address));
     count++;
   }
@@ -149,7 +139,8 @@ final class ReadIndex implements AutoCloseable {
     return (long) hash << 32 | (address >>> 3) + 1;
   }
 
-  private void resize(int places) {
+  /** @param places at which it {@link #hasRoomAt has room} */
+  void resize(int places) {
     Arena arenaBefore = arena;
     LongBuffer before = entries;
     int capacityBefore = capacity;

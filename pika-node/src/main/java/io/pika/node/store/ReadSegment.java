@@ -5,6 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,9 +47,12 @@ final class ReadSegment implements AutoCloseable {
   private static final int CUT = 1 << 30;
   private static final int LENGTH_MASK = READ - 1;
 
-  /** Of all that a segment may take: an index entry for 64 bytes, a remembered hash for 128. */
+  /** Of all that a segment may take, a place in the index for so many bytes at most. With larger entries, their memory is the rings'. */
   private static final int INDEX_SHARE = 64;
-  private static final int GHOST_SHARE = 128;
+  private static final int FIRST_PLACES = 64;
+  private static final int PLACES_FOR_A_GHOST = 2;
+  /** This part is left for what the C library adds to chunks: a page to 128 KB. */
+  private static final int OVERHEAD = 32;
   private static final int LEAST_CHUNK_BITS = 7;
   private static final int MOST_CHUNK_BITS = 20;
   private static final int LEAST_CHUNKS = 3;
@@ -69,7 +73,8 @@ final class ReadSegment implements AutoCloseable {
   private final ReadRing small;
   private final ReadRing main;
   private final ReadIndex index;
-  private Ghosts ghosts = new Ghosts(0);
+  private Ghosts ghosts;
+  private long boundBytes;
 
   private long usedBytes;
   private long hits;
@@ -79,65 +84,67 @@ final class ReadSegment implements AutoCloseable {
 
   /** It may take the least, until it gets another {@link #bound}. */
   ReadSegment(LooseReads looseReads, long leastBytes, long mostBytes) {
-    long wanted = Math.min(dataBytes(mostBytes) / CHUNKS, dataBytes(leastBytes) / FEW_CHUNKS);
+    long wanted = Math.min(leastForRings(mostBytes) / CHUNKS, leastForRings(leastBytes) / FEW_CHUNKS);
     int bits = Math.clamp(63 - Long.numberOfLeadingZeros(Math.max(1, wanted)), LEAST_CHUNK_BITS,
         MOST_CHUNK_BITS);
     int numbers = (int) (mostBytes >> bits);
     chunks = new ReadChunks(looseReads, bits, numbers);
-    maxEntryBytes = dataBytes(leastBytes) >> bits >= LEAST_CHUNKS
+    maxEntryBytes = leastForRings(leastBytes) >> bits >= LEAST_CHUNKS
         ? Math.min(MOST_ENTRY_BYTES, 1 << bits - 1)
         : 0;
     small = new ReadRing(chunks, numbers);
     main = new ReadRing(chunks, numbers);
-    index = new ReadIndex(looseReads, indexCapacity(leastBytes));
+    index = new ReadIndex(looseReads, Math.min(FIRST_PLACES, mostPlaces(leastBytes)));
+    ghosts = new Ghosts(index.capacity() / PLACES_FOR_A_GHOST);
     bound(leastBytes);
   }
 
-  private static int indexCapacity(long bytes) {
+  private static int mostPlaces(long bytes) {
     return (int) Math.min(ReadIndex.MOST_CAPACITY, bytes / INDEX_SHARE);
   }
 
-  private static int mostGhosts(long bytes) {
-    return (int) Math.min(Integer.MAX_VALUE / 2, bytes / GHOST_SHARE);
+  private static long leastForRings(long bytes) {
+    return forRings(bytes, mostPlaces(bytes));
   }
 
-  private static long dataBytes(long bytes) {
-    return bytes - (long) indexCapacity(bytes) * Long.BYTES - (long) mostGhosts(bytes) * Integer.BYTES;
+  private static long forRings(long bytes, long places) {
+    return bytes - bytes / OVERHEAD - places * Long.BYTES - places / PLACES_FOR_A_GHOST * Integer.BYTES;
   }
 
-  /** It takes no more than so many bytes from now on, which lie between its least and its most. If it has more, the oldest entries go, used or not. */
+  /** It takes no more than so many bytes from now on, which lie between its least and its most. If it has more, the oldest entries go, used or not: that is in a hurry. */
   void bound(long bytes) {
-    if (maxEntryBytes == 0) {
-      return;
+    if (maxEntryBytes > 0) {
+      boundBytes = bytes;
+      share(Math.min(index.capacity(), mostPlaces(bytes)), 0);
     }
-    int count = (int) (dataBytes(bytes) / chunks.chunkBytes());
-    int inSmall = Math.max(1, count / 10);
-    bound(small, inSmall);
-    bound(main, count - inSmall);
-    while (!index.hasRoomAt(indexCapacity(bytes))) {
-      evictOldest(main.isEmpty() ? small : main);
-    }
-    index.bound(indexCapacity(bytes));
-    ghosts.close();
-    ghosts = new Ghosts(mostGhosts(bytes));
   }
 
-  private void bound(ReadRing ring, int count) {
-    ring.bound(count);
-    while (ring.isTooLarge()) {
-      if (!ring.shrink()) {
-        evictOldest(ring);
+  /**
+   * The index gets so many places, and the rings what is left.
+   *
+   * @param rounds so many entries that are in use may go another round instead of leaving
+   */
+  private void share(int places, int rounds) {
+    int count = (int) (forRings(boundBytes, places) / chunks.chunkBytes());
+    int inSmall = Math.max(1, count / 10);
+    small.bound(inSmall);
+    main.bound(count - inSmall);
+    while (small.isTooLarge()) {
+      if (!small.shrink()) {
+        shiftSmall();
       }
     }
-  }
-
-  private void evictOldest(ReadRing ring) {
-    long at = ring.oldest();
-    int shape = shapeAt(at);
-    if (shape >= 0) {
-      evict(at, chunk(at).getInt(offset(at) + HASH_AT));
+    for (int left = rounds; main.isTooLarge();) {
+      left -= main.shrink() ? 0 : shiftMain(left > 0);
     }
-    ring.dropOldest(size(shape));
+    if (places != index.capacity()) {
+      while (!index.hasRoomAt(places)) {
+        shiftAny(false);
+      }
+      index.resize(places);
+      ghosts.close();
+      ghosts = new Ghosts(places / PLACES_FOR_A_GHOST);
+    }
   }
 
   /** False: it is closed, and not locked. */
@@ -172,8 +179,8 @@ final class ReadSegment implements AutoCloseable {
     lock.unlock();
   }
 
-  /** The value, or so many bytes of it at least, {@link ReadTier#ABSENT}, or null. */
-  byte @Nullable [] get(SlotReads slot, int hash, byte[] key, int most) {
+  /** See {@link ReadTier#get}. */
+  byte @Nullable [] get(SlotReads slot, int hash, byte[] key, int most, IntFunction<byte[]> arrays) {
     long at = find(slot.life(), hash, key);
     if (at < 0) {
       misses++;
@@ -199,8 +206,9 @@ final class ReadSegment implements AutoCloseable {
     if (length == NO_VALUE) {
       return ReadTier.ABSENT;
     }
-    byte[] value = new byte[Math.min(length & LENGTH_MASK, most)];
-    chunk.get(offset + HEADER_BYTES + key.length, value);
+    int wanted = Math.min(length & LENGTH_MASK, most);
+    byte[] value = arrays.apply(wanted);
+    chunk.get(offset + HEADER_BYTES + key.length, value, 0, wanted);
     return value;
   }
 
@@ -246,6 +254,9 @@ final class ReadSegment implements AutoCloseable {
    */
   void put(SlotReads.Moment moment, int hash, byte[] key, byte @Nullable [] value,
       boolean read, boolean isAhead) {
+    if (index.isFull() && index.capacity() < mostPlaces(boundBytes)) {
+      share((int) Math.min(2L * index.capacity(), mostPlaces(boundBytes)), index.count());
+    }
     long at = find(moment.life(), hash, key);
     int whole = value == null ? NO_VALUE : Math.min(LENGTH_MASK, value.length) | (read ? READ : 0);
     boolean cut = !read && (at < 0 ? !hasRoom(sizeOf(key, whole)) : isCut(at));
@@ -293,11 +304,7 @@ final class ReadSegment implements AutoCloseable {
     int size = size(shape);
     int rounds = MOST_ROUNDS;
     while (index.isFull()) {
-      if (small.isEmpty()) {
-        rounds -= shiftMain(rounds > 0 ? 0 : MOST_USED);
-      } else {
-        shiftSmall();
-      }
+      rounds -= shiftAny(rounds > 0);
     }
     makeRoom(ring, size);
     long at = ring.add(size);
@@ -393,9 +400,18 @@ final class ReadSegment implements AutoCloseable {
       if (ring == small) {
         shiftSmall();
       } else {
-        rounds -= shiftMain(rounds > 0 ? 0 : MOST_USED);
+        rounds -= shiftMain(rounds > 0);
       }
     }
+  }
+
+  /** For room in the index. See {@link #shiftMain}. */
+  private int shiftAny(boolean mayGoRound) {
+    if (small.isEmpty()) {
+      return shiftMain(mayGoRound);
+    }
+    shiftSmall();
+    return 0;
   }
 
   /** The oldest of the small ring leaves it. */
@@ -417,11 +433,11 @@ final class ReadSegment implements AutoCloseable {
   }
 
   /**
-   * The oldest of the main ring leaves it, or goes another round, if it was used more often than so.
+   * The oldest of the main ring leaves it, or goes another round if it may and was used.
    *
    * @return how many went another round
    */
-  private int shiftMain(int unusedUpTo) {
+  private int shiftMain(boolean mayGoRound) {
     long at = main.oldest();
     int shape = shapeAt(at);
     int size = size(shape);
@@ -430,7 +446,7 @@ final class ReadSegment implements AutoCloseable {
       return 0;
     }
     int hash = chunk(at).getInt(offset(at) + HASH_AT);
-    if ((shape & MOST_USED) <= unusedUpTo || !main.fits(size)) {
+    if (!mayGoRound || (shape & MOST_USED) == 0 || !main.fits(size)) {
       evict(at, hash);
       return 0;
     }

@@ -3,6 +3,7 @@ package io.pika.node.store;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,14 +85,18 @@ final class ReadTier implements AutoCloseable {
     return lives.incrementAndGet();
   }
 
-  /** The value, or so many bytes of it at least, {@link #ABSENT}, or null: not known. */
-  byte @Nullable [] get(SlotReads slot, long hash, byte[] key, int most) {
+  /**
+   * The value, or so many bytes of it at least, {@link #ABSENT}, or null: not known.
+   *
+   * @param arrays gives one for so many bytes, which are put at its beginning
+   */
+  byte @Nullable [] get(SlotReads slot, long hash, byte[] key, int most, IntFunction<byte[]> arrays) {
     ReadSegment segment = segment(hash);
     if (!segment.tryLock()) {
       return null;
     }
     try {
-      return segment.get(slot, (int) (hash >>> 32), key, most);
+      return segment.get(slot, (int) (hash >>> 32), key, most, arrays);
     } finally {
       segment.unlock();
     }

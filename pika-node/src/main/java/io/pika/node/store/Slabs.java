@@ -109,6 +109,11 @@ final class Slabs {
     }
   }
 
+  /** For when no writes are expected: the empty ones go. */
+  synchronized void dropSpare() {
+    slabs.removeIf(slab -> slab.takenBytes == 0);
+  }
+
   /** Of all slabs. */
   synchronized long bytes() {
     return (long) slabs.size() * slabBytes;

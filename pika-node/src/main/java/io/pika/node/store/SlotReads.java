@@ -4,6 +4,7 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,8 +65,13 @@ final class SlotReads {
 
   /** RocksDB's value, or so many bytes of it at least, {@link ReadTier#ABSENT}, or null: RocksDB knows. */
   byte @Nullable [] get(HashedKey key, int most) {
+    return get(key, most, byte[]::new);
+  }
+
+  /** @param arrays see {@link ReadTier#get} */
+  byte @Nullable [] get(HashedKey key, int most, IntFunction<byte[]> arrays) {
     long hash = key.hash();
-    byte[] known = tier.get(this, ReadTier.hash(now.life(), hash), key.bytes(), most);
+    byte[] known = tier.get(this, ReadTier.hash(now.life(), hash), key.bytes(), most, arrays);
     return known == null && !mayBeStored(hash) ? ReadTier.ABSENT : known;
   }
 

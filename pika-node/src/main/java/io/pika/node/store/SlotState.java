@@ -4,6 +4,7 @@ import io.pika.node.history.Digest;
 import io.pika.node.history.History;
 import io.pika.node.store.Layout.SlotHeader;
 import java.lang.ref.WeakReference;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** What is in memory of a slot that was touched. Everything but the final fields is guarded by the slot's lock, unless it says otherwise. */
@@ -223,13 +224,17 @@ final class SlotState {
     return find(key, 0) != null;
   }
 
-  /** The value of a key, or so many bytes of it at least; no bytes: there is no such key; null: only the disk knows. */
-  byte @Nullable [] known(HashedKey key, int most) {
+  /**
+   * The value of a key, or so many bytes of it at least; no bytes: there is no such key; null: only the disk knows.
+   *
+   * @param arrays for what comes from the read tier, see {@link ReadTier#get}
+   */
+  byte @Nullable [] known(HashedKey key, int most, IntFunction<byte[]> arrays) {
     byte[] found = find(key, most);
     if (found != null) {
       return found;
     }
-    return stored ? reads.get(key, most) : ReadTier.ABSENT;
+    return stored ? reads.get(key, most, arrays) : ReadTier.ABSENT;
   }
 
   /** The head of a key's entry, or more of it, if it is there and known without the disk. */

@@ -3,6 +3,7 @@ package io.pika.node.store;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ public final class StringsInPlace {
   private final int[] keysTo;
   /** Numbers of the keys that are on the disk only. */
   private final BitSet cold = new BitSet(0);
+  private final Copy copy = new Copy();
 
   /** Of this batch. */
   private int keys;
@@ -42,6 +44,19 @@ public final class StringsInPlace {
   /** Asked before a slot is looked at. */
   public interface Admission {
     boolean admits(int table, int slot, long epoch);
+  }
+
+  /** One array for whatever comes from the read tier: a new one for each value would lie where the processor's caches have nothing. */
+  private static final class Copy implements IntFunction<byte[]> {
+    private byte[] bytes = new byte[0];
+    private int length;
+
+    @Override
+    public byte[] apply(int wanted) {
+      length = wanted;
+      bytes = wanted > bytes.length ? new byte[2 * wanted] : bytes;
+      return bytes;
+    }
   }
 
   /**
@@ -143,14 +158,14 @@ public final class StringsInPlace {
   public boolean find(int number, int most) {
     current = number;
     if (!findInPlace()) {
-      byte[] known = views[number].state().known(hashedKey(current), Layout.ENTRY_HEADER_BYTES + most);
+      byte[] known = views[number].state().known(hashedKey(current), Layout.ENTRY_HEADER_BYTES + most, copy);
       if (known == null) {
         return false;
       }
       address = NOT_IN_PLACE;
-      entry = known.length == 0 ? null : known;
       entryFrom = 0;
-      entryTo = known.length;
+      entryTo = known == copy.bytes ? copy.length : known.length;
+      entry = entryTo == 0 ? null : known;
     }
     return entry == null || Layout.isLiveString(entry, entryFrom, batch.nowMs());
   }
@@ -176,7 +191,7 @@ public final class StringsInPlace {
     return new HashedKey(Arrays.copyOfRange(bytes, keysFrom[number], keysTo[number]), ahead.hash(number));
   }
 
-  /** In which the value of the key lies, until anything is written; null: there is no such key. */
+  /** In which the value of the key lies, until anything is written or another key is found; null: there is no such key. */
   public byte @Nullable [] value() {
     return entry;
   }
@@ -207,7 +222,7 @@ public final class StringsInPlace {
   public void put(byte[] value, int from, int to, long expireAtMs) {
     SlotView view = views[current];
     if (expireAtMs != expireAtMs() || !putInPlace(view.state(), value, from, to)) {
-      byte[] before = entry == null || address == NOT_IN_PLACE
+      byte[] before = entry == null || address == NOT_IN_PLACE && entry != copy.bytes
           ? entry
           : Arrays.copyOfRange(entry, entryFrom, entryTo);
       LayerEntries entries = view.state().writable().entries();

@@ -145,6 +145,18 @@ class ReadTierTest {
     assertThat(tier.stats().usedBytes()).isGreaterThan((4 << 20) * 3 / 4);
   }
 
+  @Test
+  void longValuesHaveTheMemoryThatTheIndexNeedsForShortOnes() {
+    begin(16 << 20);
+    range(0, 30_000).forEach(i -> slot.put(key(i), new byte[1000], WHOLE));
+    assertThat(tier.stats().usedBytes()).isGreaterThan((16L << 20) * 88 / 100);
+
+    range(30_000, 600_000).forEach(i -> slot.put(key(i), null, WHOLE));
+    assertThat(tier.stats().entries()).isGreaterThan(30_000);
+    assertThat(tier.stats().reservedBytes()).isLessThanOrEqualTo(16 << 20);
+    assertThat(has(599_999)).isTrue();
+  }
+
   /** Enough to write over them without a look at the disk. */
   @Test
   void ofValuesThatNobodyReadsTheBeginningsStay() {

@@ -58,6 +58,20 @@ class SlabsTest {
   }
 
   @Test
+  void spareSlabsGoWhenTheyAreToldToAndThoseInUseStay() {
+    Slabs slabs = new Slabs(MOST, MOST);
+    List<Slabs.Block> blocks = Stream.generate(() -> slabs.take(SLAB / 2)).limit(3).toList();
+    slabs.give(blocks.get(0));
+    slabs.give(blocks.get(2));
+    assertThat(slabs.bytes()).isEqualTo(3 * SLAB);
+
+    slabs.dropSpare();
+
+    assertThat(slabs.bytes()).isEqualTo(SLAB);
+    assertThat(slabs.take(1024).array).isSameAs(blocks.get(1).array);
+  }
+
+  @Test
   void blockThatIsGivenTwiceIsFreeOnce() {
     Slabs slabs = new Slabs(MOST, SLAB);
     Slabs.Block first = slabs.take(1024);
