@@ -2,13 +2,10 @@ package io.pika.proxy.peer;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEvent;
-import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoRegistration;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.uring.IoUringIoHandle;
 import io.netty.channel.uring.IoUringIoHandler;
 import java.util.concurrent.Executor;
@@ -19,7 +16,7 @@ import java.util.concurrent.ThreadFactory;
  * times before it runs one; but by tasks come the replies of the log, the disk and other nodes. Here they run between two events too.
  * Decision: sockets and tasks take turns.
  */
-final class FairUringLoop extends SingleThreadIoEventLoop {
+final class FairUringLoop extends SleepingLoop {
   /** Long enough for a batch of commands, or of requests to a peer, to come together. */
   private static final long TURN_NANOS = 100_000;
   /** The clock costs a third of what the least event does. */
@@ -40,12 +37,7 @@ final class FairUringLoop extends SingleThreadIoEventLoop {
   }
 
   static EventLoopGroup group(int threads, ThreadFactory factory) {
-    return new MultiThreadIoEventLoopGroup(threads, factory, IoUringIoHandler.newFactory()) {
-      @Override
-      protected IoEventLoop newChild(Executor thread, IoHandlerFactory uring, Object... unused) {
-        return new FairUringLoop(this, thread, uring);
-      }
-    };
+    return group(threads, factory, IoUringIoHandler.newFactory(), FairUringLoop::new);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.pika.proxy.peer;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -13,7 +12,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.uring.IoUring;
-
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -66,9 +64,11 @@ public record PeerTransport(EventLoopGroup group, Class<? extends SocketChannel>
           IoUringSocketChannel.class, IoUringServerSocketChannel.class, ByteBufAllocator.DEFAULT);
     }
     return Epoll.isAvailable()
-        ? new PeerTransport(new MultiThreadIoEventLoopGroup(threads, factory, StayingEpollHandler.factory()),
+        ? new PeerTransport(
+            SleepingLoop.group(threads, factory, StayingEpollHandler.factory(), SleepingLoop::new),
             EpollSocketChannel.class, EpollServerSocketChannel.class, ByteBufAllocator.DEFAULT)
-        : new PeerTransport(new MultiThreadIoEventLoopGroup(threads, factory, NioIoHandler.newFactory()),
+        : new PeerTransport(
+            SleepingLoop.group(threads, factory, NioIoHandler.newFactory(), SleepingLoop::new),
             NioSocketChannel.class, NioServerSocketChannel.class, ByteBufAllocator.DEFAULT);
   }
 }

@@ -1,0 +1,40 @@
+package io.pika.proxy.peer;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * An event loop that sleeps without a timer while nothing is scheduled. Netty's handlers can do that, but its loop (4.2.18 at least) tells them "in a second"
+ * then: a timer of the kernel's is set and taken back each time, which is a twentieth of what a single request costs.
+ */
+class SleepingLoop extends SingleThreadIoEventLoop {
+  /** The constructor of this class, or of a subclass. */
+  interface Maker {
+    SleepingLoop make(IoEventLoopGroup parent, Executor thread, IoHandlerFactory handlers);
+  }
+
+  SleepingLoop(IoEventLoopGroup parent, Executor thread, IoHandlerFactory handlers) {
+    super(parent, thread, handlers);
+  }
+
+  static EventLoopGroup group(int threads, ThreadFactory factory, IoHandlerFactory handlers, Maker loops) {
+    return new MultiThreadIoEventLoopGroup(threads, factory, handlers) {
+      @Override
+      protected IoEventLoop newChild(Executor thread, IoHandlerFactory each, Object... unused) {
+        return loops.make(this, thread, each);
+      }
+    };
+  }
+
+  /** -1: there is none. */
+  @Override
+  protected long deadlineNanos() {
+    return nextScheduledTaskDeadlineNanos();
+  }
+}
