@@ -91,15 +91,26 @@ final class HistoryLoad implements AutoCloseable {
       }
       shared.readAll(node, table);
     }
-    cluster.api().post("/tables/" + table + "/verification", Map.of()).good();
-    TestCluster.await("replicas are found to be equal", PATIENCE, () -> {
-      JsonNode found = cluster.api().get("/tables/" + table + "/verification").good();
-      assertThat(found.get("different").asInt()).as("%s", found).isZero();
-      return found.get("equal").asInt() == found.get("replicas").asInt();
-    });
+    awaitEqualReplicas(why);
     writers.forEach(writer -> System.out.println(why + ": " + writer.summary()));
     System.out.println(why + ": " + shared.summary() + ", flaws: " + shared.flaws());
     assertThat(shared.flaws()).as(why).isEmpty();
     assertThat(writers.stream().flatMap(writer -> writer.complaints().stream())).as(why).isEmpty();
+  }
+
+  private void awaitEqualReplicas(String why) {
+    String path = "/tables/" + table + "/verification";
+    cluster.api().post(path, Map.of()).good();
+    try {
+      TestCluster.await("replicas are found to be equal", PATIENCE, () -> {
+        JsonNode found = cluster.api().get(path).good();
+        assertThat(found.get("different").asInt()).as("%s", found).isZero();
+        return found.get("equal").asInt() == found.get("replicas").asInt();
+      });
+    } catch (IllegalStateException stuck) {
+      throw new IllegalStateException(
+          why + ": " + stuck.getMessage() + ": " + cluster.api().get(path).good() + "\n" + cluster.logs(),
+          stuck);
+    }
   }
 }
