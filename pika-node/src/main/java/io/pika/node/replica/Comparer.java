@@ -160,7 +160,8 @@ final class Comparer implements AutoCloseable {
       // Without an order, nothing is remembered of slots that have never had anything.
       return order != NO_ORDER || slots.position(slot).newest().index() > 0;
     }
-    boolean complete = known.equal.size() == range.replicas().size() - 1;
+    boolean complete = range.replicas().stream()
+        .allMatch(node -> node == self || known.equal.containsKey(node));
     if (order != NO_ORDER) {
       return known.order != order || !complete;
     }
@@ -243,7 +244,7 @@ final class Comparer implements AutoCloseable {
     }
   }
 
-  /** Not by an interrupt: that would close the log's file. Who counts and whom it waits for have to end first. */
+  /** Who counts and whom it waits for have to end first. */
   @Override
   public void close() throws InterruptedException {
     synchronized (this) {

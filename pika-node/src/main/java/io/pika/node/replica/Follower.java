@@ -218,7 +218,6 @@ final class Follower {
     }
   }
 
-  /** Not by an interrupt: that would close the log's file if it is just written. */
   void stop() {
     stop.countDown();
     Connection connection = current;

@@ -149,7 +149,9 @@ final class LeaderStream implements AutoCloseable {
 
   /** Asks the follower what it has of a slot, as soon as it has all records that there are now and before it gets others. */
   void compare(Comparison asked) {
-    if (!inStep.slots.containsKey(asked.slot()) || comparisons.containsKey(asked.slot())) {
+    // One that was never answered must not be in the way for ever.
+    giveUpComparing(asked.slot());
+    if (!inStep.slots.containsKey(asked.slot())) {
       asked.isNotPossible();
     } else if (asked.begin()) {
       comparisons.put(asked.slot(), asked);
@@ -180,11 +182,15 @@ final class LeaderStream implements AutoCloseable {
     }
   }
 
-  private void forget(Slot slot) {
+  private void giveUpComparing(Slot slot) {
     Comparison asked = comparisons.remove(slot);
     if (asked != null) {
       asked.isNotPossible();
     }
+  }
+
+  private void forget(Slot slot) {
+    giveUpComparing(slot);
     known.remove(slot);
     waiting.remove(slot);
     inStep.slots.remove(slot);

@@ -64,14 +64,17 @@ final class Shipment implements PeerStream.Receiver {
 
   /** One at a time: an earlier one that the stream has not seen yet comes to nothing. */
   void compare(Comparison asked) {
-    Comparison before = comparison.getAndSet(asked);
-    if (before != null) {
-      before.isNotPossible();
-    }
+    giveUp(comparison.getAndSet(asked));
     if (closed) {
       asked.isNotPossible();
     }
     wake();
+  }
+
+  private static void giveUp(@Nullable Comparison unseen) {
+    if (unseen != null) {
+      unseen.isNotPossible();
+    }
   }
 
   void leadershipChanged() {
@@ -113,7 +116,8 @@ final class Shipment implements PeerStream.Receiver {
     } catch (RuntimeException e) {
       LOG.error("Closing the stream to node {} over a bug", node, e);
     } finally {
-      connection.close();
+      close();
+      giveUp(comparison.getAndSet(null));
       ended.accept(this);
     }
   }
