@@ -153,7 +153,7 @@ final class Execution {
 
   /** Most of what short commands take is waiting for memory. */
   private @Nullable ColdKeys prefetch(List<SlotTask> tasks, Map<Slot, Verdict> refused, Batch batch) {
-    if (tasks.size() < LEAST_PREFETCHED && !store.isDiskSlow() || !refused.isEmpty()) {
+    if (tasks.size() < LEAST_PREFETCHED && !ColdKeys.takeLong(store, 1) || !refused.isEmpty()) {
       return null;
     }
     try {

@@ -57,5 +57,8 @@ public interface Disk {
 
     /** Returns when what was written survives a power loss. After a failure nobody knows what does. */
     void sync() throws IOException;
+
+    /** The same of so many bytes at its begin, which it has. Whoever writes well behind them meanwhile does not wait for it. */
+    void sync(long bytes) throws IOException;
   }
 }

@@ -17,7 +17,7 @@ public final class FileHints {
   private static final int FALLOC_FL_KEEP_SIZE = 1;
   private static final int POSIX_FADV_WILLNEED = 3;
   private static final int POSIX_FADV_DONTNEED = 4;
-  private static final boolean LINUX = "Linux".equals(System.getProperty("os.name"));
+  static final boolean LINUX = "Linux".equals(System.getProperty("os.name"));
 
   private FileHints() {}
 

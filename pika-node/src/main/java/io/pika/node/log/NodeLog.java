@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -32,11 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
-  private static final long EVERYSEC_NANOS = 1_000_000_000L;
-  /** A moment in which nobody appends ends the waiting for more; what takes no longer is not worth it. */
-  private static final long LULL_NANOS = 100_000;
-  /** Together they reach back as far as a segment is long. */
-  private static final int MARKS = 64;
+  private static final long EVERYSEC_NANOS = 1_000_000_000L - SyncDelay.LONGEST_NANOS;
 
   private final Disk disk;
   private final Path directory;
@@ -51,9 +46,7 @@ public final class NodeLog implements AutoCloseable {
   private final ReentrantLock appendLock = new ReentrantLock();
   /** All segments, oldest first; the last one is written to. */
   private final ArrayDeque<Segment> segments = new ArrayDeque<>();
-  /** Where some of the newest frames begin: who looks for what was appended a moment ago need not read a whole segment. */
-  private final ArrayDeque<Long> marks = new ArrayDeque<>();
-  private long nextMark;
+  private final LogMarks marks;
   private volatile long end;
   /** A write failed and so did taking it back: the file is longer than the log. */
   private boolean tailDirty;
@@ -65,10 +58,7 @@ public final class NodeLog implements AutoCloseable {
   private final AtomicLong synced = new AtomicLong();
   private volatile long syncs;
   private volatile long syncNanos;
-  /** How long one takes lately. */
-  private volatile long usualSyncNanos;
-  /** What the last one made safe, and what had come meanwhile: about as much as all writers together have under way. */
-  private volatile long underWayBytes;
+  private final SyncDelay delay = new SyncDelay(this::endPosition);
 
   /** Guards the waiters, and wakes the thread that syncs for them. */
   private final ReentrantLock waitLock = new ReentrantLock();
@@ -89,6 +79,7 @@ public final class NodeLog implements AutoCloseable {
     this.files = new SegmentFiles(disk, directory, storeId, options.segmentBytes());
     this.salt = SegmentHeader.salt(storeId);
     this.segmentBytes = options.segmentBytes();
+    this.marks = new LogMarks(segmentBytes);
     this.mode = options.fsync();
     this.keepBytes = options.keepBytes();
   }
@@ -139,9 +130,7 @@ public final class NodeLog implements AutoCloseable {
         segment.write(before, frame, segmentBytes, mode);
         end = after;
         appends++;
-        if (before >= nextMark) {
-          mark(before);
-        }
+        marks.offer(before);
         if (before == synced.get()) {
           wake();
         }
@@ -155,14 +144,6 @@ public final class NodeLog implements AutoCloseable {
     } finally {
       appendLock.unlock();
     }
-  }
-
-  private void mark(long position) {
-    if (marks.size() == MARKS) {
-      marks.removeFirst();
-    }
-    marks.addLast(position);
-    nextMark = position + segmentBytes / MARKS;
   }
 
   /** The last segment, without leftovers behind its last frame; a new one when it is full. */
@@ -274,10 +255,28 @@ public final class NodeLog implements AutoCloseable {
    * @throws LogException the log is broken, now or since before
    */
   public void sync() throws LogException {
+    sync(Long.MAX_VALUE);
+  }
+
+  /**
+   * The same for who has a tenth of a second: a busy log is left to grow first, and what comes meanwhile is not synced. Else its writers would wait
+   * whenever the file system needs the disk while it has their piece locked; up to 125 ms were seen.
+   */
+  public void syncBehindWriters() throws LogException {
+    long target = end;
+    if (mode != FsyncMode.ALWAYS && target - synced.get() >= SyncDelay.PIECE_BYTES / 2) {
+      delay.letWritersPass(target);
+      sync(target);
+    } else {
+      sync();
+    }
+  }
+
+  private void sync(long atMost) throws LogException {
     syncLock.lock();
     try {
-      if (failure == null && synced.get() < end) {
-        syncSegments();
+      if (failure == null && synced.get() < Math.min(atMost, end)) {
+        syncSegments(atMost);
       }
       refuseAfterFailure();
     } finally {
@@ -286,21 +285,23 @@ public final class NodeLog implements AutoCloseable {
     settleWaiters();
   }
 
-  private void syncSegments() {
+  private void syncSegments(long atMost) {
     List<Segment> open = new ArrayList<>();
-    long target;
+    long known;
     appendLock.lock();
     try {
-      target = end;
+      known = end;
       segments.stream().filter(segment -> segment.file != null).forEach(open::add);
     } finally {
       appendLock.unlock();
     }
+    long target = Math.min(atMost, known);
     long syncedBefore = synced.get();
     long before = System.nanoTime();
     try {
       for (Segment segment : open) {
-        syncSegment(segment, segment == open.getLast());
+        boolean isFull = segment != open.getLast();
+        syncSegment(segment, isFull, isFull || target == known ? Long.MAX_VALUE : target);
       }
       synced.accumulateAndGet(target, Math::max);
     } catch (IOException e) {
@@ -309,19 +310,22 @@ public final class NodeLog implements AutoCloseable {
     long took = System.nanoTime() - before;
     syncs++;
     syncNanos += took;
-    usualSyncNanos += (took - usualSyncNanos) / 4;
-    underWayBytes = end - syncedBefore;
+    delay.synced(syncedBefore, took);
   }
 
   /** A segment that is full is closed when all of it is on the disk. */
-  private void syncSegment(Segment segment, boolean last) throws IOException {
+  private void syncSegment(Segment segment, boolean isFull, long until) throws IOException {
     Disk.File file = segment.file;
-    if (file == null) {
+    if (file == null || until <= segment.start) {
       return;
     }
-    file.sync();
+    if (until == Long.MAX_VALUE) {
+      file.sync();
+    } else {
+      file.sync(segment.offset(until));
+    }
     syncName(segment);
-    if (!last) {
+    if (isFull) {
       appendLock.lock();
       try {
         segment.file = null;
@@ -384,27 +388,15 @@ public final class NodeLog implements AutoCloseable {
   private void syncUntilClosed() {
     try {
       while (awaitWork()) {
-        gather();
-        sync();
+        if (mode == FsyncMode.ALWAYS) {
+          delay.gather(synced.get());
+        }
+        syncBehindWriters();
       }
     } catch (LogException e) {
       LOG.info("The log's thread ends: {}", e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  /**
-   * Whoever was answered after the last sync mostly writes again at once. A sync that begins with the first of them serves half of
-   * all, and the other half waits for it and for the next one: so it waits for them, while they come, no longer than it takes itself.
-   */
-  private void gather() {
-    long until = System.nanoTime() + usualSyncNanos;
-    long seen = -1;
-    while (mode == FsyncMode.ALWAYS && end != seen && end - synced.get() < underWayBytes
-        && System.nanoTime() + LULL_NANOS < until) {
-      seen = end;
-      LockSupport.parkNanos(LULL_NANOS);
     }
   }
 
@@ -494,9 +486,7 @@ public final class NodeLog implements AutoCloseable {
     appendLock.lock();
     try {
       long first = segments.isEmpty() ? end : segments.getFirst().start;
-      return Stream
-          .concat(segments.stream().map(segment -> segment.start),
-              marks.stream().filter(mark -> mark > first))
+      return Stream.concat(segments.stream().map(segment -> segment.start), marks.after(first))
           .sorted().distinct().toList();
     } finally {
       appendLock.unlock();

@@ -78,7 +78,7 @@ final class Segment {
     open().truncate(offset(position));
   }
 
-  private long offset(long position) {
+  long offset(long position) {
     return SegmentHeader.BYTES + position - start;
   }
 

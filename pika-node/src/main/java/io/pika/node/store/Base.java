@@ -65,7 +65,6 @@ final class Base implements AutoCloseable {
   private static final int SUBCOMPACTIONS_MAX = 4;
   private static final int LOG_FILE_BYTES = 4 << 20;
   private static final int LARGE_VALUE_BYTES = 32 << 10;
-  private static final int READS_REMEMBERED = 16;
   private static final int KEPT_EVERY = 8;
   private static final long SIMULATED_READ_NANOS = 5_000;
   private static final long CACHE_SHARD_BYTES = 2 << 20;
@@ -149,7 +148,7 @@ final class Base implements AutoCloseable {
   /** Number of the newest write that a flush has made durable. */
   private long flushed = -1;
   private final boolean isSimulated;
-  private volatile long usualReadNanos;
+  private final ReadTimes times = new ReadTimes();
 
   /** @param env null: the operating system's files. Those of a simulation always take the same time, however busy the machine is. */
   Base(Path directory, StoreOptions bounds, @Nullable Env env) {
@@ -241,7 +240,7 @@ final class Base implements AutoCloseable {
     } catch (RocksDBException e) {
       throw trouble("reading from RocksDB failed", e);
     } finally {
-      took(1, System.nanoTime() - before);
+      times.took(1, before, System.nanoTime());
     }
   }
 
@@ -256,18 +255,18 @@ final class Base implements AutoCloseable {
     } catch (RocksDBException e) {
       throw trouble("reading from RocksDB failed", e);
     } finally {
-      took(keys.size(), System.nanoTime() - before);
+      times.took(keys.size(), before, System.nanoTime());
     }
-  }
-
-  /** What others note at the same time may be forgotten. */
-  private void took(int keys, long nanos) {
-    usualReadNanos += (nanos / keys - usualReadNanos) / READS_REMEMBERED;
   }
 
   /** How long it takes lately to look for one key. */
   long usualReadNanos() {
-    return isSimulated ? SIMULATED_READ_NANOS : usualReadNanos;
+    return isSimulated ? SIMULATED_READ_NANOS : times.usualNanos();
+  }
+
+  /** See {@link ReadTimes#mayStall}. */
+  boolean mayStall() {
+    return !isSimulated && times.mayStall();
   }
 
   /** May take its time while compactions are behind. */

@@ -46,8 +46,13 @@ public final class ColdKeys {
   }
 
   /** Whether whoever runs commands should not wait for so many. */
-  static boolean takeLong(Store store, int keys) {
-    return keys * store.base().usualReadNanos() >= LONG_NANOS;
+  public static boolean takeLong(Store store, int keys) {
+    return keys * store.base().usualReadNanos() >= LONG_NANOS || keys > 0 && store.base().mayStall();
+  }
+
+  /** Whether a single one usually takes that long. */
+  static boolean isSlow(Base base) {
+    return base.usualReadNanos() >= LONG_NANOS;
   }
 
   /** For one thread to read, one after the other. */

@@ -90,7 +90,7 @@ final class Flusher {
     this.compactor = compactor;
     this.locks = locks;
     this.options = options;
-    this.room = new TierRoom(options);
+    this.room = new TierRoom(options, System::nanoTime);
     this.durable = applied;
     this.trimmed = applied;
     this.written = applied;
@@ -300,7 +300,7 @@ final class Flusher {
         write(failed, canWait);
       }
       FlushRound round = rotate(log::endPosition, most, patienceNanos);
-      log.sync();
+      log.syncBehindWriters();
       write(round, canWait);
     } finally {
       rounds.unlock();

@@ -81,6 +81,8 @@ final class ReadSegment implements AutoCloseable {
   private long misses;
   private long evictions;
   private boolean closed;
+  /** Somebody has waited for the lock in vain, and it has not been let go since. */
+  private volatile boolean isStuck;
 
   /** It may take the least, until it gets another {@link #bound}. */
   ReadSegment(LooseReads looseReads, long leastBytes, long mostBytes) {
@@ -158,7 +160,8 @@ final class ReadSegment implements AutoCloseable {
     if (!lock.tryLock()) {
       long until = System.nanoTime() + PATIENCE_NANOS;
       while (!lock.tryLock()) {
-        if (System.nanoTime() - until > 0) {
+        if (isStuck || System.nanoTime() - until > 0) {
+          isStuck = true;
           return false;
         }
         Thread.onSpinWait();
@@ -176,6 +179,9 @@ final class ReadSegment implements AutoCloseable {
   }
 
   void unlock() {
+    if (isStuck) {
+      isStuck = false;
+    }
     lock.unlock();
   }
 
@@ -219,11 +225,11 @@ final class ReadSegment implements AutoCloseable {
 
   /**
    * Within {@link LooseReads}: the address in memory of an entry that has the hash, or had it a moment ago; 0: it is just being made, or gone;
-   * {@link ReadTier#NOWHERE}: there is none.
+   * {@link ReadTier#NOWHERE}: there is none, or a look-up would not get the lock.
    */
   long where(int hash) {
     long at = index.likelyAddress(hash);
-    return at == ReadIndex.NONE ? ReadTier.NOWHERE : chunks.memoryAddress(at);
+    return at == ReadIndex.NONE || isStuck ? ReadTier.NOWHERE : chunks.memoryAddress(at);
   }
 
   /**

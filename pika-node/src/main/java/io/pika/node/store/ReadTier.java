@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the business of {@link SlotReads}.
  *
  * <p>Look-ups do not wait for such a lock. The flusher mostly has a low priority, and may be kept from the processor for tens of milliseconds while it
- * holds one: meanwhile they ask RocksDB for that segment's keys, as if these had been evicted.
+ * holds one: meanwhile they ask RocksDB for that segment's keys, as if these had been evicted; who looks ahead hears the same, and may leave that to another thread.
  *
  * <p>A part of the memory may be on loan ({@link #keepLent}).
  */

@@ -273,7 +273,7 @@ public final class Store implements AutoCloseable {
 
   /** Whether one look for a key that is not in memory takes so long that others should not wait for it. */
   public boolean isDiskSlow() {
-    return ColdKeys.takeLong(this, 1);
+    return ColdKeys.isSlow(base);
   }
 
   /**

@@ -87,6 +87,11 @@ public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long 
     return tierBytes - roundBytes();
   }
 
+  /** The last of {@link #writersBytes}, which they get slowly. */
+  long reserveBytes() {
+    return roundBytes() / 4;
+  }
+
   /** What goes to RocksDB in a round, and that of one slot more. */
   long roundBytes() {
     return tierBytes / 8;

@@ -1,15 +1,32 @@
 package io.pika.node.store;
 
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 
 /**
  * Room for effects in the write tier. Who would write and finds none waits, as long as RocksDB takes what there is; room comes back with
- * each batch that it has taken, not only when a round is over. Any thread.
+ * each batch that it has taken, not only when a round is over.
+ *
+ * <p>The last of it is a reserve, given out in steps with a pause after each: the flusher may wait for the disk for some tenths of a second,
+ * and writers are to be slow meanwhile, not to stand still. Any thread.
  */
 public final class TierRoom {
+  /** So the reserve lasts for two seconds. */
+  static final int STEPS = 100;
+  static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** Smaller ones would be less than a single batch takes. */
+  private static final long LEAST_STEP_BYTES = 4 << 10;
+
   private final StoreOptions options;
+  private final LongSupplier nanoTime;
+  private final long stepBytes;
+  /** With so much taken the reserve begins. */
+  private final long reserveFrom;
+  private final AtomicLong inStepBytes = new AtomicLong();
+  private volatile long pausedUntil;
   private final AtomicLong bytes = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition change = lock.newCondition();
@@ -22,8 +39,14 @@ public final class TierRoom {
   private volatile boolean failing;
   private volatile boolean stopped;
 
-  TierRoom(StoreOptions options) {
+  TierRoom(StoreOptions options, LongSupplier nanoTime) {
     this.options = options;
+    this.nanoTime = nanoTime;
+    this.stepBytes = options.reserveBytes() / STEPS;
+    this.reserveFrom = stepBytes < LEAST_STEP_BYTES
+        ? Long.MAX_VALUE
+        : options.writersBytes() - options.reserveBytes();
+    this.pausedUntil = nanoTime.getAsLong();
   }
 
   /** Of effects that are not in RocksDB yet. */
@@ -33,6 +56,15 @@ public final class TierRoom {
 
   void grew(long more) {
     bytes.addAndGet(more);
+    if (more > 0 && taken() >= reserveFrom && inStepBytes.addAndGet(more) >= stepBytes) {
+      inStepBytes.set(0);
+      pausedUntil = nanoTime.getAsLong() + PAUSE_NANOS;
+    }
+  }
+
+  /** What is left of the pause after a step; not positive: there is none. */
+  private long pauseNanos() {
+    return taken() < reserveFrom ? 0 : pausedUntil - nanoTime.getAsLong();
   }
 
   /** Whether half of what writers had left when flushing began is taken: then there is no time to lose. */
@@ -85,7 +117,7 @@ public final class TierRoom {
 
   /** Whether there is none now, and {@link #await} would wait for some. */
   public boolean isWorthWaiting() {
-    return isOut() && !stalled;
+    return (isOut() || pauseNanos() > 0) && !stalled;
   }
 
   /** Whether there is none, and none came to who waited: writes must be refused, see {@link Store#trouble}. */
@@ -104,12 +136,15 @@ public final class TierRoom {
     if (isRefused()) {
       return false;
     }
-    if (!isOut()) {
-      return true;
+    if (!isWorthWaiting()) {
+      return !stalled;
     }
     boolean inVain = true;
     lock.lock();
     try {
+      for (long pause = pauseNanos(); pause > 0;) {
+        pause = Math.min(change.awaitNanos(pause), pauseNanos());
+      }
       long left = options.stallDeadline().toNanos();
       while (isOut() && left > 0 && !failing && !stopped) {
         long before = handedOn;

@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
  */
 public final class CrashDisk implements Disk {
   final AtomicLong cachedBytes = new AtomicLong();
+  final AtomicLong partsSynced = new AtomicLong();
   final List<Path> evicted = new CopyOnWriteArrayList<>();
   private static final int SECTOR = 64;
 
@@ -248,6 +249,16 @@ public final class CrashDisk implements Disk {
       synchronized (CrashDisk.this) {
         failIf(syncFails, "Input/output error");
         content.synced = content.bytes.clone();
+      }
+    }
+
+    @Override
+    public void sync(long bytes) throws IOException {
+      synchronized (CrashDisk.this) {
+        failIf(syncFails, "Input/output error");
+        content.synced = Arrays.copyOf(content.synced, (int) Math.max(content.synced.length, bytes));
+        System.arraycopy(content.bytes, 0, content.synced, 0, (int) bytes);
+        partsSynced.incrementAndGet();
       }
     }
 

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -475,18 +476,24 @@ class NodeLogTest {
   }
 
   @Test
-  void interruptedWriterDoesNotCloseTheLog(@TempDir Path directory) throws Exception {
+  void anInterruptedThreadWritesAndSyncsLikeAnyOther(@TempDir Path directory) throws Exception {
     NodeLog log = NodeLog.open(new RealDisk(), directory, STORE, OPTIONS, 0, (end, record) -> {}).log();
     write(log, 1, 1);
     Thread.currentThread().interrupt();
-    assertThatThrownBy(() -> write(log, 2, 2)).isInstanceOf(LogException.class);
-    assertThat(Thread.interrupted()).isTrue();
-    write(log, 2, 3);
+    try {
+      log.sync();
+      write(log, 2, 500);
+      log.sync();
+    } finally {
+      assertThat(Thread.interrupted()).as("it still knows").isTrue();
+    }
+    assertThat(log.failure()).isNull();
+    assertThat(log.syncedPosition()).isEqualTo(log.endPosition());
     log.close();
     recovered.clear();
     NodeLog.open(new RealDisk(), directory, STORE, OPTIONS, 0,
         (end, record) -> recovered.add(record.index()));
-    assertThat(recovered).isEqualTo(upTo(3));
+    assertThat(recovered).isEqualTo(upTo(500));
   }
 
   private static final LogOptions WITH_ZEROS = new LogOptions(FsyncMode.ALWAYS,
@@ -500,6 +507,38 @@ class NodeLogTest {
     records.put(new byte[]{1}, value);
     records.end(5);
     return records;
+  }
+
+  /** Segments end within some of the syncs, between the position that is synced and the end. */
+  @Test
+  void aSyncBehindWritersHasAllThatCameBeforeIt() throws Exception {
+    LogOptions options = new LogOptions(FsyncMode.EVERYSEC, 1_900_000, false);
+    NodeLog log = open(disk, options, 0);
+    SplittableRandom random = new SplittableRandom(1);
+    int written = 0;
+    for (int round = 0; round < 4 || disk.partsSynced.get() == 0; round++) {
+      assertThat(round).as("a sync leaves out what came meanwhile").isLessThan(50);
+      while (log.endPosition() - log.syncedPosition() < SyncDelay.PIECE_BYTES / 2) {
+        log.append(record(++written, 200_000));
+      }
+      int before = written;
+      long end = log.endPosition();
+      FutureTask<Long> sync = new FutureTask<>(() -> {
+        log.syncBehindWriters();
+        return log.syncedPosition();
+      });
+      Thread syncing = Thread.ofPlatform().start(sync);
+      while (syncing.isAlive() && syncing.getState() != Thread.State.TIMED_WAITING) {
+        Thread.yield();
+      }
+      for (int i = 0; i < 3; i++) {
+        log.append(record(++written, 200_000));
+      }
+      assertThat(sync.get()).isGreaterThanOrEqualTo(end);
+      NodeLog left = open(disk.afterPowerLoss(random), options, 0);
+      assertThat(left.endPosition()).isGreaterThanOrEqualTo(sync.get());
+      assertThat(recovered).hasSizeBetween(before, written).isEqualTo(upTo(recovered.size()));
+    }
   }
 
   @Test

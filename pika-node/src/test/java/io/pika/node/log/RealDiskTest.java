@@ -34,6 +34,31 @@ final class RealDiskTest {
     }
   }
 
+  @Test
+  void aReservedFileHasRoomForItsLastWrite() throws IOException, InterruptedException {
+    Path path = directory.resolve("spare");
+    assumeThat(new RealDisk().reserve(path, 2 * MB)).as("this file system can").isTrue();
+    assertThat(path).hasSize(2 * MB);
+    assertThat(bytesOnDisk(path)).isGreaterThanOrEqualTo(3 * MB);
+  }
+
+  @Test
+  void toSyncAPartChangesNothingAlsoForAnInterruptedThread() throws IOException {
+    Path path = directory.resolve("log");
+    byte[] bytes = "some bytes".repeat(1_000).getBytes(StandardCharsets.UTF_8);
+    try (Disk.File file = new RealDisk().open(path)) {
+      file.write(0, ByteBuffer.wrap(bytes));
+      file.sync(5_000);
+      Thread.currentThread().interrupt();
+      try {
+        file.sync(bytes.length);
+      } finally {
+        assertThat(Thread.interrupted()).isTrue();
+      }
+    }
+    assertThat(path).hasBinaryContent(bytes);
+  }
+
   private static long bytesOnDisk(Path file) throws IOException, InterruptedException {
     Process stat = new ProcessBuilder("stat", "--format=%b", file.toString()).start();
     String blocks = new String(stat.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();

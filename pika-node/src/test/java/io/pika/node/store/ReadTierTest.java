@@ -283,6 +283,24 @@ class ReadTierTest {
   }
 
   @Test
+  void whoLooksAheadHearsOfASegmentThatALookUpHasNotGot() throws Exception {
+    byte[] key = bytes("a");
+    slot.put(key, bytes("value"), WHOLE);
+    long[] hashes = {ReadTier.hash(slot.life(), key)};
+    ReadSegment segment = tier.segment(hashes[0]);
+    assertThat(segment.lock()).isTrue();
+    try {
+      assertThat(tier.readAhead(hashes, 1, new BitSet(), new int[1])).as("mostly it is for a moment")
+          .isZero();
+      assertThat(CompletableFuture.supplyAsync(() -> get(key)).get(10, TimeUnit.SECONDS)).isNull();
+      assertThat(tier.readAhead(hashes, 1, new BitSet(), new int[1])).isOne();
+    } finally {
+      segment.unlock();
+    }
+    assertThat(tier.readAhead(hashes, 1, new BitSet(), new int[1])).isZero();
+  }
+
+  @Test
   void aDeletedRangeIsNotBelievedAndItsNeighboursAre() {
     for (String each : new String[]{"a", "b", "c", "d"}) {
       slot.put(bytes(each), bytes(each), WHOLE);

@@ -1,0 +1,49 @@
+package io.pika.node.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class TierRoomTest {
+  private static final StoreOptions OPTIONS = StoreOptions.DEFAULT;
+  private static final long WRITE_BYTES = 100;
+
+  private final AtomicLong now = new AtomicLong(-5);
+  private final TierRoom room = new TierRoom(OPTIONS, now::get);
+
+  private void writeUntilItHasToWait() {
+    while (!room.isWorthWaiting()) {
+      room.grew(WRITE_BYTES);
+    }
+  }
+
+  @Test
+  void whileTheFlusherIsAwayWritersGetTheReserveStepByStepAndNoMore() {
+    writeUntilItHasToWait();
+    assertThat(room.bytes()).isGreaterThanOrEqualTo(OPTIONS.writersBytes() - OPTIONS.reserveBytes());
+    int steps = 0;
+    for (long before = 0; room.bytes() > before; steps++) {
+      before = room.bytes();
+      now.addAndGet(TierRoom.PAUSE_NANOS);
+      writeUntilItHasToWait();
+    }
+    assertThat(steps).isBetween(TierRoom.STEPS - 2, TierRoom.STEPS + 2);
+    assertThat(room.bytes()).isBetween(OPTIONS.writersBytes(), OPTIONS.writersBytes() + WRITE_BYTES);
+  }
+
+  @Test
+  void aPauseEndsWhenRocksDbHasTakenEnough() {
+    writeUntilItHasToWait();
+    room.handedOn(OPTIONS.reserveBytes());
+    assertThat(room.isWorthWaiting()).isFalse();
+  }
+
+  @Test
+  void aPauseIsNoReasonToRefuseWrites() {
+    writeUntilItHasToWait();
+    room.failing(true);
+    assertThat(room.await()).isTrue();
+    assertThat(room.isRefused()).isFalse();
+  }
+}
