@@ -9,9 +9,8 @@ import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.routing.Router;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.net.JarURLConnection;
+import java.net.URL;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
@@ -65,11 +64,13 @@ final class EarlyClasses {
     String part = String.join("/", Arrays.copyOf(sample.getName().split("\\.", -1), PART_NAMES)) + "/";
     int loaded = 0;
     try {
-      Path jar = Path.of(sample.getProtectionDomain().getCodeSource().getLocation().toURI());
-      if (!Files.isRegularFile(jar)) {
+      // Not its code source: that of a class from a start cache is where the cache was made, or none.
+      URL file = sample.getResource(sample.getSimpleName() + SUFFIX);
+      if (file == null || !(file.openConnection() instanceof JarURLConnection jar)) {
         return 0;
       }
-      try (JarFile entries = new JarFile(jar.toFile())) {
+      jar.setUseCaches(false);
+      try (JarFile entries = jar.getJarFile()) {
         for (String name : entries.stream().map(entry -> entry.getName())
             .filter(each -> each.startsWith(part) && each.endsWith(SUFFIX)).toList()) {
           if (isLoaded(name.substring(0, name.length() - SUFFIX.length()).replace('/', '.'), sample)) {
@@ -77,7 +78,7 @@ final class EarlyClasses {
           }
         }
       }
-    } catch (IOException | URISyntaxException | SecurityException e) {
+    } catch (IOException | SecurityException e) {
       log().info("Classes are loaded when they are needed first: {}", e.toString());
     }
     return loaded;
