@@ -92,8 +92,7 @@ services:
       - "@/opt/pika/jvm/pika-node.options"
       - -Xmx688m
       - -XX:MaxDirectMemorySize=344m
-      - -cp
-      - /opt/pika/lib/*
+      - "@/opt/pika/jvm/installed-node.options"
       - io.pika.node.NodeMain
       - --set=dir=/data
       - --set=bind=0.0.0.0
@@ -111,8 +110,7 @@ services:
       - "@/opt/pika/jvm/pika-node.options"
       - -Xmx688m
       - -XX:MaxDirectMemorySize=344m
-      - -cp
-      - /opt/pika/lib/*
+      - "@/opt/pika/jvm/installed-node.options"
       - io.pika.node.NodeMain
       - --set=dir=/data
       - --set=bind=0.0.0.0
@@ -130,8 +128,7 @@ services:
       - "@/opt/pika/jvm/pika-node.options"
       - -Xmx688m
       - -XX:MaxDirectMemorySize=344m
-      - -cp
-      - /opt/pika/lib/*
+      - "@/opt/pika/jvm/installed-node.options"
       - io.pika.node.NodeMain
       - --set=dir=/data
       - --set=bind=0.0.0.0

@@ -143,8 +143,7 @@ spec:
             # For memory=1536mb; see pika-node.service.
             - -Xmx688m
             - -XX:MaxDirectMemorySize=344m
-            - -cp
-            - /opt/pika/lib/*
+            - "@/opt/pika/jvm/installed-node.options"
             - io.pika.node.NodeMain
             - --set=dir=/data
             - --set=memory=1536mb

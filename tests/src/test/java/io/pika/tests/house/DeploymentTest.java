@@ -119,9 +119,10 @@ class DeploymentTest {
 
   private static void check(List<String> command) {
     String program = command.stream().filter(PROGRAMS::containsKey).findFirst().orElseThrow();
-    String options = command.stream().filter(word -> word.startsWith(OPTIONS)).findFirst().orElseThrow();
-    assertThat(text("etc/jvm/" + options.substring(OPTIONS.length()))).isNotEmpty();
+    assertThat(command).filteredOn(word -> word.startsWith(OPTIONS)).isNotEmpty()
+        .allSatisfy(word -> assertThat(text("etc/jvm/" + word.substring(OPTIONS.length()))).isNotEmpty());
     if (program.contains("Node")) {
+      assertThat(command).contains(OPTIONS + "installed-node.options");
       assertThat(command).containsAll(NodeMemory.planned(NodeMemory.SETTING.defaultValue()).jvmArguments());
     }
     String[] arguments = command.stream().skip(command.indexOf(program) + 1L)
