@@ -33,8 +33,10 @@
     <pika.jdk>[25,26)</pika.jdk>
     <pika.root>${maven.multiModuleProjectDirectory}</pika.root>
 
+    <!-- Its warnings fail nothing and take two fifths of compiling: -Derrorprone.warnings= shows them. -->
+    <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <!-- Null checking and unused imports are errors (Spotless would parse with Maven's own JDK, which knows no record patterns); the rest of Error Prone keeps its own levels. -->
-    <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</errorprone.args>
+    <errorprone.args>${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</errorprone.args>
     <!-- Most tests are over before code is worth optimising: only what runs very often is, such as hashes of passwords. -->
     <test.processes>1</test.processes>
     <test.jvm.args>-Xmx1g -Dpika.hash.seed=1 -XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4CompileThreshold=60000 -XX:-UsePerfData -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 -XX:LoopOptsCount=5 -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>

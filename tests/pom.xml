@@ -29,6 +29,8 @@
     <!-- -Dpika.full=true: the acceptance figures instead of the everyday sizes (docs/testing.md). -->
     <pika.full>false</pika.full>
     <pika.test.processes>2</pika.test.processes>
+    <!-- In everyday sizes the optimising compiler costs these suites more than it saves. -->
+    <black.box.compilers>-XX:TieredStopAtLevel=1</black.box.compilers>
   </properties>
 
   <build>
@@ -46,7 +48,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm.args}</argLine>
+          <argLine>${test.jvm.args} ${black.box.compilers}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- Two side by side: they wait for processes more than they compute. The longest suites must not come last. -->
@@ -64,6 +66,11 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>full</id>
+      <activation><property><name>pika.full</name><value>true</value></property></activation>
+      <properties><black.box.compilers/></properties>
+    </profile>
     <profile>
       <!-- ./pika bench runs from where Maven left the classes: the class path is written down for it. -->
       <id>bench</id>

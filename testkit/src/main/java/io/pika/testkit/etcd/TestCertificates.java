@@ -44,7 +44,8 @@ public final class TestCertificates {
 
   private static void keytool(Path store, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(
-        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-keyalg", "EC",
+        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-J-XX:TieredStopAtLevel=1",
+        "-genkeypair", "-keyalg", "EC",
         "-groupname", "secp256r1", "-validity", "2", "-storetype", "PKCS12", "-keystore", store.toString(),
         "-storepass", PASSWORD));
     command.addAll(Arrays.asList(arguments));

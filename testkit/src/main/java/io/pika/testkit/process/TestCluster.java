@@ -31,15 +31,6 @@ public final class TestCluster implements AutoCloseable {
   private static final long MIB = 1 << 20;
   private static final String MANAGER = "io.pika.manager.ManagerMain";
   private static final String NODE = "io.pika.node.NodeMain";
-  /**
-   * Processes that live for seconds: the optimising compiler costs more than it saves, but for what runs millions of times. Without it, to check a
-   * password takes four times as long.
-   */
-  private static final List<String> JVM = List.of("-XX:+UseSerialGC", "-XX:-UsePerfData",
-      "-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9", "-XX:LoopOptsCount=5",
-      "-Dio.netty.jfr.enabled=false", "-XX:Tier4InvocationThreshold=50000",
-      "-XX:Tier4CompileThreshold=60000", "-XX:+ExitOnOutOfMemoryError", "--enable-native-access=ALL-UNNAMED",
-      "--sun-misc-unsafe-memory-access=allow");
 
   private final Path dir;
   private final List<Member> managers;
@@ -164,7 +155,7 @@ public final class TestCluster implements AutoCloseable {
       }
     }
 
-    private Member manager(Path dir, String name, Path secret) {
+    private Member manager(Path dir, String name, Path secret) throws IOException {
       int rest = FreePort.any();
       Map<String, String> settings = new HashMap<>();
       settings.put("dir", dir.resolve(name).toString());
@@ -179,14 +170,14 @@ public final class TestCluster implements AutoCloseable {
         settings.put("store", "etcd");
         settings.put("etcd-endpoints", etcd);
       }
-      List<String> jvm = new ArrayList<>(JVM);
+      List<String> jvm = new ArrayList<>(TestJvm.arguments(dir));
       jvm.add("-Xmx" + managerHeapMb + "m");
       jvm.addAll(startCaches().arguments(MANAGER));
       return new Member(name, MANAGER, dir.resolve(name), jvm, settings,
           URI.create("http://127.0.0.1:" + rest + "/ready"));
     }
 
-    private Member node(Path dir, int number, Path secret, List<Member> leaders) {
+    private Member node(Path dir, int number, Path secret, List<Member> leaders) throws IOException {
       String name = "node-" + number;
       int admin = FreePort.any();
       Map<String, String> settings = new HashMap<>();
@@ -199,7 +190,7 @@ public final class TestCluster implements AutoCloseable {
       settings.put("cluster-secret-file", secret.toString());
       settings.put("memory", nodeMemory().budgetBytes() / MIB + "mb");
       settings.putAll(nodeSettings);
-      List<String> jvm = nodeJvmArguments();
+      List<String> jvm = nodeJvmArguments(dir);
       if (breakable) {
         jvm.add(ClusterNetwork.hostsArgument(dir, number));
       }
@@ -219,12 +210,12 @@ public final class TestCluster implements AutoCloseable {
       return caches == null ? StartCaches.shared() : caches;
     }
 
-    private List<String> nodeJvmArguments() {
+    private List<String> nodeJvmArguments(Path dir) throws IOException {
       List<String> jvm = new ArrayList<>();
       if (nodeOptions != null) {
         jvm.add("@" + nodeOptions.toAbsolutePath());
       } else {
-        jvm.addAll(JVM);
+        jvm.addAll(TestJvm.arguments(dir));
         jvm.addAll(startCaches().arguments(NODE));
       }
       jvm.addAll(nodeMemory().jvmArguments());
