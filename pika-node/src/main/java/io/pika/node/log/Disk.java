@@ -32,7 +32,7 @@ public interface Disk {
    */
   void cache(Path path, long from, long bytes) throws IOException;
 
-  /** Nobody is likely to read the file, if it is still there: it need not stay in memory. */
+  /** What is synced of the file, if it is still there, leaves the memory: it is read from the disk the next time. */
   void evict(Path path);
 
   void delete(Path path) throws IOException;

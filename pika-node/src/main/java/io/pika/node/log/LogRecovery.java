@@ -19,8 +19,9 @@ import java.util.UUID;
  *
  * <p>Zeros at the end were written ahead of frames that never came, see {@link Segment}: they are cut without a word.
  *
- * <p>Each file is synced before its records are handed out: a killed process may have left them in the operating
- * system's memory, and the store must never have on disk what the log has not.
+ * <p>Each file and its name are synced before its records are handed out: a killed process may have left them in the operating
+ * system's memory, and the store must never have on disk what the log has not. What the store has not is then read from the disk itself:
+ * Linux still shows what a sync has failed to write, and no later sync writes it.
  */
 final class LogRecovery {
   private final Disk disk;
@@ -50,6 +51,9 @@ final class LogRecovery {
   Recovered run(long from) throws IOException, DamagedLogException, LogException {
     disk.list(directory).stream().filter(SegmentHeader::isFileName).map(SegmentHeader::startOf).sorted()
         .forEach(starts::add);
+    if (!starts.isEmpty()) {
+      disk.syncDirectory(directory);
+    }
     long end = readSegments(from);
     boolean firstMissing = starts.isEmpty() ? from > 0 : starts.getFirst() > from;
     if (firstMissing || end < from) {
@@ -92,10 +96,13 @@ final class LogRecovery {
   /** Hands out the records. Returns the offset behind the last whole frame; 0: there is no whole header. */
   private long readSegment(Disk.File file, SegmentReader reader, long start, long from)
       throws IOException, LogException {
+    file.sync();
+    if (start + reader.fileSize() - SegmentHeader.BYTES > from) {
+      disk.evict(path(start));
+    }
     if (!hasHeader(file, start)) {
       return 0;
     }
-    file.sync();
     long offset = SegmentHeader.BYTES;
     for (SegmentReader.Found found = reader.frameAt(offset); found != null; found = reader.frameAt(offset)) {
       if (found.end() > from) {
@@ -156,7 +163,6 @@ final class LogRecovery {
   }
 
   private void cutTail(int segment, long badAt, Disk.File file) throws IOException {
-
     boolean keep = badAt >= SegmentHeader.BYTES;
     if (keep) {
       file.truncate(badAt);

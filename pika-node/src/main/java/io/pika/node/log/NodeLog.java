@@ -387,10 +387,12 @@ public final class NodeLog implements AutoCloseable {
 
   private void syncUntilClosed() {
     try {
-      while (awaitWork()) {
+      long begunNanos = System.nanoTime();
+      while (awaitWork(begunNanos)) {
         if (mode == FsyncMode.ALWAYS) {
           delay.gather(synced.get());
         }
+        begunNanos = System.nanoTime();
         syncBehindWriters();
       }
     } catch (LogException e) {
@@ -400,11 +402,15 @@ public final class NodeLog implements AutoCloseable {
     }
   }
 
-  /** Returns when somebody waits or a second has passed with something to sync; false: the log is closed. */
-  private boolean awaitWork() throws InterruptedException {
+  /**
+   * Returns when somebody waits or a second has passed with something to sync; false: the log is closed.
+   *
+   * @param begunNanos when the last sync began: what it has left out may be as old as that
+   */
+  private boolean awaitWork(long begunNanos) throws InterruptedException {
     waitLock.lock();
     try {
-      long dueNanos = System.nanoTime() + EVERYSEC_NANOS;
+      long dueNanos = begunNanos + EVERYSEC_NANOS;
       while (failure == null && waiters.isEmpty()) {
         if (mode != FsyncMode.EVERYSEC || synced.get() >= end) {
           work.await();

@@ -61,10 +61,13 @@ final class StoreDirectory implements AutoCloseable {
           known == null ? new StoreIdentity(newStoreId, "", 0) : known);
       if (known == null) {
         refuseForeignData(root);
-        directory.write(directory.identity);
       }
+      // Before the identity, whose writing syncs their names too.
       Files.createDirectories(directory.base());
       Files.createDirectories(directory.log());
+      if (known == null) {
+        directory.write(directory.identity);
+      }
       return directory;
     } catch (IOException | RuntimeException e) {
       lockFile.close();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +16,7 @@ import java.util.random.RandomGenerator;
 /**
  * A disk in memory that can be full, fail to sync, and forget on a crash what was not synced: of each file some
  * part of what was written since its last sync is left, and its end may be torn; names that were not synced may be
- * as before.
+ * as before. As on Linux, what a sync has failed to write is still read until the file is evicted, and no later sync writes it.
  */
 public final class CrashDisk implements Disk {
   final AtomicLong cachedBytes = new AtomicLong();
@@ -30,10 +31,26 @@ public final class CrashDisk implements Disk {
   private boolean syncFails;
   private boolean truncateFails;
   private int openFiles;
+  private volatile Runnable beforeSync = () -> {};
 
   private static final class Content {
     byte[] bytes = {};
     byte[] synced = {};
+    /** Places of bytes that a failed sync has dropped. */
+    final BitSet dropped = new BitSet();
+
+    void drop() {
+      int from = Arrays.mismatch(synced, bytes);
+      if (from >= 0) {
+        dropped.set(from, bytes.length);
+      }
+    }
+
+    /** Zeros for what was dropped, in the array itself. */
+    byte[] withoutDropped(byte[] of) {
+      dropped.stream().filter(at -> at < of.length).forEach(at -> of[at] = 0);
+      return of;
+    }
   }
 
   /** So many bytes more can be written; a write that does not fit is made in part. */
@@ -43,6 +60,11 @@ public final class CrashDisk implements Disk {
 
   public synchronized void syncFails(boolean fails) {
     syncFails = fails;
+  }
+
+  /** Is run by whoever syncs a whole file, while others go on. */
+  void beforeSync(Runnable action) {
+    beforeSync = action;
   }
 
   public synchronized void truncateFails(boolean fails) {
@@ -94,7 +116,7 @@ public final class CrashDisk implements Disk {
       TreeMap<Path, Content> from = known || random.nextBoolean() ? files : syncedNames;
       Content content = from.get(path);
       if (content != null) {
-        left.files.put(path, wholly(survivors(content, random)));
+        left.files.put(path, wholly(content.withoutDropped(survivors(content, random).clone())));
       }
     }
     left.syncedNames = new TreeMap<>(left.files);
@@ -166,8 +188,13 @@ public final class CrashDisk implements Disk {
   }
 
   @Override
-  public void evict(Path path) {
+  public synchronized void evict(Path path) {
     evicted.add(path);
+    Content content = files.get(path);
+    if (content != null) {
+      content.withoutDropped(content.bytes);
+      content.dropped.clear();
+    }
   }
 
   @Override
@@ -246,20 +273,29 @@ public final class CrashDisk implements Disk {
 
     @Override
     public void sync() throws IOException {
+      beforeSync.run();
       synchronized (CrashDisk.this) {
-        failIf(syncFails, "Input/output error");
-        content.synced = content.bytes.clone();
+        failIfSyncsDo();
+        content.synced = content.withoutDropped(content.bytes.clone());
       }
     }
 
     @Override
     public void sync(long bytes) throws IOException {
       synchronized (CrashDisk.this) {
-        failIf(syncFails, "Input/output error");
+        failIfSyncsDo();
         content.synced = Arrays.copyOf(content.synced, (int) Math.max(content.synced.length, bytes));
         System.arraycopy(content.bytes, 0, content.synced, 0, (int) bytes);
+        content.withoutDropped(content.synced);
         partsSynced.incrementAndGet();
       }
+    }
+
+    private void failIfSyncsDo() throws IOException {
+      if (syncFails) {
+        content.drop();
+      }
+      failIf(syncFails, "Input/output error");
     }
 
     @Override

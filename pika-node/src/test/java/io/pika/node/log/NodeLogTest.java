@@ -38,7 +38,7 @@ class NodeLogTest {
     return open(from, OPTIONS, 0);
   }
 
-  private static RecordBuffer record(long index) {
+  static RecordBuffer record(long index) {
     RecordBuffer records = new RecordBuffer();
     records.begin(1, 2, 3, index, 4);
     records.put(new byte[]{1, (byte) index}, ("value " + index).getBytes(StandardCharsets.UTF_8));
