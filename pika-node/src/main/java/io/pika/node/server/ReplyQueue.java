@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int FIRST_BYTES = 512;
+  private static final int MOST_ROOM_PER_BYTE = 4;
   private static final int MOST_AT_ONCE = 32;
   /** Bytes of replies that wait for an earlier one at which no more are made. */
   private static final long MAX_HELD_BYTES = 8L << 20;
@@ -131,7 +132,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
       encoded.release();
     } else {
       isFlushDue = true;
-      channel.write(encoded, channel.voidPromise());
+      writeEncoded(encoded);
     }
   }
 
@@ -303,7 +304,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private void write(Reply reply, long size) {
     if (reply instanceof Reply.Raw(ByteBuf bytes) && (size >= CHUNK_BYTES || isAllThereIs(bytes))) {
       writeOut();
-      channel.write(bytes, channel.voidPromise());
+      writeEncoded(bytes);
     } else if (size < CHUNK_BYTES) {
       if (out == null) {
         // As it looks, for all that is there.
@@ -320,6 +321,19 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
       ReplyEncoder.write(reply, session.protocol(), out);
       writeOut();
     }
+  }
+
+  /** Limits of output count bytes, not the room around them: a streak's buffer was made for replies as long as the last ones. */
+  private void writeEncoded(ByteBuf encoded) {
+    ByteBuf fitting = encoded;
+    if (encoded.capacity() > MOST_ROOM_PER_BYTE * Math.max(FIRST_BYTES, (long) encoded.readableBytes())) {
+      try {
+        fitting = encoded.copy();
+      } finally {
+        encoded.release();
+      }
+    }
+    channel.write(fitting, channel.voidPromise());
   }
 
   /** A slice would keep all that a peer has sent with it for as long as this client takes. */

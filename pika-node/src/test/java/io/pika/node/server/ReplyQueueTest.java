@@ -1,0 +1,60 @@
+package io.pika.node.server;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.pika.proxy.protocol.Reply;
+import org.junit.jupiter.api.Test;
+
+class ReplyQueueTest {
+  private static final String NIL = "$-1\r\n";
+
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final ReplyQueue replies = new ReplyQueue(channel, new Session(true), new Deaf());
+
+  private static final class Deaf implements ReplyQueue.Owner {
+    @Override
+    public void leaving(PendingReply pending, Reply reply) {}
+
+    @Override
+    public void left() {}
+
+    @Override
+    public void drained() {}
+
+    @Override
+    public void progressed() {}
+
+    @Override
+    public void broken(String why) {}
+  }
+
+  private ByteBuf sent(ByteBuf encoded) {
+    encoded.writeCharSequence(NIL, US_ASCII);
+    replies.beginTurn();
+    replies.writeAtOnce(encoded);
+    replies.endTurn();
+    return channel.readOutbound();
+  }
+
+  @Test
+  void aShortReplyDoesNotWaitForItsClientInALargeBuffer() {
+    ByteBuf large = Unpooled.buffer(256 << 10);
+
+    ByteBuf sent = sent(large);
+
+    assertThat(sent.toString(US_ASCII)).isEqualTo(NIL);
+    assertThat(sent.capacity()).isEqualTo(NIL.length());
+    assertThat(large.refCnt()).isZero();
+  }
+
+  @Test
+  void oneThatAboutFitsIsNotCopied() {
+    ByteBuf small = Unpooled.buffer(100);
+
+    assertThat(sent(small)).isSameAs(small);
+  }
+}
