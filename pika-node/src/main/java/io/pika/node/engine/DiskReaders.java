@@ -73,6 +73,8 @@ public final class DiskReaders implements AutoCloseable {
   @Override
   public void close() throws InterruptedException {
     pool.shutdownNow();
-    pool.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
+    while (!pool.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
+      LOG.warn("The node stops when the disk has answered a read; it may be killed meanwhile");
+    }
   }
 }

@@ -245,17 +245,28 @@ final class Base implements AutoCloseable {
   }
 
   /**
-   * Null for a key that is not there. For who keeps the values: their blocks need not be kept too. But pieces of indexes and filters come
-   * into the cache in the same way, so now and then all does.
+   * The values of the first keys, at least one, until they have so many bytes; null for a key that is not there. For who keeps the values: their blocks need
+   * not be kept too. But pieces of indexes and filters come into the cache in the same way, so now and then all does.
+   *
+   * <p>One by one, which is as fast: {@code multiGetAsList} says "not there" of a key that it cannot read.
+   *
+   * @param buffer values are cut to its length
    */
-  List<byte[]> getAll(List<byte[]> keys) {
+  List<byte @Nullable []> getSome(List<byte[]> keys, byte[] buffer, int enoughBytes) {
+    ReadOptions options = ++readsOfMany % KEPT_EVERY == 0 ? keeping : passing;
+    List<byte @Nullable []> values = new ArrayList<>(keys.size());
     long before = System.nanoTime();
     try {
-      return db.multiGetAsList(++readsOfMany % KEPT_EVERY == 0 ? keeping : passing, keys);
+      for (int bytes = 0; values.size() < keys.size() && bytes < enoughBytes;) {
+        int length = Math.min(db.get(options, keys.get(values.size()), buffer), buffer.length);
+        values.add(length == RocksDB.NOT_FOUND ? null : Arrays.copyOf(buffer, length));
+        bytes += Math.max(0, length);
+      }
+      return values;
     } catch (RocksDBException e) {
       throw trouble("reading from RocksDB failed", e);
     } finally {
-      times.took(keys.size(), before, System.nanoTime());
+      times.took(Math.max(1, values.size()), before, System.nanoTime());
     }
   }
 

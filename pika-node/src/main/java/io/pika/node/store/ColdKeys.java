@@ -26,6 +26,12 @@ public final class ColdKeys {
   /** More is for another thread, which waits at the same time. */
   private static final long ENOUGH_NANOS = 10 * LONG_NANOS;
 
+  /** Of values that are held between reading and keeping them, of keys and again of elements. Commands read the others themselves. */
+  static final int MOST_BYTES = 2 << 20;
+  /** A value that fills it is too long for the read tier, which keeps its head at most. */
+  private static final ThreadLocal<byte[]> BUFFER = ThreadLocal
+      .withInitial(() -> new byte[ReadSegment.MOST_ENTRY_BYTES]);
+
   private final Store store;
   private final List<Key> keys = new ArrayList<>();
 
@@ -83,33 +89,37 @@ public final class ColdKeys {
    * @throws StoreException the disk cannot be read
    */
   public Found read() {
-    List<Key> wanted = new ArrayList<>(keys);
-    List<byte[]> values = new ArrayList<>(read(keys));
-    for (int i = 0; i < keys.size(); i++) {
+    List<byte @Nullable []> values = read(keys);
+    List<Key> wanted = new ArrayList<>(keys.subList(0, values.size()));
+    List<Key> elements = new ArrayList<>(0);
+    for (int i = 0; i < values.size(); i++) {
       Key each = keys.get(i);
       byte[] entry = values.get(i);
       if (entry != null && !each.names.isEmpty() && Layout.isCollection(entry)) {
         long collection = Layout.collectionOf(entry);
-        each.names.forEach(name -> wanted.add(each.element(collection, name)));
+        each.names.forEach(name -> elements.add(each.element(collection, name)));
       }
     }
-    if (wanted.size() > keys.size()) {
-      values.addAll(read(wanted.subList(keys.size(), wanted.size())));
+    if (!elements.isEmpty()) {
+      wanted.addAll(elements);
+      values.addAll(read(elements));
     }
     return new Found(wanted, values);
   }
 
-  private List<byte[]> read(List<Key> wanted) {
-    return store.base()
-        .getAll(wanted.stream().map(each -> Layout.key(each.slot.prefix, each.key.bytes())).toList());
+  private List<byte @Nullable []> read(List<Key> wanted) {
+    return store.base().getSome(
+        wanted.stream().map(each -> Layout.key(each.slot.prefix, each.key.bytes())).toList(), BUFFER.get(),
+        MOST_BYTES);
   }
 
   /** What RocksDB had of them. */
   public final class Found {
     private final List<Key> wanted;
-    private final List<byte[]> values;
+    /** Of the first ones. */
+    private final List<byte @Nullable []> values;
 
-    private Found(List<Key> wanted, List<byte[]> values) {
+    private Found(List<Key> wanted, List<byte @Nullable []> values) {
       this.wanted = wanted;
       this.values = values;
     }
@@ -120,7 +130,7 @@ public final class ColdKeys {
      */
     public void keep() {
       long until = System.nanoTime() + PATIENCE_NANOS;
-      for (int i = 0; i < wanted.size(); i++) {
+      for (int i = 0; i < values.size(); i++) {
         SlotState slot = wanted.get(i).slot;
         if (store.locks().tryLock(slot, until - System.nanoTime())) {
           try {

@@ -39,7 +39,7 @@ final class ReadSegment implements AutoCloseable {
   /** It was read for a command that has not come yet. Were that counted as a use, all of a scan would go into the main ring. */
   private static final int AHEAD = 1 << 30;
   private static final int MOST_KEY_BYTES = (1 << 14) - 1;
-  private static final int MOST_ENTRY_BYTES = 32 << 10;
+  static final int MOST_ENTRY_BYTES = 32 << 10;
   private static final int NO_VALUE = -1;
   /** The value has been read, and not only looked at, since its entry last went round. */
   private static final int READ = 1 << 29;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.Env;
 import org.rocksdb.RocksMemEnv;
 
@@ -24,7 +25,7 @@ public final class StoreBench implements AutoCloseable {
       Duration.ZERO, 3000);
 
   private final Path directory;
-  private final Env rocks = new RocksMemEnv(Env.getDefault());
+  private final @Nullable Env rocks;
   public CrashDisk disk = new CrashDisk();
   public long nowMs = 1000;
   private final StoreOptions options;
@@ -35,7 +36,17 @@ public final class StoreBench implements AutoCloseable {
   }
 
   public StoreBench(Path directory, StoreOptions options) {
+    this(directory, options, new RocksMemEnv(Env.getDefault()));
+  }
+
+  /** RocksDB's files are real ones. */
+  static StoreBench onFiles(Path directory, StoreOptions options) {
+    return new StoreBench(directory, options, null);
+  }
+
+  private StoreBench(Path directory, StoreOptions options, @Nullable Env rocks) {
     this.directory = directory;
+    this.rocks = rocks;
     this.options = options;
     this.store = open();
   }
@@ -118,6 +129,8 @@ public final class StoreBench implements AutoCloseable {
   @Override
   public void close() {
     store.abandon();
-    rocks.close();
+    if (rocks != null) {
+      rocks.close();
+    }
   }
 }
