@@ -4,14 +4,18 @@ import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.ReplySize;
 import io.pika.proxy.protocol.Reply;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes frames to a connection with few buffers and few system calls: headers and short bodies are gathered in
  * one buffer, long bodies go out as they are. Nothing is sent before {@link #flush}. On the event loop only.
  */
 final class FrameWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(FrameWriter.class);
   /** Up to here copying a body is cheaper than another entry in the gathering write. */
   private static final int COPIED_BYTES = 2048;
   private static final int LEAST_BYTES = 1 << 10;
@@ -23,6 +27,7 @@ final class FrameWriter {
   private @Nullable ByteBuf gathered;
   /** The next buffer is as long as the last one got: one that grows is copied each time. */
   private int usualBytes = LEAST_BYTES;
+  private boolean isBroken;
 
   FrameWriter(ChannelHandlerContext context, PeerStats stats) {
     this.context = context;
@@ -72,21 +77,29 @@ final class FrameWriter {
       body.release();
     } else {
       writeGathered();
-      context.write(body, context.voidPromise());
+      write(body);
     }
   }
 
+  /** All memory is taken here. Without it the connection ends: the peer would take the next frame for the rest of one that is not whole. */
   private ByteBuf room(int bytes) {
-    ByteBuf buffer = gathered;
-    if (buffer != null && buffer.readableBytes() + bytes > GATHERED_BYTES) {
+    if (gathered != null && gathered.readableBytes() + bytes > GATHERED_BYTES) {
       writeGathered();
-      buffer = null;
     }
-    if (buffer == null) {
-      buffer = context.alloc().ioBuffer(usualBytes, GATHERED_BYTES);
-      gathered = buffer;
+    try {
+      if (gathered == null) {
+        gathered = context.alloc().ioBuffer(usualBytes, GATHERED_BYTES);
+      }
+      return gathered.ensureWritable(bytes);
+    } catch (OutOfMemoryError full) {
+      discard();
+      if (!isBroken) {
+        isBroken = true;
+        LOG.warn("Closing a connection with a peer: {}", full.getMessage());
+        context.close();
+      }
+      return Unpooled.wrappedBuffer(new byte[bytes]).clear();
     }
-    return buffer;
   }
 
   private void writeGathered() {
@@ -94,7 +107,15 @@ final class FrameWriter {
     gathered = null;
     if (buffer != null) {
       usualBytes = Math.max(LEAST_BYTES, buffer.readableBytes());
-      context.write(buffer, context.voidPromise());
+      write(buffer);
+    }
+  }
+
+  private void write(ByteBuf bytes) {
+    if (isBroken) {
+      bytes.release();
+    } else {
+      context.write(bytes, context.voidPromise());
     }
   }
 
