@@ -55,6 +55,9 @@ final class Answers {
 
   /** @param tasks those that were executed */
   void tell(List<SlotTask> tasks, Execution.Executed executed) {
+    if (!store.log().isSafe(executed.position()) || !executed.mustBeKept().isEmpty()) {
+      tellOfWaiting(tasks, executed.replies());
+    }
     store.log().whenSafe(executed.position(), failure -> {
       if (failure == null && !executed.mustBeKept().isEmpty()) {
         tellByShares(tasks, executed);
@@ -72,6 +75,15 @@ final class Answers {
       }
       executed.served().forEach(waiter -> answer(waiter.task, Parking.reply(waiter), unknown, led));
     });
+  }
+
+  private static void tellOfWaiting(List<SlotTask> tasks, @Nullable Reply[] replies) {
+    for (int i = 0; i < replies.length; i++) {
+      Reply reply = replies[i];
+      if (reply != null && reply != Parking.PARKED) {
+        tasks.get(i).reply().waits(reply);
+      }
+    }
   }
 
   /** Whether streaks that have just run may be answered at once. */

@@ -11,6 +11,9 @@ public interface TaskReply {
   /** The command ran, or was refused for good, and the reply may be seen by the client. */
   void done(Reply reply);
 
+  /** Before {@link #done}, on the thread that ran the batch: this reply is kept until the log or followers have what it tells of. */
+  default void waits(Reply reply) {}
+
   /** The command did not run: this node does not lead the slot at that epoch. Never called with LEADS. */
   void refused(Verdict why);
 }

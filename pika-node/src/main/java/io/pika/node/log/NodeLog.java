@@ -54,7 +54,7 @@ public final class NodeLog implements AutoCloseable {
   private long failedAppends;
 
   /** Held by whoever syncs. */
-  private final ReentrantLock syncLock = new ReentrantLock();
+  final ReentrantLock syncLock = new ReentrantLock();
   private final AtomicLong synced = new AtomicLong();
   private volatile long syncs;
   private volatile long syncNanos;

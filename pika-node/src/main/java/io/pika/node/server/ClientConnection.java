@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
@@ -190,13 +189,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   /** Goes on with what was left lying: room has been made, or a barrier has been passed. */
   private void resume() {
     if (stopped && channel.isOpen()) {
-      replies.beginTurn();
-      if (!ending) {
-        process();
-      }
-      account();
-      endTurn();
+      Turns.guarded(this, ClientConnection::takeTurn);
     }
+  }
+
+  private void takeTurn() {
+    replies.beginTurn();
+    if (!ending) {
+      process();
+    }
+    account();
+    endTurn();
   }
 
   /** Commands that were away have been run. */
@@ -340,7 +343,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         !session.takesReply());
     replies.add(place);
     pendingBytes += request.rawLength();
-    if (!isPublishing(request)) {
+    if (!place.isPublishing()) {
       unansweredCommands++;
     }
     return place;
@@ -420,10 +423,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  private static boolean isPublishing(Request request) {
-    return request.command() == Command.PUBLISH || request.command() == Command.SPUBLISH;
-  }
-
   private void protocolError(ProtocolException broken) {
     server.statistics().protocolErrors.increment();
     if (LOG.isDebugEnabled()) {
@@ -496,12 +495,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   @Override
   public void left() {
     tally.end();
+    outputWatch.replied();
   }
 
   @Override
   public void leaving(PendingReply pending, Reply reply) {
     pendingBytes -= pending.request().rawLength();
-    if (!isPublishing(pending.request())) {
+    if (!pending.isPublishing()) {
       unansweredCommands--;
     }
     server.observe(this, pending, reply, tally);
@@ -582,8 +582,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   /** Bytes of replies and messages that the client has not taken. */
   long outputBytes() {
-    ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
-    return messages.bytes() + (buffer == null ? 0 : buffer.totalPendingWriteBytes());
+    return messages.bytes() + replies.unsentBytes();
   }
 
   String localAddress() {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** The clients that are connected to this node. Any thread. */
 final class ClientConnections {
@@ -55,6 +56,10 @@ final class ClientConnections {
 
   Collection<ClientConnection> all() {
     return byId.values();
+  }
+
+  Stream<OutputBudget.Holder> holders() {
+    return byId.values().stream().map(ClientConnection::outputWatch);
   }
 
   /** Those that are on a table, the oldest first. */

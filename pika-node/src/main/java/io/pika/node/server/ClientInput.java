@@ -82,6 +82,7 @@ final class ClientInput {
    * @param others bytes of the client's requests that are kept elsewhere
    */
   boolean account(long others) {
+    shrink();
     long before = accounted;
     long now = others + (bytes.readableBytes() > SMALL ? bytes.capacity() : bytes.readableBytes());
     if (now == before) {
@@ -89,6 +90,15 @@ final class ClientInput {
     }
     accounted = now;
     return budget.change(before, now);
+  }
+
+  /** What came behind a long request does not keep that one's memory. */
+  private void shrink() {
+    if (bytes.capacity() > 2 * SMALL && bytes.readableBytes() <= SMALL) {
+      ByteBuf large = bytes;
+      bytes = large.isReadable() ? large.copy() : Unpooled.EMPTY_BUFFER;
+      large.release();
+    }
   }
 
   long accounted() {

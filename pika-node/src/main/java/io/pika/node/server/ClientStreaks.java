@@ -86,7 +86,7 @@ final class ClientStreaks implements Streak.Waiter {
   /** Adds a streak if there is one. {@link #end} is called when the executor has run. */
   void add(LoopStreaks loop) {
     Session session = connection.session();
-    Table table = isDue && !isAway && connection.hasOutputRoom()
+    Table table = isDue && !isAway && connection.hasOutputRoom() && connection.batch().waiting().hasRoom()
         ? server.dispatcher().tableOfStreaks(session)
         : null;
     if (table == null) {
@@ -156,7 +156,12 @@ final class ClientStreaks implements Streak.Waiter {
     }
     ByteBuf requests = input.take(streak.requestBytes());
     PendingReply place = connection.expectReply(ALL);
-    loop.executor().whenSafe(streak, instead -> answer(streak, requests, place, instead));
+    WaitingReplies waiting = connection.batch().waiting();
+    long counted = streak.isSafe() ? 0 : waiting.add(streak.replies().readableBytes());
+    loop.executor().whenSafe(streak, instead -> {
+      answer(streak, requests, place, instead);
+      waiting.remove(counted);
+    });
     return streak.isWhole() && StreakRequests.mayBegin(input.unread());
   }
 

@@ -47,6 +47,7 @@ final class CommandBatch implements LocalBatch, Home {
   private final Executor loop;
   private LongSupplier newestRequest = () -> 0;
   private Runnable whenBack = () -> {};
+  private final WaitingReplies waiting = new WaitingReplies(() -> execute(whenBack));
   private List<SlotTask> tasks = new ArrayList<>();
   private long bytes;
   private boolean heldUp;
@@ -66,7 +67,7 @@ final class CommandBatch implements LocalBatch, Home {
    * Makes it the batch of a connection.
    *
    * @param requests tells the number of the one that is being dispatched
-   * @param then on the loop, when tasks that were away are back
+   * @param then on the loop, when there is nothing to {@linkplain #isAway wait for} any more
    */
   void serve(LongSupplier requests, Runnable then) {
     newestRequest = requests;
@@ -81,6 +82,7 @@ final class CommandBatch implements LocalBatch, Home {
     final int protocol;
     final ReplySink sink;
     final long number = newestRequest.getAsLong();
+    private long counted;
 
     LocalTask(int table, int slot, Request request, int protocol, ReplySink sink) {
       this.table = table;
@@ -91,9 +93,15 @@ final class CommandBatch implements LocalBatch, Home {
     }
 
     @Override
+    public void waits(Reply reply) {
+      counted = waiting.add(reply);
+    }
+
+    @Override
     public void done(Reply reply) {
       request.release();
       sink.reply(reply);
+      waiting.remove(counted);
     }
 
     /** On the loop, within {@link #run} or just before {@link #back}. */
@@ -146,9 +154,13 @@ final class CommandBatch implements LocalBatch, Home {
     return tasks.isEmpty() ? Long.MAX_VALUE : ((LocalTask) tasks.getFirst().reply()).number;
   }
 
-  /** Whether there is nothing to do before some commands are back. */
+  /** Whether there is nothing to do before some commands are back, from a worker or with long replies from waiting for the log. */
   boolean isAway() {
-    return !away.isEmpty();
+    return !away.isEmpty() || !waiting.hasRoom();
+  }
+
+  WaitingReplies waiting() {
+    return waiting;
   }
 
   /** Runs what was collected, as far as the length of replies allows; replies may come later. */

@@ -159,7 +159,9 @@ public final class NodeServer implements AutoCloseable {
     this.keyCounts = new KeyCounts(this::count, parts.timer);
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock);
     InputBudget budget = new InputBudget(inputLimit(settings));
-    this.context = new ServerContext(connections, statistics, slowLog, budget, pubSub.subscriptions(),
+    OutputBudget replies = new OutputBudget(connections::holders, () -> outputLimit(settings, budget));
+    this.context = new ServerContext(connections, statistics, slowLog, budget, replies,
+        pubSub.subscriptions(),
         dispatcher(), new Turns(parts.executor, streaks::get), limits(settings),
         parts.clock, parts.nanoTime);
     this.clients = new ClientServer(parts.transport.group(), context);
@@ -193,6 +195,13 @@ public final class NodeServer implements AutoCloseable {
   private static long inputLimit(Settings settings) {
     long asked = settings.get(NodeSettings.MAXMEMORY_CLIENTS);
     return asked > 0 ? asked : PlatformDependent.maxDirectMemory() / 2;
+  }
+
+  /** The last quarter is for peers, the log, and what the allocator has cut up. */
+  private static long outputLimit(Settings settings, InputBudget requests) {
+    long asked = settings.get(NodeSettings.MAXMEMORY_CLIENTS);
+    long quarter = PlatformDependent.maxDirectMemory() / 4;
+    return asked > 0 ? asked : Math.max(quarter, 3 * quarter - requests.used());
   }
 
   private static ServerContext.Limits limits(Settings settings) {

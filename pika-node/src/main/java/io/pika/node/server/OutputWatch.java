@@ -6,9 +6,11 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Cuts a client that does not fetch what it has asked for. On the connection's event loop. */
-final class OutputWatch {
+/** Cuts a client that does not fetch what it has asked for. On the connection's event loop, but for what the {@link OutputBudget} asks. */
+final class OutputWatch implements OutputBudget.Holder {
   private static final Logger LOG = LoggerFactory.getLogger(OutputWatch.class);
+  /** Less is not worth telling the budget of. */
+  private static final long STEP_BYTES = 256 << 10;
 
   private final ServerContext server;
   private final ClientConnection client;
@@ -17,6 +19,9 @@ final class OutputWatch {
   private long overSoftSince;
   /** Since when the client has taken nothing more of a long reply; 0: it has just done so, or there is none. */
   private long heldUpSince;
+  /** What the budget has been told of, as far as it is still held. */
+  private long toldBytes;
+  private volatile boolean isEvicted;
 
   /** @param fetchHeldUp whether a long reply waits for the client to take some of it */
   OutputWatch(ServerContext server, ClientConnection client, BooleanSupplier fetchHeldUp) {
@@ -29,6 +34,39 @@ final class OutputWatch {
   void taken() {
     overSoftSince = 0;
     heldUpSince = 0;
+    toldBytes = 0;
+  }
+
+  /** Replies may have come. A hot path. */
+  void replied() {
+    long bytes = heldBytes();
+    if (bytes - toldBytes >= STEP_BYTES) {
+      server.outputBudget().grown(bytes - toldBytes);
+      toldBytes = bytes;
+    } else if (bytes < toldBytes) {
+      toldBytes = bytes;
+    }
+  }
+
+  @Override
+  public long heldBytes() {
+    return isEvicted ? 0 : client.replies().unsentBytes() + client.replies().waitingBytes();
+  }
+
+  @Override
+  public long longestBytes() {
+    return client.replies().longestBytes();
+  }
+
+  @Override
+  public void evict() {
+    LOG.warn(
+        "disconnecting client {}: it holds {} bytes of replies, and the node has no room for those of all clients;"
+            + " let it read sooner or ask for less at a time, or give the node more memory",
+        client.address(), heldBytes());
+    isEvicted = true;
+    server.statistics().connectionsCut.increment();
+    client.cut();
   }
 
   /** Called when the channel is full, and each second. */

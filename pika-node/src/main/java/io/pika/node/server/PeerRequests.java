@@ -182,9 +182,17 @@ final class PeerRequests implements PeerService {
     /** What is refused takes along what came behind it. */
     private TaskReply inOrder(PeerRequest forwarded, TaskReply reply) {
       return new TaskReply() {
+        private long counted;
+
+        @Override
+        public void waits(Reply made) {
+          counted = tasks.waiting().add(made);
+        }
+
         @Override
         public void done(Reply answered) {
           reply.done(answered);
+          tasks.waiting().remove(counted);
         }
 
         @Override

@@ -36,6 +36,7 @@ final class PeerTasks {
   private final Map<Long, List<SlotTask>> away = new HashMap<>();
   /** Slots of which a task has been refused in this turn. */
   private final Map<Long, Verdict> refused = new HashMap<>();
+  private final WaitingReplies waiting = new WaitingReplies(() -> later(this::goOn));
   private boolean discarded;
 
   /**
@@ -80,7 +81,12 @@ final class PeerTasks {
   boolean isIdle() { return ready.isEmpty() && away.isEmpty(); }
 
   private boolean mayGoOn(Ran.Stop stopped) {
-    return stopped != Ran.Stop.REPLIES_LONG && stopped != Ran.Stop.TURN_OVER && room.getAsBoolean();
+    return stopped != Ran.Stop.REPLIES_LONG && stopped != Ran.Stop.TURN_OVER && room.getAsBoolean()
+        && waiting.hasRoom();
+  }
+
+  WaitingReplies waiting() {
+    return waiting;
   }
 
   private void later(Runnable work) {

@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.ReplySink;
@@ -63,6 +64,10 @@ final class PendingReply implements ReplySink {
 
   Request request() {
     return request;
+  }
+
+  boolean isPublishing() {
+    return request.command() == Command.PUBLISH || request.command() == Command.SPUBLISH;
   }
 
   int table() {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.pika.node.pubsub.Message;
 import io.pika.proxy.protocol.PieceSource;
 import io.pika.proxy.protocol.Reply;
@@ -55,6 +56,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private long ownBytes;
   /** Bytes of replies that came on other threads, with those that have left. */
   private final AtomicLong othersBytes = new AtomicLong();
+  private volatile long longestBytes;
   /** So many of the first replies are there for sure, and wait for the turn's end. */
   private int settled;
   private long added;
@@ -115,6 +117,22 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     return ownBytes + othersBytes.get();
   }
 
+  /** The same in memory: a reply in pieces has none yet, and stands for more than all others. Any thread, which may see an older figure. */
+  long waitingBytes() {
+    return Math.max(0, heldBytes()) % ReplySize.IN_PIECES;
+  }
+
+  /** Bytes that the socket has not taken. Any thread. */
+  long unsentBytes() {
+    ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+    return buffer == null ? 0 : buffer.totalPendingWriteBytes();
+  }
+
+  /** Of all replies so far, if it was a long one. Any thread. */
+  long longestBytes() {
+    return longestBytes;
+  }
+
   /** Replies that come from now on until {@link #endTurn} wait for it. */
   void beginTurn() {
     inTurn = true;
@@ -145,10 +163,14 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   @Override
   public void replied(Reply reply) {
     boolean onLoop = channel.eventLoop().inEventLoop();
+    long size = ReplySize.of(reply);
     if (onLoop) {
-      ownBytes += ReplySize.of(reply);
+      ownBytes += size;
     } else {
-      othersBytes.addAndGet(ReplySize.of(reply));
+      othersBytes.addAndGet(size);
+    }
+    if (size >= CHUNK_BYTES && size < ReplySize.IN_PIECES) {
+      longestBytes = Math.max(longestBytes, size);
     }
     if (onLoop && inTurn || !drainDue.compareAndSet(false, true)) {
       return;

@@ -17,6 +17,7 @@ final class ServerContext {
   private final Statistics statistics;
   private final SlowLog slowLog;
   private final InputBudget inputBudget;
+  private final OutputBudget outputBudget;
   private final Subscriptions subscriptions;
   private final Dispatcher dispatcher;
   private final Turns turns;
@@ -37,12 +38,13 @@ final class ServerContext {
       OutputLimit messages, int idleSeconds, Duration longReply) {}
 
   ServerContext(ClientConnections connections, Statistics statistics, SlowLog slowLog,
-      InputBudget inputBudget, Subscriptions subscriptions,
+      InputBudget inputBudget, OutputBudget outputBudget, Subscriptions subscriptions,
       Dispatcher dispatcher, Turns turns, Limits limits, Clock clock, LongSupplier nanoTime) {
     this.connections = connections;
     this.statistics = statistics;
     this.slowLog = slowLog;
     this.inputBudget = inputBudget;
+    this.outputBudget = outputBudget;
     this.subscriptions = subscriptions;
     this.dispatcher = dispatcher;
     this.turns = turns;
@@ -98,6 +100,10 @@ final class ServerContext {
 
   InputBudget inputBudget() {
     return inputBudget;
+  }
+
+  OutputBudget outputBudget() {
+    return outputBudget;
   }
 
   Subscriptions subscriptions() {

@@ -148,7 +148,8 @@ final class Turns {
     connection.channel().pipeline().fireExceptionCaught(why);
   }
 
-  private static void guarded(ClientConnection connection, Consumer<ClientConnection> step) {
+  /** What goes wrong closes the connection: else nobody would end its turn. */
+  static void guarded(ClientConnection connection, Consumer<ClientConnection> step) {
     try {
       step.accept(connection);
     } catch (RuntimeException | Error e) {

@@ -7,7 +7,7 @@ public final class ReplySize {
   public static final int SMALL = 32;
   public static final int SHORT = 2048;
   /** More than may be held anywhere: nothing runs behind it until it has left. */
-  private static final long IN_PIECES = 1L << 32;
+  public static final long IN_PIECES = 1L << 32;
 
   private ReplySize() {}
 
