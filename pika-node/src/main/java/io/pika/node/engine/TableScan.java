@@ -18,6 +18,7 @@ final class TableScan {
   private static final int MOST_SLOTS = 1024;
   /** Keys that one SCAN looks at, whatever COUNT says: it is a hint, and the reply is held in memory. */
   private static final int MOST_KEYS = 100_000;
+  private static final long MOST_BYTES = 8 << 20;
 
   private final Store store;
   private final ScanTokens tokens = new ScanTokens();
@@ -44,6 +45,7 @@ final class TableScan {
     int first = inside ? named : task.from();
     byte[] after = inside ? resume(task.table(), cursor, pages) : null;
     long left = Math.min(query.count(), MOST_KEYS);
+    long bytes = 0;
     int slots = 0;
     try (SlotWalk walk = store.walk(task.table(), first, task.to())) {
       for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
@@ -54,8 +56,11 @@ final class TableScan {
         do {
           ScanPage page = pages.page(slot, after, query.filter(),
               (int) Math.min(left, RangeExecutor.PAGE_KEYS));
-          page.keys().forEach(key -> found.add(Reply.bulk(key)));
-          left -= page.looked();
+          for (byte[] key : page.keys()) {
+            found.add(Reply.bulk(key));
+            bytes += key.length;
+          }
+          left = bytes < MOST_BYTES ? left - page.looked() : 0;
           after = page.last();
         } while (after != null && left > 0);
         if (after != null) {

@@ -89,6 +89,10 @@ final class Base implements AutoCloseable {
 
     byte[] value();
 
+    default int valueLength() {
+      return value().length;
+    }
+
     /** So many bytes of it, or all. */
     default byte[] value(int most) {
       byte[] value = value();
@@ -498,6 +502,21 @@ final class Base implements AutoCloseable {
     @Override
     public byte[] value() {
       return rocks.value();
+    }
+
+    @Override
+    public int valueLength() {
+      return rocks.value(Layout.NO_VALUE);
+    }
+
+    @Override
+    public byte[] value(int most) {
+      if (most > Layout.HEAD_BYTES) {
+        return Iteration.super.value(most);
+      }
+      byte[] head = new byte[most];
+      int length = rocks.value(head);
+      return length < most ? Arrays.copyOf(head, length) : head;
     }
 
     @Override

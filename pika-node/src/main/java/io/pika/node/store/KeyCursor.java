@@ -3,13 +3,14 @@ package io.pika.node.store;
 import java.util.Arrays;
 
 /** Walks over the metadata of a range of one slot's keys, either way. The rules are those of {@link SlotCursor}. */
-final class KeyCursor implements AutoCloseable {
+final class KeyCursor {
   private final SlotCursor cursor;
   private final KeyRange range;
   /** Downwards: behind the next key. */
   private byte[] bound = Layout.META_TO;
   private byte[] key = Layout.NO_VALUE;
 
+  /** @param cursor stays the caller's, who closes it */
   KeyCursor(SlotCursor cursor, KeyRange range) {
     this.cursor = cursor;
     this.range = range;
@@ -42,10 +43,5 @@ final class KeyCursor implements AutoCloseable {
   /** The encoded entry. */
   byte[] value() {
     return cursor.value();
-  }
-
-  @Override
-  public void close() {
-    cursor.close();
   }
 }

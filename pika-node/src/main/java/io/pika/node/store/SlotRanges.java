@@ -24,6 +24,8 @@ final class SlotRanges {
   private static final int READ_FROM = 96;
   private static final int MOST_BYTES = 16 << 10;
   private static final int MOST_ENTRY_BYTES = 1 << 10;
+  /** Of whole values in one direction. RocksDB reads each one that is passed, however little of it is kept. */
+  private static final int MOST_PASSED_BYTES = 256 << 10;
   /** With what has come later. */
   private static final int MOST_GROWN_BYTES = 32 << 10;
   /**
@@ -153,7 +155,9 @@ final class SlotRanges {
     try (Base.Iteration rocks = base.iterate(slot.prefix, region.from, region.to)) {
       range = readAround(key, new Region(low, high, region.mostOfValue), rocks);
     }
-    if (Layout.ORDER.compare(range.from(), range.to()) < 0) {
+    // Its bounds stay when it has to make room.
+    boolean hasShortBounds = range.from().length + range.to().length <= 2 * MOST_ENTRY_BYTES;
+    if (hasShortBounds && Layout.ORDER.compare(range.from(), range.to()) < 0) {
       ranges.add(place, range);
       froms.added(place);
       cache.add(range);
@@ -194,24 +198,27 @@ final class SlotRanges {
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
     int bytes = 0;
+    long passed = 0;
     int after = 0;
     for (rocks.seek(from); rocks.valid(); rocks.next()) {
       byte[] next = rocks.key();
       if (Layout.ORDER.compare(next, region.to) >= 0) {
         break;
       }
-      byte[] value = rocks.value(region.mostOfValue);
+      int length = rocks.valueLength();
       boolean isBefore = Layout.ORDER.compare(next, key) < 0;
-      boolean isLarge = next.length + value.length > MOST_ENTRY_BYTES;
+      boolean isLarge = (long) next.length + Math.min(length, region.mostOfValue) > MOST_ENTRY_BYTES;
       if (isLarge && isBefore) {
         from = Layout.after(next);
         keys.clear();
         values.clear();
         continue;
       }
-      if (isLarge || after == READ_FROM || bytes > MOST_BYTES && !isBefore) {
+      if (isLarge || after == READ_FROM || passed > MOST_PASSED_BYTES || bytes > MOST_BYTES && !isBefore) {
         return new StoredRange(from, next, keys, values);
       }
+      byte[] value = rocks.value(region.mostOfValue);
+      passed += isBefore ? 0 : length;
       keys.add(next);
       values.add(value);
       bytes += next.length + value.length;
@@ -227,10 +234,15 @@ final class SlotRanges {
     }
     byte[] first = key;
     rocks.seekBefore(key);
+    long passed = 0;
     for (int i = 0; i < READ_BEFORE; i++) {
       byte[] before = rocks.valid() ? rocks.key() : low;
       if (Layout.ORDER.compare(before, low) <= 0) {
         return low;
+      }
+      passed += before.length + rocks.valueLength();
+      if (passed > MOST_PASSED_BYTES) {
+        break;
       }
       first = before;
       rocks.previous();
@@ -260,7 +272,7 @@ final class SlotRanges {
       int place = froms.floor(changed);
       StoredRange range = place < 0 ? null : ranges.get(place);
       if (range != null && Layout.ORDER.compare(changed, range.to()) < 0) {
-        replace(place, range, range.with(layer, mostOfValue(range)));
+        replace(place, range, range.with(layer, mostOfValue(range), MOST_GROWN_BYTES));
         changed = walk.ceiling(range.to());
       } else {
         changed = place + 1 < ranges.size() ? walk.ceiling(ranges.get(place + 1).from()) : null;
@@ -268,16 +280,14 @@ final class SlotRanges {
     }
   }
 
-  private void replace(int place, StoredRange before, StoredRange after) {
+  private void replace(int place, StoredRange before, @Nullable StoredRange after) {
     if (after == before) {
       return;
     }
     cache.remove(before);
-    ranges.set(place, after);
-    if (after.bytes() <= MOST_GROWN_BYTES) {
+    if (after != null) {
+      ranges.set(place, after);
       cache.add(after);
-    } else {
-      after.evict();
     }
   }
 

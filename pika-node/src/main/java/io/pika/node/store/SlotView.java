@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class SlotView implements KeySpace {
   /** Keys that are looked at in one go to find those that are not the slot's own. */
   private static final int STRAYS_AT_ONCE = 512;
+  /** Of a page of keys, or of what is looked at for strays: fewer are taken where they are long. */
+  private static final int BYTES_AT_ONCE = 1 << 20;
   /** Bound of the steps that look for a live key among expired ones. */
   private static final int RANDOM_TRIES = 128;
 
@@ -282,12 +284,13 @@ final class SlotView implements KeySpace {
     Strays strays = Strays.of(slot, base);
     try (SlotCursor cursor = SlotCursor.ofHeads(batch.meter(), slot, base)) {
       cursor.seek(start);
-      while (looked < limit) {
+      for (long bytes = 0; looked < limit && bytes < BYTES_AT_ONCE;) {
         if (!cursor.next()) {
           return new ScanPage(accepted, null, looked);
         }
         looked++;
         last = Layout.userKey(cursor.key());
+        bytes += last.length;
         byte[] found = cursor.value();
         if (isThere(strays, last, found) && filter.accepts(last, found[0])) {
           accepted.add(last);
@@ -303,8 +306,8 @@ final class SlotView implements KeySpace {
       return null;
     }
     Strays strays = Strays.of(slot, base);
-    try (KeyCursor cursor = new KeyCursor(
-        new SlotCursor(batch.meter(), slot, base, Layout.META_FROM, Layout.META_TO), range)) {
+    try (SlotCursor entries = new SlotCursor(batch.meter(), slot, base, Layout.META_FROM, Layout.META_TO)) {
+      KeyCursor cursor = new KeyCursor(entries, range);
       for (int looked = 0; cursor.next(); looked++) {
         byte[] key = cursor.key();
         boolean live = isThere(strays, key, cursor.value());
@@ -421,13 +424,16 @@ final class SlotView implements KeySpace {
     boolean ended = false;
     try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, base, Layout.META_FROM, Layout.META_TO)) {
       cursor.seek(from);
-      for (int i = 0; i < STRAYS_AT_ONCE && !ended; i++) {
+      long bytes = 0;
+      for (int i = 0; i < STRAYS_AT_ONCE && bytes < BYTES_AT_ONCE && !ended; i++) {
         ended = !cursor.next();
         if (!ended) {
           byte[] key = cursor.key();
+          byte[] entry = cursor.value();
+          bytes += key.length + entry.length;
           from = Arrays.copyOf(key, key.length + 1);
           if (!strays.isOwn(slot.slot, Layout.userKey(key))) {
-            found.put(key, cursor.value());
+            found.put(key, entry);
           }
         }
       }

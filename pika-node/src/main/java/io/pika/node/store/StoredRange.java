@@ -51,8 +51,10 @@ final class StoredRange {
    * What it is when RocksDB has a layer too, which deletes no range in it.
    *
    * @param mostOfValue so many bytes of each value are enough
+   * @return null: its keys and values would have more than the most bytes
    */
-  StoredRange with(Layer layer, int mostOfValue) {
+  @Nullable
+  StoredRange with(Layer layer, int mostOfValue, int mostBytes) {
     Reader before = read();
     LayerWalk walk = new LayerWalk(layer, from, to);
     byte[] changed = walk.ceiling(from);
@@ -62,7 +64,9 @@ final class StoredRange {
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
     int place = 0;
+    long total = 0;
     while (place < size || changed != null) {
+      int count = keys.size();
       int order = changed == null ? -1 : place == size ? 1 : before.compare(place, changed);
       if (order < 0 || changed == null) {
         keys.add(before.key(place));
@@ -76,6 +80,12 @@ final class StoredRange {
         changed = walk.higher(changed);
       }
       place += order <= 0 ? 1 : 0;
+      total += keys.size() == count
+          ? 0
+          : 2L * Integer.BYTES + keys.getLast().length + values.getLast().length;
+      if (total > mostBytes) {
+        return null;
+      }
     }
     return new StoredRange(from, to, keys, values);
   }

@@ -1,0 +1,132 @@
+package io.pika.node.store;
+
+import static io.pika.node.store.StoreBench.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.pika.node.history.Position;
+import io.pika.node.log.LogException;
+import io.pika.node.log.LogRecord;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What is bounded by a count of entries must be by their bytes too. */
+class LargeEntriesTest {
+  private static final int MEGABYTE = 1 << 20;
+  private static final int LARGE = MEGABYTE / 2;
+  private static final int COUNT = 40;
+
+  private StoreBench bench;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    bench = new StoreBench(directory,
+        new StoreOptions(StoreBench.TINY_LOG, 64 * MEGABYTE, 8 * MEGABYTE, 0, MEGABYTE,
+            MEGABYTE, 64, Duration.ZERO, Duration.ZERO, MEGABYTE));
+  }
+
+  @AfterEach
+  void close() {
+    bench.close();
+  }
+
+  private static byte[] name(int number, int length) {
+    return Arrays.copyOf(bytes("name" + (100 + number)), length);
+  }
+
+  private void storeStrings(int keyBytes, int valueBytes) throws LogException {
+    for (int i = 0; i < COUNT; i++) {
+      byte[] key = name(i, keyBytes);
+      bench.run(1, 0, keys -> keys.put(key, Entry.string(new byte[valueBytes], 0)));
+    }
+    bench.store().flush();
+  }
+
+  private static long allocatedBytes() {
+    return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getCurrentThreadAllocatedBytes();
+  }
+
+  private SlotState slot() {
+    return bench.store().state(1, 0);
+  }
+
+  /** Few tries are taken while neighbours have not been worth reading. */
+  private void readNeighbours(byte[] key, SlotRanges.Region region) {
+    while (!slot().ranges.read(key, region, slot(), bench.store().base())) {
+      assertThat(slot().flushing).isNull();
+    }
+  }
+
+  @Test
+  void straysAreDeletedSomeMegabytesAtATime() throws LogException {
+    storeStrings(8, LARGE);
+    Strays begun = Strays.begun(1, new Position(1, COUNT));
+    Replay.apply(bench.store(), slot(), new LogRecord.Put(Layout.STRAYS_KEY, begun.encode()));
+
+    bench.run(1, 0, keys -> ((SlotView) keys).expireDue(10));
+
+    assertThat(Strays.of(slot(), bench.store().base())).isNotNull()
+        .satisfies(left -> assertThat(left.from()).isNotEqualTo(begun.from()));
+  }
+
+  @Test
+  void aPageOfLongKeysEndsSooner() throws LogException {
+    storeStrings(LARGE / 4, 1);
+
+    bench.run(1, 0, keys -> {
+      ScanPage page = keys.scan(null, KeyFilter.ALL, COUNT);
+      assertThat(page.keys()).hasSizeBetween(1, COUNT / 2);
+      assertThat(page.last()).isEqualTo(page.keys().getLast());
+    });
+  }
+
+  @Test
+  void largeNeighboursAreNotRead() throws LogException {
+    storeStrings(8, LARGE);
+    long before = allocatedBytes();
+
+    readNeighbours(Layout.meta(name(COUNT / 2, 8)), SlotRanges.Region.HEADS);
+
+    assertThat(allocatedBytes() - before).isLessThan(4 * LARGE);
+    assertThat(slot().ranges.knows(Layout.meta(name(COUNT / 2 - 2, 8)))).isFalse();
+    assertThat(slot().ranges.knows(Layout.meta(name(COUNT / 2 + 2, 8)))).isFalse();
+  }
+
+  @Test
+  void aLongKeyIsNotKeptAsTheEndOfARange() throws LogException {
+    storeStrings(LARGE / 4, 1);
+
+    readNeighbours(Layout.META_FROM, SlotRanges.Region.HEADS);
+
+    assertThat(slot().ranges.knows(Layout.META_FROM)).isFalse();
+  }
+
+  @Test
+  void aRangeThatWouldGrowTooMuchIsNotMadeFirst() throws LogException {
+    long[] list = {0};
+    bench.run(1, 0, keys -> {
+      list[0] = keys.newCollection();
+      keys.elements(list[0]).add(name(0, 8), new byte[1]);
+    });
+    bench.store().flush();
+    byte[] first = Layout.element(list[0], name(0, 8));
+    readNeighbours(first, SlotRanges.Region.elements(list[0]));
+    assertThat(slot().ranges.knows(first)).isTrue();
+    Layer layer = new Layer(Slabs.NONE);
+    for (int i = 1; i < COUNT; i++) {
+      layer.put(HashedKey.of(Layout.element(list[0], name(i, 8))), new byte[LARGE]);
+    }
+    long before = allocatedBytes();
+
+    slot().ranges.flushed(layer);
+
+    assertThat(allocatedBytes() - before).isLessThan(4 * LARGE);
+    assertThat(slot().ranges.knows(first)).isFalse();
+  }
+}
