@@ -177,8 +177,12 @@ public final class ControlPlane implements AutoCloseable {
     orders.close();
     follower.close();
     membership.close();
-    sweeper.close();
-    slotSweeper.close();
     manager.close();
+    try {
+      sweeper.close();
+      slotSweeper.close();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

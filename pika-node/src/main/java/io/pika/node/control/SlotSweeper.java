@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 final class SlotSweeper implements Topology.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SlotSweeper.class);
   private static final long RETRY_MS = 2_000;
+  private static final long END_MS = 20_000;
   /** Between two rounds, and two parts of one: the disk is there for clients. */
   private static final long PAUSE_MS = 500;
 
@@ -150,10 +151,12 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
         && promises.allow(table, slot, range.epoch());
   }
 
+  /** Waits for what is being deleted: RocksDB must not be closed under it. */
   @Override
-  public synchronized void close() {
+  public synchronized void close() throws InterruptedException {
     if (thread != null) {
       thread.interrupt();
+      thread.join(END_MS);
     }
   }
 }

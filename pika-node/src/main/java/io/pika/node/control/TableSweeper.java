@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class TableSweeper implements Topology.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TableSweeper.class);
   private static final long RETRY_MS = 2_000;
+  private static final long END_MS = 20_000;
 
   private final Topology topology;
   private final TableData data;
@@ -109,10 +110,12 @@ final class TableSweeper implements Topology.Listener, AutoCloseable {
     }
   }
 
+  /** Waits for what is being deleted: RocksDB must not be closed under it. */
   @Override
-  public synchronized void close() {
+  public synchronized void close() throws InterruptedException {
     if (thread != null) {
       thread.interrupt();
+      thread.join(END_MS);
     }
   }
 }

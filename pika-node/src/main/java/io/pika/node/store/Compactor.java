@@ -210,6 +210,8 @@ final class Compactor {
 
   private void compact(Range range) {
     try (CompactRangeOptions options = new CompactRangeOptions()) {
+      // rocksdbjni makes the flag when it is first set, and a compaction that has begun without one never looks at it.
+      options.setCanceled(false);
       lock.lock();
       try {
         if (stopped) {

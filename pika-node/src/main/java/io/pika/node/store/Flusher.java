@@ -203,13 +203,16 @@ final class Flusher {
   private void note(Exception e) {
     failedFlushes++;
     if (trouble == null) {
-      LOG.error("Flushing to RocksDB failed; it is tried again every second", e);
+      LOG.error(
+          "Flushing to RocksDB failed; it is tried again every second. Unless the disk is full, restart the node",
+          e);
     }
     trouble = e.getMessage() == null ? e.toString() : e.getMessage();
     room.failing(true);
     waiting.lock();
     try {
       retry = true;
+      work.signal();
     } finally {
       waiting.unlock();
     }
@@ -229,7 +232,7 @@ final class Flusher {
       while (!stopped) {
         // Who fills the tier while a round begins has set this, and nobody was waiting here to be told.
         wanted = false;
-        if (isFull() || hurried || isOverdue(log.endPosition())) {
+        if (retry || isFull() || hurried || isOverdue(log.endPosition())) {
           break;
         }
         long left = nanosUntilOld();
@@ -262,7 +265,13 @@ final class Flusher {
 
   /** One round with all slots, on this thread; before it the one that failed, if there is one. */
   void flush(NodeLog log) throws LogException {
-    flush(log, FOR_EVER, FOR_EVER, () -> false);
+    try {
+      flush(log, FOR_EVER, FOR_EVER, () -> false);
+    } catch (RuntimeException e) {
+      // Its effects keep their room until it is tried again.
+      note(e);
+      throw e;
+    }
   }
 
   /** What there is to do when there is reason to: a round with the slots that have waited longest, and less log. */

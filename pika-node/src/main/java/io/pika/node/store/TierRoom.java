@@ -55,7 +55,11 @@ public final class TierRoom {
   }
 
   void grew(long more) {
+    boolean mayEndWaiting = more < 0 && isOut();
     bytes.addAndGet(more);
+    if (mayEndWaiting) {
+      tellWriters();
+    }
     if (more > 0 && taken() >= reserveFrom && inStepBytes.addAndGet(more) >= stepBytes) {
       inStepBytes.set(0);
       pausedUntil = nanoTime.getAsLong() + PAUSE_NANOS;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,7 @@ class SlotSweeperTest {
         Map.of(0, EPOCH, 1, EPOCH, 2, EPOCH, 3, EPOCH));
     volatile int failures;
     volatile int looks;
+    volatile Runnable whileErasing = () -> {};
 
     @Override
     public Set<Integer> tables() {
@@ -50,6 +52,7 @@ class SlotSweeperTest {
     public int erase(int table, int from, int to, Unneeded unneeded) throws IOException {
       assertThat(table).isZero();
       looks++;
+      whileErasing.run();
       if (failures > 0) {
         failures--;
         throw new IOException("the test's disk fails");
@@ -71,7 +74,7 @@ class SlotSweeperTest {
   }
 
   @AfterEach
-  void stop() {
+  void stop() throws InterruptedException {
     sweeper.close();
   }
 
@@ -101,6 +104,26 @@ class SlotSweeperTest {
     await().until(() -> slots.epochs.keySet().equals(Set.of(0, 1)) && sweeper.deleted() == 2);
     putOnDisk(2, EPOCH, List.of(4, 5), List.of(4, 5));
     await().until(() -> slots.epochs.isEmpty());
+  }
+
+  @Test
+  void itIsClosedWhenItHasLeftTheStore() throws InterruptedException {
+    Thread closing = Thread.currentThread();
+    AtomicBoolean isInStore = new AtomicBoolean();
+    slots.whileErasing = () -> {
+      isInStore.set(true);
+      while (!Thread.currentThread().isInterrupted() || closing.getState() == Thread.State.RUNNABLE) {
+        Thread.yield();
+      }
+      isInStore.set(false);
+    };
+    sweeper.upToDate();
+    putOnDisk(1, EPOCH, List.of(4), List.of(4));
+    await().untilTrue(isInStore);
+
+    sweeper.close();
+
+    assertThat(isInStore).isFalse();
   }
 
   @Test

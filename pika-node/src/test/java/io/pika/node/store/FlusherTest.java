@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pika.node.log.LogException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -70,6 +71,20 @@ class FlusherTest {
       bench.store().flusher().goOn(bench.store().log());
 
       assertThat(bench.store().state(TABLE, 1).dirty).isFalse();
+    }
+  }
+
+  /** Else nobody tries it again, while its effects take the writers' room. */
+  @Test
+  void aRoundThatFailsOnAnotherThreadIsTheFlushersTrouble() throws Exception {
+    try (StoreBench bench = StoreBench.onFiles(directory, StoreBench.TINY)) {
+      Files.move(directory.resolve("db"), directory.resolve("gone"));
+      for (int i = 0; i < 2; i++) {
+        set(bench, 0, "key" + i, 1);
+        assertThatThrownBy(bench.store()::flush).isInstanceOf(StoreException.class);
+      }
+
+      assertThat(bench.store().flusher().trouble()).isNotNull();
     }
   }
 

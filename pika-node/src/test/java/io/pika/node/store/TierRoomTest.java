@@ -1,6 +1,7 @@
 package io.pika.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,18 @@ class TierRoomTest {
     writeUntilItHasToWait();
     room.handedOn(OPTIONS.reserveBytes());
     assertThat(room.isWorthWaiting()).isFalse();
+  }
+
+  /** As when a table is dropped. Time stands still here. */
+  @Test
+  void writersAreToldOfRoomThatNoRoundHasMade() throws Exception {
+    room.grew(OPTIONS.tierBytes());
+    Thread writer = Thread.ofPlatform().daemon().start(room::await);
+    await().until(() -> writer.getState() == Thread.State.TIMED_WAITING);
+
+    room.grew(-OPTIONS.tierBytes());
+
+    assertThat(writer.join(OPTIONS.stallDeadline().dividedBy(2))).isTrue();
   }
 
   @Test
