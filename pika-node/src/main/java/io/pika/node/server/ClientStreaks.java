@@ -159,8 +159,11 @@ final class ClientStreaks implements Streak.Waiter {
     WaitingReplies waiting = connection.batch().waiting();
     long counted = streak.isSafe() ? 0 : waiting.add(streak.replies().readableBytes());
     loop.executor().whenSafe(streak, instead -> {
-      answer(streak, requests, place, instead);
-      waiting.remove(counted);
+      try {
+        answer(streak, requests, place, instead);
+      } finally {
+        waiting.remove(counted);
+      }
     });
     return streak.isWhole() && StreakRequests.mayBegin(input.unread());
   }

@@ -99,9 +99,12 @@ final class CommandBatch implements LocalBatch, Home {
 
     @Override
     public void done(Reply reply) {
-      request.release();
-      sink.reply(reply);
-      waiting.remove(counted);
+      try {
+        request.release();
+        sink.reply(reply);
+      } finally {
+        waiting.remove(counted);
+      }
     }
 
     /** On the loop, within {@link #run} or just before {@link #back}. */

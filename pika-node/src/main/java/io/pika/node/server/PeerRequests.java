@@ -186,13 +186,16 @@ final class PeerRequests implements PeerService {
 
         @Override
         public void waits(Reply made) {
-          counted = tasks.waiting().add(made);
+          counted = tasks.waits(forwarded.table(), made);
         }
 
         @Override
         public void done(Reply answered) {
-          reply.done(answered);
-          tasks.waiting().remove(counted);
+          try {
+            reply.done(answered);
+          } finally {
+            tasks.answered(forwarded.table(), counted);
+          }
         }
 
         @Override

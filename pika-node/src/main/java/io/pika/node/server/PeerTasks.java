@@ -5,10 +5,12 @@ import io.pika.node.engine.Ran;
 import io.pika.node.engine.SlotExecutor;
 import io.pika.node.engine.SlotTask;
 import io.pika.node.engine.Verdict;
+import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
@@ -18,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs what one peer's connection brings, which is from many clients: where a slot's tasks are away on a worker, later ones of
- * this slot wait behind them, and all others go on. While the peer does not take its replies, all wait. For one event loop.
+ * this slot wait behind them, and all others go on. While the peer does not take its replies, all wait; while many replies of a table
+ * wait for the log or for followers, that table's tasks do. For one event loop.
  *
  * <p>What is refused takes all that wait behind it along, in the same turn of the loop, before the connection reads more: the
  * peer's fence counts on it.
@@ -36,7 +39,10 @@ final class PeerTasks {
   private final Map<Long, List<SlotTask>> away = new HashMap<>();
   /** Slots of which a task has been refused in this turn. */
   private final Map<Long, Verdict> refused = new HashMap<>();
-  private final WaitingReplies waiting = new WaitingReplies(() -> later(this::goOn));
+  /** By table; any thread. */
+  private final Map<Integer, WaitingReplies> waiting = new ConcurrentHashMap<>();
+  /** While there is room here, no table need be looked at. */
+  private final WaitingReplies allWaiting = new WaitingReplies(() -> {});
   private boolean discarded;
 
   /**
@@ -62,8 +68,10 @@ final class PeerTasks {
   void goOn() {
     Ran.Stop stopped = Ran.Stop.NO;
     while (!ready.isEmpty() && (discarded || mayGoOn(stopped))) {
-      List<SlotTask> batch = ready;
-      ready = new ArrayList<>();
+      List<SlotTask> batch = takeReady();
+      if (batch.isEmpty()) {
+        break;
+      }
       Trip trip = new Trip();
       Ran ran = executor.run(batch, trip);
       trip.tasks = ran.away();
@@ -81,12 +89,40 @@ final class PeerTasks {
   boolean isIdle() { return ready.isEmpty() && away.isEmpty(); }
 
   private boolean mayGoOn(Ran.Stop stopped) {
-    return stopped != Ran.Stop.REPLIES_LONG && stopped != Ran.Stop.TURN_OVER && room.getAsBoolean()
-        && waiting.hasRoom();
+    return stopped != Ran.Stop.REPLIES_LONG && stopped != Ran.Stop.TURN_OVER && room.getAsBoolean();
   }
 
-  WaitingReplies waiting() {
-    return waiting;
+  /** But for those of tables that have too many waiting replies. Each table is asked once: else a task could overtake another. */
+  private List<SlotTask> takeReady() {
+    List<SlotTask> all = ready;
+    ready = new ArrayList<>();
+    if (discarded || allWaiting.hasRoom()) {
+      return all;
+    }
+    Map<Integer, Boolean> hasRoom = new HashMap<>();
+    List<SlotTask> taken = new ArrayList<>();
+    for (SlotTask task : all) {
+      (hasRoom.computeIfAbsent(task.table(), table -> waiting(table).hasRoom()) ? taken : ready).add(task);
+    }
+    return taken;
+  }
+
+  /** A task's reply waits. Returns what {@link #answered} wants. Any thread. */
+  long waits(int table, Reply reply) {
+    long counted = allWaiting.add(reply);
+    return counted == 0 ? 0 : waiting(table).add(counted);
+  }
+
+  /** Any thread. */
+  void answered(int table, long counted) {
+    if (counted > 0) {
+      allWaiting.remove(counted);
+      waiting(table).remove(counted);
+    }
+  }
+
+  private WaitingReplies waiting(int table) {
+    return waiting.computeIfAbsent(table, _ -> new WaitingReplies(() -> later(this::goOn)));
   }
 
   private void later(Runnable work) {

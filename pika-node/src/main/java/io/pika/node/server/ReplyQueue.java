@@ -119,7 +119,9 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
 
   /** The same in memory: a reply in pieces has none yet, and stands for more than all others. Any thread, which may see an older figure. */
   long waitingBytes() {
-    return Math.max(0, heldBytes()) % ReplySize.IN_PIECES;
+    long held = heldBytes();
+    // To the nearest: a reply may leave a moment before it is counted.
+    return Math.max(0, held - Math.round((double) held / ReplySize.IN_PIECES) * ReplySize.IN_PIECES);
   }
 
   /** Bytes that the socket has not taken. Any thread. */

@@ -241,6 +241,7 @@ final class Flusher {
         }
         work.awaitNanos(left);
       }
+      retry = false;
       return !stopped;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -4,7 +4,6 @@ import static io.pika.node.log.NodeLogTest.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,7 +36,7 @@ class EverySecondTest {
       log.append(record(1));
       long period = nanosUntilASync(first);
       log.append(record(2));
-      Thread.sleep(Duration.ofNanos(period));
+      assertThat(syncsBegun.poll(period, TimeUnit.NANOSECONDS)).as("one at a time").isNull();
       long ended = System.nanoTime();
       syncsMayEnd.release(Short.MAX_VALUE);
 

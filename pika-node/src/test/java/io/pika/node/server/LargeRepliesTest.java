@@ -72,6 +72,29 @@ class LargeRepliesTest {
   }
 
   @Test
+  void otherTablesGoOnOverTheSameConnectionsMeanwhile() throws Exception {
+    cluster.put(new Table(7, "other", 8, TableState.READY, false, "",
+        List.of(new SlotRange(0, 7, 1, 1, List.of(1)))));
+    RespConnection other = cluster.connect(2);
+    other.call("SELECT", "other");
+    RespConnection client = cluster.connect(2);
+    client.call("SET", "large", "x".repeat(9 * MEGABYTE));
+    cluster.store(1).log().fsync(FsyncMode.ALWAYS);
+    try (HeldSyncs _ = new HeldSyncs(cluster.store(1).log())) {
+      long before = cluster.store(1).log().endPosition();
+      client.send("GETDEL", "large");
+      client.flush();
+      await().until(() -> cluster.store(1).log().endPosition() > before);
+
+      for (int i = 0; i < 50; i++) {
+        assertThat(other.call("STRLEN", "key" + i).number()).isZero();
+      }
+    }
+
+    assertThat(client.read().text().length()).isEqualTo(9 * MEGABYTE);
+  }
+
+  @Test
   void whoHoldsMostOfWhatComesFromOtherNodesGoesAndNobodyElse() throws Exception {
     RespConnection modest = cluster.connect(2);
     modest.call("SET", "large", "x".repeat(MEGABYTE));
