@@ -159,7 +159,7 @@ public final class NodeServer implements AutoCloseable {
     this.keyCounts = new KeyCounts(this::count, parts.timer);
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock);
     InputBudget budget = new InputBudget(inputLimit(settings));
-    OutputBudget replies = new OutputBudget(connections::holders, () -> outputLimit(settings, budget));
+    OutputBudget replies = new OutputBudget(connections::holders, () -> outputLimit(settings));
     this.context = new ServerContext(connections, statistics, slowLog, budget, replies,
         pubSub.subscriptions(),
         dispatcher(), new Turns(parts.executor, streaks::get), limits(settings),
@@ -197,11 +197,12 @@ public final class NodeServer implements AutoCloseable {
     return asked > 0 ? asked : PlatformDependent.maxDirectMemory() / 2;
   }
 
-  /** The last quarter is for peers, the log, and what the allocator has cut up. */
-  private static long outputLimit(Settings settings, InputBudget requests) {
+  /** Replies from peers keep buffers that are much longer than they are: so it is the memory in use that tells when it gets short. */
+  private static long outputLimit(Settings settings) {
     long asked = settings.get(NodeSettings.MAXMEMORY_CLIENTS);
     long quarter = PlatformDependent.maxDirectMemory() / 4;
-    return asked > 0 ? asked : Math.max(quarter, 3 * quarter - requests.used());
+    boolean isShort = PlatformDependent.usedDirectMemory() > 3 * quarter;
+    return asked > 0 ? asked : isShort ? quarter : 3 * quarter;
   }
 
   private static ServerContext.Limits limits(Settings settings) {

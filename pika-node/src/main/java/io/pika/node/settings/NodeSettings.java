@@ -94,7 +94,7 @@ public final class NodeSettings {
   public static final Setting<Long> MAXMEMORY_CLIENTS = Setting.bytes("maxmemory-clients", "0",
       "Most bytes of unanswered requests of all clients, and again of replies that they have not fetched. The client"
           + " whose request goes beyond it is disconnected, or the one with the most replies. 0: of the memory"
-          + " outside the heap half for requests, and for replies what these leave of three quarters.")
+          + " outside the heap half for requests, and for replies a quarter once three quarters are in use.")
       .changeable();
   public static final Setting<Long> LONG_REPLY_BYTES = Setting.bytes("long-reply-bytes", "1mb",
       "Memory of one reply from which on it is sent in pieces, as the client fetches it, where the command allows that"
