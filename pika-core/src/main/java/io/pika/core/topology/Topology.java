@@ -1,5 +1,6 @@
 package io.pika.core.topology;
 
+import io.pika.core.model.Acks;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.AttachmentSet;
 import io.pika.core.model.NodeInfo;
@@ -7,6 +8,7 @@ import io.pika.core.model.Table;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +35,9 @@ public final class Topology {
   private final ConcurrentHashMap<Integer, NodeInfo> nodes = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<AttachedTo, AttachmentSet> attachments = new ConcurrentHashMap<>();
   private final CopyOnWriteArrayList<Listener> listeners = new CopyOnWriteArrayList<>();
+  /** Ids of replicated tables whose replies wait for followers. For the thread that applies. */
+  private final Set<Integer> withAcks = new HashSet<>();
+  private volatile boolean hasAcks;
   private volatile long version;
 
   private record AttachedTo(int table, AttachmentKind kind) {}
@@ -66,6 +71,11 @@ public final class Topology {
   /** Those that followers have to do with, mostly few: who looks at them often need not go over all tables. */
   public Collection<Table> replicatedTables() {
     return Collections.unmodifiableCollection(replicated.values());
+  }
+
+  /** Whether replies of any table wait for followers. True before anybody finds such a table. */
+  public boolean hasAcks() {
+    return hasAcks;
   }
 
   public Collection<NodeInfo> nodes() {
@@ -108,6 +118,7 @@ public final class Topology {
       change.attachments().forEach(this::attach);
     }
     change.tables().forEach(this::put);
+    hasAcks = !withAcks.isEmpty();
     version = change.version();
     listeners.forEach(listener -> listener.topologyChanged(change));
   }
@@ -134,6 +145,12 @@ public final class Topology {
 
   /** The new entry is there before the old name goes: a reader never misses a table that exists. */
   private void put(Table table) {
+    if (table.isReplicated() && !table.acks().equals(Acks.NONE)) {
+      withAcks.add(table.id());
+      hasAcks = true;
+    } else {
+      withAcks.remove(table.id());
+    }
     atHand.set(table.id() & AT_HAND - 1, table);
     Table previous = tables.put(table.id(), table);
     if (table.isReplicated()) {
@@ -153,6 +170,7 @@ public final class Topology {
       attachments.remove(new AttachedTo(id, kind));
     }
     replicated.remove(id);
+    withAcks.remove(id);
     atHand.compareAndSet(id & AT_HAND - 1, tables.get(id), null);
     Table table = tables.remove(id);
     if (table != null) {

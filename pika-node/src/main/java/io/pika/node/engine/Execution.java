@@ -144,11 +144,15 @@ final class Execution {
   private void confirmInherited(List<SlotTask> tasks, @Nullable Reply[] replies, Batch batch) {
     for (int i = 0; i < replies.length; i++) {
       SlotTask task = tasks.get(i);
-      if (replies[i] != null && batch.mayHaveRivals(task.table(), task.slot(), task.epoch())
-          && followers.mustHave(task.table(), task.slot(), Long.MAX_VALUE)) {
+      if (replies[i] != null && isUnconfirmed(task, batch)) {
         batch.confirm(task.table(), task.slot(), task.epoch());
       }
     }
+  }
+
+  private boolean isUnconfirmed(SlotTask task, Batch batch) {
+    return followers.areAsked() && batch.mayHaveRivals(task.table(), task.slot(), task.epoch())
+        && followers.mustHave(task.table(), task.slot(), Long.MAX_VALUE);
   }
 
   /** Most of what short commands take is waiting for memory. */
@@ -247,8 +251,10 @@ final class Execution {
         continue;
       }
       Reply.Err refusal = noWrites == null ? tooFewFollowers(task) : SlotExecutor.refusal(task, noWrites);
+      // Where that record cannot be written, nothing may be read either.
+      boolean mayRead = noWrites == null || task.job() instanceof Unpark || !isUnconfirmed(task, batch);
       try {
-        replies[i] = runOne(task, batch, turn, refusal);
+        replies[i] = mayRead ? runOne(task, batch, turn, refusal) : refusal;
       } catch (TooMuchWorkException e) {
         return new Ran(i, Stop.TURN_OVER, List.of());
       }

@@ -42,19 +42,12 @@ public final class RangeExecutor {
   public RangeExecutor(SlotExecutor executor, long maxReplyBytes) {
     this.executor = executor;
     this.maxReplyBytes = maxReplyBytes;
-    this.scans = new TableScan(executor.store());
+    this.scans = new TableScan(executor.store(), this::requireLed);
   }
 
   /** Replies with the count of keys. */
   public void count(RangeTask task) {
-    answer(task, () -> {
-      long keys = executor.store().keys(task.table(), task.from(), task.to());
-      // They are not looked into: half of a slot's keys may have gone to a new one meanwhile.
-      for (int slot = task.from(); slot <= task.to(); slot++) {
-        requireLed(task, slot);
-      }
-      return Reply.of(keys);
-    });
+    answer(task, () -> Reply.of(executor.store().keys(task.table(), task.from(), task.to())));
   }
 
   /** Replies with all live keys that the filter accepts. */
@@ -217,7 +210,7 @@ public final class RangeExecutor {
 
   /** Replies with a cursor and keys, see {@link TableScan}. */
   public void scan(RangeTask task, ScanQuery query) {
-    answer(task, () -> scans.run(task, query,
+    answerForSome(task, () -> scans.run(task, query,
         (slot, after, accepts, limit) -> page(task, slot, after, accepts, limit)));
   }
 
@@ -228,7 +221,7 @@ public final class RangeExecutor {
     }
     int[] pages = {0};
     try {
-      answer(task, () -> scans.run(task, query, (slot, after, accepts, limit) -> {
+      answerForSome(task, () -> scans.run(task, query, (slot, after, accepts, limit) -> {
         if (limit > KEYS_AT_ONCE || ++pages[0] > PAGES_AT_ONCE) {
           throw new TooMuchWorkException();
         }
@@ -265,13 +258,23 @@ public final class RangeExecutor {
     executor.answers().count(task, followers, timeoutMs);
   }
 
+  /** Slots without data are not looked into; but one may have gone to another node, or half of its keys to a new slot. */
   private void answer(RangeTask task, Supplier<Reply> work) {
+    answerForSome(task, () -> {
+      Reply reply = work.get();
+      for (int slot = task.from(); slot <= task.to(); slot++) {
+        requireLed(task, slot);
+      }
+      return reply;
+    });
+  }
+
+  private void answerForSome(RangeTask task, Supplier<Reply> work) {
     Reply reply;
     long lease = executor.leadership().lease();
     try {
       requireLed(task);
       reply = work.get();
-      requireLed(task);
     } catch (NotLedException e) {
       task.reply().refused(e.verdict());
       return;
@@ -290,7 +293,6 @@ public final class RangeExecutor {
     executor.answers().tell(task, reply, lease);
   }
 
-  /** Slots without data are not looked into, but their leader must be right too. */
   private void requireLed(RangeTask task) {
     requireLed(task, task.from());
     requireLed(task, task.to());

@@ -421,13 +421,15 @@ public final class SlotExecutor {
     tell(List.of(), executed);
   }
 
-  /** A change of leadership that came while a request began to wait may not have found it. */
+  /**
+   * A change of leadership that came while a request began to wait may not have found it. And one whose end is refused must not stay: the slot may be served again
+   * at the same epoch.
+   */
   private void recheckParked(List<SlotTask> tasks) {
     for (SlotTask task : tasks) {
-      if (task.job() instanceof Park
+      if ((task.job() instanceof Park || task.job() instanceof Unpark)
           && leadership.check(task.table(), task.slot(), task.epoch()) != Verdict.LEADS) {
-        recheckWaiting();
-        return;
+        recheck(new Parking.Place(task.table(), task.slot()));
       }
     }
   }
@@ -480,17 +482,19 @@ public final class SlotExecutor {
     // Those that a long command holds come last: nobody else needs to wait for it.
     List<Parking.Place> places = new ArrayList<>(parking.places());
     places.sort(Comparator.comparing(place -> isHeld(place.table(), place.slot())));
-    for (Parking.Place place : places) {
-      Map<Parking.Waiter, Verdict> strays;
-      int[] stripes = {store.locks().stripe(place.table(), place.slot())};
-      store.locks().lock(stripes);
-      try {
-        strays = parking.takeStrays(place, leadership);
-      } finally {
-        store.locks().unlock(stripes);
-      }
-      strays.forEach((waiter, verdict) -> waiter.task.reply().refused(verdict));
+    places.forEach(this::recheck);
+  }
+
+  private void recheck(Parking.Place place) {
+    Map<Parking.Waiter, Verdict> strays;
+    int stripe = store.locks().stripe(place.table(), place.slot());
+    store.locks().lock(stripe);
+    try {
+      strays = parking.takeStrays(place, leadership);
+    } finally {
+      store.locks().unlock(stripe);
     }
+    strays.forEach((waiter, verdict) -> waiter.task.reply().refused(verdict));
   }
 
   /** Tasks, or batches of them, that stand before a slot which a long command holds. */

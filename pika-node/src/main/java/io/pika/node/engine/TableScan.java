@@ -7,6 +7,7 @@ import io.pika.node.store.Store;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ final class TableScan {
   private static final long MOST_BYTES = 8 << 20;
 
   private final Store store;
+  private final ObjIntConsumer<RangeTask> requireLed;
   private final ScanTokens tokens = new ScanTokens();
 
   /** Reads some keys of a slot, from behind one on. */
@@ -28,22 +30,31 @@ final class TableScan {
     ScanPage page(int slot, byte @Nullable [] after, KeyFilter filter, int limit);
   }
 
-  TableScan(Store store) {
+  /** @param requireLed told afterwards of each slot that was passed, with or without keys */
+  TableScan(Store store, ObjIntConsumer<RangeTask> requireLed) {
     this.store = store;
+    this.requireLed = requireLed;
   }
 
   Reply run(RangeTask task, ScanQuery query, Pages pages) {
     List<Reply> found = new ArrayList<>();
     long next = scan(task, query, pages, found);
+    int last = next == 0 ? task.to() : ScanTokens.slot(next);
+    for (int slot = firstSlot(task, query.cursor()); slot <= last; slot++) {
+      requireLed.accept(task, slot);
+    }
     return Reply.array(Reply.bulk(Long.toUnsignedString(next)), Reply.array(found));
+  }
+
+  private static int firstSlot(RangeTask task, long cursor) {
+    int named = ScanTokens.slot(cursor);
+    return cursor > 0 && named >= task.from() && named <= task.to() ? named : task.from();
   }
 
   private long scan(RangeTask task, ScanQuery query, Pages pages, List<Reply> found) {
     long cursor = query.cursor();
-    int named = ScanTokens.slot(cursor);
-    boolean inside = cursor > 0 && named >= task.from() && named <= task.to();
-    int first = inside ? named : task.from();
-    byte[] after = inside ? resume(task.table(), cursor, pages) : null;
+    int first = firstSlot(task, cursor);
+    byte[] after = first == ScanTokens.slot(cursor) ? resume(task.table(), cursor, pages) : null;
     long left = Math.min(query.count(), MOST_KEYS);
     long bytes = 0;
     int slots = 0;

@@ -54,20 +54,22 @@ final class LogRecovery {
     if (!starts.isEmpty()) {
       disk.syncDirectory(directory);
     }
+    // Nothing behind a gap is handed out: it goes on from what is missing.
+    if (starts.isEmpty() ? from > 0 : starts.getFirst() > from) {
+      return beginAnew(from, path(from), "records from position " + from + " on are missing");
+    }
     long end = readSegments(from);
-    boolean firstMissing = starts.isEmpty() ? from > 0 : starts.getFirst() > from;
-    if (firstMissing || end < from) {
-      Path file = path(starts.isEmpty() || firstMissing ? from : starts.getLast());
-      String what = firstMissing
-          ? "records from position " + from + " on are missing"
-          : "the log ends at position " + end + ", the store has seen " + from;
-      refuseUnlessAccepted(new DamagedLogException(file, 0, what));
-      if (end < from) {
-        moveFrom(0, 0);
-        end = from;
-      }
+    if (end < from) {
+      return beginAnew(from, path(starts.isEmpty() ? from : starts.getLast()),
+          "the log ends at position " + end + ", the store has seen " + from);
     }
     return new Recovered(starts, end, new LogReport(records, cutBytes, moved));
+  }
+
+  private Recovered beginAnew(long from, Path file, String damage) throws IOException, DamagedLogException {
+    refuseUnlessAccepted(new DamagedLogException(file, 0, damage));
+    moveFrom(0, 0);
+    return new Recovered(starts, from, new LogReport(records, cutBytes, moved));
   }
 
   private long readSegments(long from) throws IOException, DamagedLogException, LogException {

@@ -2,6 +2,7 @@ package io.pika.node.log;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What opening the log found.
@@ -14,5 +15,11 @@ import java.util.List;
 public record LogReport(long records, long cutBytes, List<Path> moved) {
   public LogReport {
     moved = List.copyOf(moved);
+  }
+
+  /** With what opening it once more has found. */
+  public LogReport and(LogReport later) {
+    return new LogReport(records + later.records, cutBytes + later.cutBytes,
+        Stream.concat(moved.stream(), later.moved.stream()).toList());
   }
 }

@@ -49,7 +49,6 @@ public final class Acknowledgements implements Followers, Topology.Listener {
   private final PeerTimer timer;
   private final Shipped shipped;
   private final Map<Slot, LedSlot> led = new ConcurrentHashMap<>();
-  private volatile boolean asked;
 
   /** Guards those who wait. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -110,7 +109,6 @@ public final class Acknowledgements implements Followers, Topology.Listener {
 
   @Override
   public void topologyChanged(TopologyChange change) {
-    asked = topology.replicatedTables().stream().anyMatch(Acknowledgements::asks);
     settle();
     lock.lock();
     try {
@@ -171,7 +169,7 @@ public final class Acknowledgements implements Followers, Topology.Listener {
 
   @Override
   public boolean areAsked() {
-    return asked;
+    return topology.hasAcks();
   }
 
   @Override

@@ -191,6 +191,14 @@ final class Copier implements AutoCloseable {
     }
   }
 
+  /** Whether it is still to be copied from its leader of that epoch. */
+  boolean isWanted(Slot slot, long epoch) {
+    synchronized (wanted) {
+      Wanted known = wanted.get(slot);
+      return known != null && known.epoch == epoch;
+    }
+  }
+
   Stats stats() {
     int waiting;
     synchronized (wanted) {
@@ -207,7 +215,7 @@ final class Copier implements AutoCloseable {
         } catch (IOException | CopyException | StoreException | TableGoneException e) {
           hangUp();
           again(next.getKey(), next.getValue(), e);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
           LOG.error("A copy failed: a bug", e);
           hangUp();
           again(next.getKey(), next.getValue(), e);
@@ -331,7 +339,7 @@ final class Copier implements AutoCloseable {
     }
   }
 
-  private void again(Slot slot, Wanted what, Exception why) {
+  private void again(Slot slot, Wanted what, Throwable why) {
     failed.increment();
     long pauseMs = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(what.failures, 10));
     LOG.warn("Copying table {} slot {} from node {} failed, it is tried again in {} ms: {}", slot.table(),

@@ -12,4 +12,9 @@ interface Copies {
   record Need(Slot slot, int leader, long epoch, Message.Reason reason, long common) {}
 
   void needed(Need need);
+
+  /** Whether a copy from its leader of that epoch is still to come. */
+  default boolean isComing(Slot slot, long epoch) {
+    return false;
+  }
 }

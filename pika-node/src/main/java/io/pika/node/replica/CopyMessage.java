@@ -58,9 +58,7 @@ sealed interface CopyMessage {
   }
 
   static void send(PeerStream stream, CopyMessage message) {
-    ByteBuf bytes = ByteBufAllocator.DEFAULT.buffer();
-    write(message, bytes);
-    stream.send(bytes);
+    stream.write(bytes -> write(message, bytes));
   }
 
   static void write(CopyMessage message, ByteBuf out) {

@@ -12,6 +12,7 @@ import io.pika.node.store.TableGoneException;
 import io.pika.proxy.peer.PeerStream;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -38,6 +39,7 @@ final class CopyServer implements AutoCloseable {
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
   /** Somebody who asks for nothing for so long is gone. */
   private static final long PATIENCE_SECONDS = 60;
+  private static final long LINGER_SECONDS = 10;
 
   private final Store store;
   private final IntFunction<LeaderStream.Leading> leading;
@@ -78,7 +80,6 @@ final class CopyServer implements AutoCloseable {
     private final PeerStream connection;
     private final ArrayBlockingQueue<CopyMessage> unread = new ArrayBlockingQueue<>(MOST_UNREAD);
     private volatile boolean ended;
-    private volatile long heldFrom = Long.MAX_VALUE;
     private long newestFrom = Long.MAX_VALUE;
     private @Nullable CopySource source;
     private TargetPace pace = new TargetPace(nanoTime);
@@ -123,8 +124,16 @@ final class CopyServer implements AutoCloseable {
       } finally {
         closeSource();
         sessions.remove(this);
-        holdLog();
         connection.close();
+        letLogGo();
+      }
+    }
+
+    /** Who has its last copy hangs up, and asks for the log only then. */
+    private void letLogGo() {
+      if (newestFrom != Long.MAX_VALUE) {
+        CompletableFuture.delayedExecutor(LINGER_SECONDS, TimeUnit.SECONDS, Runnable::run)
+            .execute(() -> store.log().hold(this, Long.MAX_VALUE));
       }
     }
 
@@ -153,10 +162,10 @@ final class CopyServer implements AutoCloseable {
         CopyMessage.send(connection, new CopyMessage.Sorry(CopyMessage.Why.NOT_LED));
         return;
       }
-      // What was copied before this may not follow the log yet.
-      heldFrom = Math.min(newestFrom, store.log().endPosition());
-      newestFrom = store.log().endPosition();
-      holdLog();
+      // What is written from now on is wanted next; and what was copied before this may not follow the log yet.
+      long end = store.log().endPosition();
+      store.log().hold(this, Math.min(newestFrom, end));
+      newestFrom = end;
       CopySource opened = new CopySource(store.images().take(slot.table(), slot.slot()), CHUNK_BYTES);
       source = opened;
       pace = new TargetPace(nanoTime);
@@ -195,12 +204,6 @@ final class CopyServer implements AutoCloseable {
         open.close();
       }
     }
-  }
-
-  /** What was written since the oldest copy began is wanted next. */
-  private void holdLog() {
-    store.log().hold(this,
-        sessions.stream().mapToLong(session -> session.heldFrom).min().orElse(Long.MAX_VALUE));
   }
 
   @Override

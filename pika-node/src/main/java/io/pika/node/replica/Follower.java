@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /** Follows one node in what it leads: connects to it, again when the connection is lost, and takes what it sends. A thread of its own. */
 final class Follower {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
-  /** A leader sends so many bytes without an answer; as messages, they are far fewer. */
-  private static final int MOST_UNREAD = 16_384;
+  /** Records, and room for what else there is. */
+  private static final int MOST_UNREAD = 4 * LeaderStream.MOST_ON_THE_WAY;
   private static final long FIRST_PAUSE_MS = 50;
   private static final long LONGEST_PAUSE_MS = 2_000;
   /** After a change, which the leader may hear of a moment later than this node; doubled up to the longest. */
@@ -169,12 +169,12 @@ final class Follower {
     }
     Connection connection = new Connection();
     current = connection;
-    peers.open(node, connection::begun, connection::lost);
     try {
+      peers.open(node, connection::begun, connection::lost);
       work(connection);
     } catch (LogException e) {
       LOG.error("Records of node {} cannot be taken, it is tried again: {}", leader, e.getMessage());
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       LOG.error("Closing the stream from node {} over a bug", leader, e);
     } finally {
       current = null;

@@ -145,6 +145,11 @@ final class FollowerStream {
         needsCopy(slot, epoch, Reason.IN_COPY, 0);
         return;
       }
+      if (copies.isComing(slot, epoch)) {
+        // It would take the place of records that were acknowledged meanwhile.
+        followed.put(slot, new Followed(epoch, State.NEEDS_COPY));
+        return;
+      }
       SlotPosition here = slots.position(slot);
       told = Math.max(told, here.logEnd());
       followed.put(slot, new Followed(epoch, State.FOLLOWS, asked));

@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderStream implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderStream.class);
+  /** Messages that are not acknowledged, however short they are. */
+  static final int MOST_ON_THE_WAY = 4_096;
 
   /**
    * @param messageBytes of records after which a message ends
@@ -77,6 +79,7 @@ final class LeaderStream implements AutoCloseable {
   /** Messages among them for slots in step. */
   private int inStepOnTheWay;
   private long number;
+  private long heldFrom = Long.MAX_VALUE;
   private final List<Refusal> refusals = new ArrayList<>();
   private final Map<Slot, Comparison> comparisons = new HashMap<>();
   private @Nullable Asked asked;
@@ -245,11 +248,12 @@ final class LeaderStream implements AutoCloseable {
 
   /** Sends something, if there is anything and it may be sent. False: there was not. */
   boolean pump() throws IOException {
+    holdLog();
     boolean any = settleWaiting();
-    any |= onTheWayBytes < limits.onTheWayBytes && step(inStep, Long.MAX_VALUE);
+    any |= maySend() && step(inStep, Long.MAX_VALUE);
     askWhoIsThere();
     // Twice, so that it comes nearer to the other one even if that always has something to do.
-    for (int i = 0; i < 2 && onTheWayBytes < limits.onTheWayBytes; i++) {
+    for (int i = 0; i < 2 && maySend(); i++) {
       LogCursor first = inStep.cursor;
       any |= step(behind, first == null ? Long.MAX_VALUE : first.position());
     }
@@ -257,7 +261,22 @@ final class LeaderStream implements AutoCloseable {
     passOver();
     sendRefusals();
     answerAsked();
+    holdLog();
     return any;
+  }
+
+  private boolean maySend() {
+    return onTheWayBytes < limits.onTheWayBytes && onTheWay.size() < MOST_ON_THE_WAY;
+  }
+
+  /** For those that catch up: else a slot that has just been copied may have to be copied again, and again. */
+  private void holdLog() {
+    LogCursor late = behind.cursor;
+    long needed = !waiting.isEmpty() ? 0 : late == null ? Long.MAX_VALUE : late.position();
+    if (needed != heldFrom) {
+      heldFrom = needed;
+      log.hold(this, needed);
+    }
   }
 
   private void answerAsked() {
@@ -277,8 +296,7 @@ final class LeaderStream implements AutoCloseable {
   /** Whether there may be something to send without anything being heard from the follower. */
   boolean hasWork() {
     LogCursor cursor = inStep.cursor == null ? behind.cursor : inStep.cursor;
-    boolean open = onTheWayBytes < limits.onTheWayBytes;
-    return open && cursor != null && cursor.position() < log.endPosition();
+    return maySend() && cursor != null && cursor.position() < log.endPosition();
   }
 
   private boolean settleWaiting() throws IOException {
@@ -453,6 +471,7 @@ final class LeaderStream implements AutoCloseable {
     comparisons.values().forEach(Comparison::isNotPossible);
     comparisons.clear();
     known.clear();
+    log.hold(this, Long.MAX_VALUE);
     inStep.close();
     behind.close();
   }

@@ -206,18 +206,26 @@ public final class Replication implements PeerStream.Acceptor, Topology.Listener
   }
 
   private Follower followerOf(int leader) {
-    Follower follower = new Follower(leader, topology, epochs, log, slots, this::needsCopy, counter, peers);
+    Follower follower = new Follower(leader, topology, epochs, log, slots, new Needs(), counter, peers);
     follower.start();
     return follower;
   }
 
-  private void needsCopy(Copies.Need need) {
-    say(need);
-    Twins making = twins;
-    if (making != null) {
-      making.giveWay(need.slot());
+  private final class Needs implements Copies {
+    @Override
+    public void needed(Need need) {
+      say(need);
+      Twins making = twins;
+      if (making != null) {
+        making.giveWay(need.slot());
+      }
+      copier.want(need.slot(), need.leader(), need.epoch());
     }
-    copier.want(need.slot(), need.leader(), need.epoch());
+
+    @Override
+    public boolean isComing(Slot slot, long epoch) {
+      return copier.isWanted(slot, epoch);
+    }
   }
 
   private void copied(int leader, Slot slot) {

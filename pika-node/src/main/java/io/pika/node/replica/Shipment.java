@@ -45,9 +45,7 @@ final class Shipment implements PeerStream.Receiver {
   }
 
   static void send(PeerStream connection, Message message) {
-    ByteBuf bytes = ByteBufAllocator.DEFAULT.buffer();
-    MessageCodec.write(message, bytes);
-    connection.send(bytes);
+    connection.write(bytes -> MessageCodec.write(message, bytes));
   }
 
   void start() {

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -43,6 +44,8 @@ import org.slf4j.LoggerFactory;
 final class Twins implements TwinMaker, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Twins.class);
   private static final int PIECE_BYTES = 1 << 20;
+  /** Of the log: clients wait for that when the origins are closed. */
+  private static final long MOST_BEHIND_BYTES = 8 << 20;
   private static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   /** Nobody has asked for so long: it was given up, or the manager is gone and will ask again. */
@@ -173,7 +176,9 @@ final class Twins implements TwinMaker, AutoCloseable {
     private final Map<Integer, SlotTwin> twins = new TreeMap<>();
     volatile long askedNanos = System.nanoTime();
     private volatile boolean stopped;
-    private volatile boolean inStep;
+    private volatile boolean copied;
+    /** Position of the log up to which the twins have all. */
+    private volatile long followed;
     private volatile boolean whole;
     private volatile @Nullable String trouble;
 
@@ -239,14 +244,16 @@ final class Twins implements TwinMaker, AutoCloseable {
           }
         }
         while (!twins().values().stream().allMatch(SlotTwin::isClosed)) {
-          inStep = true;
+          copied = true;
           checkWanted();
+          for (SlotTwin twin : twins().values()) {
+            twin.checkOrigin();
+          }
           log.await(IDLE_NANOS);
           follow(log);
         }
       }
       SlotTwin.finish(store, List.copyOf(twins().values()));
-      inStep = true;
       whole = true;
     }
 
@@ -278,28 +285,39 @@ final class Twins implements TwinMaker, AutoCloseable {
       return known != null && known.state() != TableState.DROPPING && known.slots() <= slot;
     }
 
-    /** Reads to the end of the log. */
-    private void follow(LogCursor log) throws IOException, LogCursor.GoneException, SlotTwin.GapException {
+    /** Reads to the end of the log, in pieces: each is one write to RocksDB for a twin, which may wait for the flusher. */
+    private void follow(LogCursor log)
+        throws IOException, InterruptedException, LogCursor.GoneException, SlotTwin.GapException {
       Map<Integer, SlotTwin> byOrigin = new HashMap<>();
       twins().forEach((slot, twin) -> byOrigin.put(Table.origin(slot), twin));
-      for (ByteBuffer frame = log.next(); frame != null; frame = log.next()) {
-        Map<Integer, List<LogRecord>> records = new TreeMap<>();
+      long before;
+      do {
+        checkWanted();
+        before = log.position();
+        Map<Integer, List<LogRecord>> records = readPiece(log, byOrigin.keySet());
+        for (Map.Entry<Integer, SlotTwin> each : byOrigin.entrySet()) {
+          each.getValue().follow(records.getOrDefault(each.getKey(), List.of()));
+        }
+        followed = log.position();
+        store.log().hold(this, log.position());
+      } while (log.position() - before >= PIECE_BYTES);
+    }
+
+    private Map<Integer, List<LogRecord>> readPiece(LogCursor log, Set<Integer> origins)
+        throws IOException, LogCursor.GoneException {
+      Map<Integer, List<LogRecord>> records = new HashMap<>();
+      long until = log.position() + PIECE_BYTES;
+      for (ByteBuffer frame = log.next(); frame != null; frame = log.position() < until ? log.next() : null) {
         while (frame.hasRemaining()) {
           RecordHeader header = RecordHeader.peek(frame);
-          if (header.table() == table && byOrigin.containsKey(header.slot())) {
+          if (header.table() == table && origins.contains(header.slot())) {
             records.computeIfAbsent(header.slot(), origin -> new ArrayList<>())
                 .add(LogRecord.decode(frame.duplicate()));
           }
           frame.position(frame.position() + header.bytes());
         }
-        for (Map.Entry<Integer, List<LogRecord>> each : records.entrySet()) {
-          SlotTwin twin = byOrigin.get(each.getKey());
-          if (twin != null) {
-            twin.follow(each.getValue());
-          }
-        }
       }
-      store.log().hold(this, log.position());
+      return records;
     }
 
     private void checkWanted() throws InterruptedException {
@@ -317,6 +335,7 @@ final class Twins implements TwinMaker, AutoCloseable {
     }
 
     TwinsAnswer answer() {
+      boolean inStep = whole || copied && store.log().endPosition() - followed <= MOST_BEHIND_BYTES;
       TwinsAnswer.Builder answer = TwinsAnswer.newBuilder().setInStep(inStep);
       int missing = 0;
       for (int slot = from; slot <= to; slot++) {
@@ -329,10 +348,12 @@ final class Twins implements TwinMaker, AutoCloseable {
         }
       }
       String why = trouble;
-      int copied = twins().size();
-      return answer.setWhy(why != null
-          ? why
-          : inStep || missing == 0 ? "" : "copies slot " + copied + " of " + (to - from + 1)).build();
+      if (why == null && !inStep && missing > 0) {
+        why = copied
+            ? "is behind the writes to its slots"
+            : "copies slot " + twins().size() + " of " + (to - from + 1);
+      }
+      return answer.setWhy(why == null ? "" : why).build();
     }
 
     void stop() throws InterruptedException {

@@ -1,6 +1,7 @@
 package io.pika.node.script;
 
 import io.pika.proxy.protocol.RefusalException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -46,12 +47,18 @@ public final class ScriptCache {
       return;
     }
     count(scripts, script.chunk().bytes());
-    while (scripts.bySha.size() > 1 && (scripts.bySha.size() > MAX_SCRIPTS || scripts.bytes > MAX_BYTES
-        || bytesOfAll > MAX_BYTES_OF_ALL)) {
-      String oldest = scripts.bySha.keySet().iterator().next();
-      Script gone = scripts.bySha.remove(oldest);
-      count(scripts, gone == null ? 0 : -gone.chunk().bytes());
+    while (scripts.bySha.size() > 1 && (scripts.bySha.size() > MAX_SCRIPTS || scripts.bytes > MAX_BYTES)) {
+      dropOldest(scripts);
     }
+    // Who has most gives way, and not who came last.
+    while (bytesOfAll > MAX_BYTES_OF_ALL && bytesOfAll > script.chunk().bytes()) {
+      tables.values().stream().filter(each -> each != scripts || each.bySha.size() > 1)
+          .max(Comparator.comparingLong(each -> each.bytes)).ifPresent(this::dropOldest);
+    }
+  }
+
+  private void dropOldest(Scripts scripts) {
+    count(scripts, -scripts.bySha.pollFirstEntry().getValue().chunk().bytes());
   }
 
   private void count(Scripts scripts, long bytes) {

@@ -362,6 +362,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     waiting = client;
   }
 
+  boolean hasHungUp() {
+    return inputEnded;
+  }
+
   /** Any thread. */
   boolean isWaiting() { return waiting != null; }
 

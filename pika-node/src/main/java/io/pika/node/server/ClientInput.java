@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What a client has sent and was not taken yet. On the connection's event loop. */
 final class ClientInput {
-  /** Up to here a buffer's length is what counts, beyond it all of what was reserved for it. */
-  private static final int SMALL = 64 << 10;
-
   private final RequestParser parser = new RequestParser(RequestLimits.UNAUTHENTICATED);
   private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
   /** A request that was read and cannot be dispatched yet. */
@@ -73,7 +70,7 @@ final class ClientInput {
 
   /** Whether it is so little that every client may hold it. */
   boolean isSmall() {
-    return bytes.readableBytes() <= InputBudget.ALWAYS_BYTES;
+    return bytes.readableBytes() <= InputBudget.SMALL_BYTES;
   }
 
   /**
@@ -84,17 +81,17 @@ final class ClientInput {
   boolean account(long others) {
     shrink();
     long before = accounted;
-    long now = others + (bytes.readableBytes() > SMALL ? bytes.capacity() : bytes.readableBytes());
+    long now = others + bytes.capacity();
     if (now == before) {
       return true;
     }
     accounted = now;
-    return budget.change(before, now);
+    return budget.change(before, now, others + bytes.readableBytes());
   }
 
   /** What came behind a long request does not keep that one's memory. */
   private void shrink() {
-    if (bytes.capacity() > 2 * SMALL && bytes.readableBytes() <= SMALL) {
+    if (bytes.capacity() > 2 * InputBudget.SMALL_BYTES && isSmall()) {
       ByteBuf large = bytes;
       bytes = large.isReadable() ? large.copy() : Unpooled.EMPTY_BUFFER;
       large.release();

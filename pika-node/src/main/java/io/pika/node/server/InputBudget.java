@@ -7,14 +7,19 @@ import java.util.concurrent.atomic.AtomicLong;
  * bounded by client-query-buffer-limit; this bounds all of them together. Any thread.
  */
 final class InputBudget {
-  /** What every client may hold however full the node is, so that small commands go on. */
-  static final long ALWAYS_BYTES = 64 << 10;
+  /** What every client may hold although the node is over its limit, so that small commands go on. */
+  static final long SMALL_BYTES = 64 << 10;
+  /** The same where thousands do that. */
+  private static final long TINY_BYTES = 4 << 10;
 
   private final AtomicLong used = new AtomicLong();
+  private final long ceiling;
   private volatile long limit;
 
-  InputBudget(long limitBytes) {
+  /** @param ceilingBytes beyond this and the limit, memory is about to run out */
+  InputBudget(long limitBytes, long ceilingBytes) {
     this.limit = limitBytes;
+    this.ceiling = ceilingBytes;
   }
 
   void limit(long bytes) {
@@ -22,12 +27,14 @@ final class InputBudget {
   }
 
   /**
-   * Counts a change of what one client holds. False when it grows beyond {@link #ALWAYS_BYTES} while the node is over
-   * its limit: that client is the one to go. The change is counted all the same, and is taken back when it is gone.
+   * Counts a change of the memory that one client holds. False when it grows while the node is over its limit, and is not small: that client is the one to go.
+   * The change is counted all the same, and is taken back when it is gone.
+   *
+   * @param filled how much of it is requests
    */
-  boolean change(long before, long after) {
+  boolean change(long before, long after, long filled) {
     long now = used.addAndGet(after - before);
-    return after <= before || after <= ALWAYS_BYTES || now <= limit;
+    return after <= before || now <= limit || (now <= ceiling ? filled <= SMALL_BYTES : after <= TINY_BYTES);
   }
 
   long used() {

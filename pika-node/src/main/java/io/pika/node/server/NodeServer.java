@@ -158,7 +158,7 @@ public final class NodeServer implements AutoCloseable {
             router::streakRouter, new Tally(statistics, parts.nanoTime)));
     this.keyCounts = new KeyCounts(this::count, parts.timer);
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock);
-    InputBudget budget = new InputBudget(inputLimit(settings));
+    InputBudget budget = new InputBudget(inputLimit(settings), PlatformDependent.maxDirectMemory() / 8 * 5);
     OutputBudget replies = new OutputBudget(connections::holders, () -> outputLimit(settings));
     this.context = new ServerContext(connections, statistics, slowLog, budget, replies,
         pubSub.subscriptions(),

@@ -65,5 +65,8 @@ final class WaitingCommands {
     connection.waiting(client);
     client.begin(waits.begin(table, request, connection.session().protocol(), client),
         timeoutMs(request));
+    if (connection.hasHungUp()) {
+      client.end(WaitingClient.End.AS_TIMEOUT);
+    }
   }
 }

@@ -52,9 +52,10 @@ final class Flusher {
   private final StoreOptions options;
   private final DirtySlots dirty = new DirtySlots();
   private final TierRoom room;
+  private final Prerequisite prerequisite;
 
-  /** Held during a round, and by whoever must not meet one. Taken before slot locks. */
-  private final ReentrantLock rounds = new ReentrantLock();
+  /** Held during a round, and by whoever must not meet one. Taken before slot locks. Fair, since one round may follow the other for ever. */
+  private final ReentrantLock rounds = new ReentrantLock(true);
   private @Nullable FlushRound pending;
   private int incomplete;
   /** What RocksDB has on its disk for sure: the log below is not needed. */
@@ -85,7 +86,14 @@ final class Flusher {
   private final ExecutorService background = Executors.newSingleThreadExecutor(
       Thread.ofPlatform().name("patient-flusher").daemon().factory());
 
-  Flusher(Base base, Compactor compactor, StripedLocks locks, StoreOptions options, long applied) {
+  /** What has to be in RocksDB before a round may be. */
+  interface Prerequisite {
+    void finish() throws LogException;
+  }
+
+  Flusher(Base base, Compactor compactor, StripedLocks locks, StoreOptions options, long applied,
+      Prerequisite prerequisite) {
+    this.prerequisite = prerequisite;
     this.base = base;
     this.compactor = compactor;
     this.locks = locks;
@@ -304,6 +312,7 @@ final class Flusher {
       throws LogException {
     rounds.lock();
     try {
+      prerequisite.finish();
       FlushRound failed = pending;
       if (failed != null) {
         log.sync();

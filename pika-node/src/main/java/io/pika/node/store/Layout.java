@@ -23,7 +23,8 @@ import java.util.Comparator;
  *                 | 0x7f | expireAtMs u64 | key |      expiry index, no value
  * slot header:    | version u8 | epoch u64 | index u64 | keys u64 | digest u64 | history | copied |
  * copied:         nothing, or | whole u8 | log position u64 | index u64 |, see Copied
- * the store's own: table 0xFFFFFFFF, slot 0: | 'a' | -> log position u64; | 'd' | table u32 | -> log position u64
+ * the store's own: table 0xFFFFFFFF, slot 0: | 'a' | -> log position u64; | 'd' | table u32 | -> log position u64;
+ *                  | 'n' | -> the greatest log position that a drop or a copy names, u64
  * </pre>
  */
 final class Layout {
@@ -54,6 +55,7 @@ final class Layout {
   static final byte[] APPLIED = key(prefix(OWN_TABLE, 0), new byte[]{'a'});
   static final byte[] DROPPED_FROM = key(prefix(OWN_TABLE, 0), new byte[]{'d'});
   static final byte[] DROPPED_TO = key(prefix(OWN_TABLE, 0), new byte[]{'e'});
+  static final byte[] NAMED = key(prefix(OWN_TABLE, 0), new byte[]{'n'});
 
   /** Without digest and history, which then begin with it. */
   private static final byte FIRST_HEADER_VERSION = 1;

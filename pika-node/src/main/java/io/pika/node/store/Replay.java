@@ -1,10 +1,16 @@
 package io.pika.node.store;
 
+import io.pika.node.log.DamagedLogException;
+import io.pika.node.log.LogException;
 import io.pika.node.log.LogRecord;
+import io.pika.node.log.NodeLog;
 import io.pika.node.log.RecordConsumer;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
 
 /** Puts the log's records over RocksDB after a restart: those that it does not have yet, each exactly once. */
 final class Replay implements RecordConsumer {
@@ -20,10 +26,49 @@ final class Replay implements RecordConsumer {
   private long position;
   private final LongSupplier end = () -> before;
 
-  /** @param from where the log is read from: what was before is below */
-  Replay(Store store, Flusher flusher, long from) {
+  /** How the log is opened, see {@link NodeLog#open}. */
+  interface Opener {
+    NodeLog.Opened open(long from, RecordConsumer consumer)
+        throws IOException, DamagedLogException, LogException;
+  }
+
+  /** Where the log is read from: what was before is below. */
+  static long applied(Base base) {
+    return position(base, Layout.APPLIED);
+  }
+
+  private static long position(Base base, byte[] key) {
+    byte[] stored = base.get(key);
+    return stored == null ? 0 : Layout.position(stored);
+  }
+
+  /** For a batch which says that records up to a position, which is synced, do not count. Under the lock of rounds. */
+  static void name(Base base, WriteBatch batch, long position) throws RocksDBException {
+    batch.put(Layout.NAMED, Layout.position(Math.max(position, position(base, Layout.NAMED))));
+  }
+
+  /**
+   * Opens the log and replays it. A log that has lost its end must not give out a position again that a drop or a copy names: the next recovery would
+   * skip that record. So RocksDB gets all that is left, and is then ahead of the log, which begins anew there if the operator accepts that.
+   */
+  static NodeLog.Opened recover(Store store, Opener opener)
+      throws IOException, DamagedLogException, LogException {
+    Replay replay = new Replay(store, applied(store.base()));
+    NodeLog.Opened opened = opener.open(replay.position, replay);
+    long named = position(store.base(), Layout.NAMED);
+    if (opened.log().endPosition() >= named) {
+      return opened;
+    }
+    opened.log().close();
+    store.flusher().flushRecovered(() -> named);
+    store.base().flush();
+    NodeLog.Opened anew = opener.open(named, replay);
+    return new NodeLog.Opened(anew.log(), opened.report().and(anew.report()));
+  }
+
+  private Replay(Store store, long from) {
     this.store = store;
-    this.flusher = flusher;
+    this.flusher = store.flusher();
     this.before = from;
     this.position = from;
     try (Base.Iteration drops = store.base().iterate(Layout.DROPPED_FROM, Layout.DROPPED_TO)) {
@@ -48,7 +93,7 @@ final class Replay implements RecordConsumer {
     }
     if (record.dropsTable()) {
       store.forgetTable(record.table());
-      store.erase(record.table(), frameEnd);
+      store.drops().erase(record.table(), frameEnd);
       dropped.put(record.table(), frameEnd);
     } else {
       apply(record);

@@ -117,6 +117,7 @@ public final class SlotRebuild {
     try (WriteBatch batch = new WriteBatch()) {
       batch.deleteRange(from, to);
       batch.put(Layout.key(prefix, Layout.HEADER_KEY), Layout.encode(inCopy));
+      Replay.name(store.base(), batch, inCopy.copied().logPosition());
       store.base().write(batch);
     } catch (RocksDBException e) {
       throw Base.trouble("a batch for RocksDB cannot be made", e);

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotTwin implements AutoCloseable {
   private final Store store;
+  /** A copy from another node takes its place without any record. */
+  private final SlotState originState;
   private final SlotImage image;
   private final SlotRebuild rebuild;
   private final byte[] prefix;
@@ -57,11 +59,12 @@ public final class SlotTwin implements AutoCloseable {
     }
   }
 
-  private SlotTwin(Store store, int table, int slot, SlotImage image, SlotRebuild rebuild) {
+  private SlotTwin(Store store, int slot, SlotState originState, SlotImage image, SlotRebuild rebuild) {
     this.store = store;
+    this.originState = originState;
     this.slot = slot;
     this.slots = 2 * Integer.highestOneBit(slot);
-    this.prefix = Layout.prefix(table, slot);
+    this.prefix = Layout.prefix(originState.table, slot);
     this.image = image;
     this.rebuild = rebuild;
     this.progress = new Progress(image.summary(), 0, false);
@@ -80,15 +83,26 @@ public final class SlotTwin implements AutoCloseable {
     if (strays != null && strays.slots() != 2 * Integer.highestOneBit(slot)) {
       return null;
     }
+    SlotState originState = state(store, table, origin);
     SlotImage image = store.images().take(table, origin);
     SlotRebuild rebuild = null;
     try {
       rebuild = SlotRebuild.mark(store, table, slot, epoch -> leave.getAsBoolean());
-      return rebuild == null ? null : new SlotTwin(store, table, slot, image, rebuild);
+      return rebuild == null ? null : new SlotTwin(store, slot, originState, image, rebuild);
     } finally {
       if (rebuild == null) {
         image.close();
       }
+    }
+  }
+
+  private static SlotState state(Store store, int table, int slot) {
+    int stripe = store.locks().stripe(table, slot);
+    store.locks().lock(stripe);
+    try {
+      return store.state(table, slot);
+    } finally {
+      store.locks().unlock(stripe);
     }
   }
 
@@ -229,6 +243,13 @@ public final class SlotTwin implements AutoCloseable {
       }
     }
     return more;
+  }
+
+  /** To be called now and then by who waits for records. */
+  public void checkOrigin() throws GapException {
+    if (state(store, originState.table, originState.slot) != originState) {
+      throw new GapException("its origin was replaced");
+    }
   }
 
   /** Whether it has the last record that it shares with its origin. */

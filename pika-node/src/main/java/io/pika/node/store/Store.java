@@ -20,10 +20,9 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Env;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,9 +45,8 @@ import org.slf4j.LoggerFactory;
  * is left continues the header's index without a hole. Effects are absolute. What the log says is safe is in the
  * log, so it is found.
  * </ol>
- * A dropped table is a record of the log. RocksDB keeps the position of the drop in the same batch as the range
- * delete: records of the id from before it are never applied again, and those after it start from nothing. The same for a
- * slot that is copied from another node: see {@link SlotRebuild}.
+ * What the log has of a table that was dropped since is never applied again, see {@link TableDrops}; nor of a slot that was copied from another node, see
+ * {@link SlotRebuild}.
  */
 public final class Store implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
@@ -68,8 +66,7 @@ public final class Store implements AutoCloseable {
   private final Flusher flusher;
   private final InstantSource clock;
   private final ConcurrentHashMap<Integer, TableSlots> tables = new ConcurrentHashMap<>();
-  /** Tables whose drop is in the log and not yet done below: nobody may look. */
-  private final Set<Integer> dropping = ConcurrentHashMap.newKeySet();
+  private final TableDrops drops = new TableDrops(this);
   private final DueSlots due = new DueSlots();
   private final WatchLogs watchLogs = new WatchLogs();
   private final HeavyKeys heavyKeys = new HeavyKeys();
@@ -141,13 +138,11 @@ public final class Store implements AutoCloseable {
     this.images = new SlotImages(this);
     this.clock = clock;
     this.lives = new AtomicLong(clock.millis() << LIFE_SHIFT);
-    byte[] applied = base.get(Layout.APPLIED);
-    long from = applied == null ? 0 : Layout.position(applied);
+    long from = Replay.applied(base);
     compactor = new Compactor(base, options.deadBytes());
-    flusher = new Flusher(base, compactor, locks, options, from);
-    Replay replay = new Replay(this, flusher, from);
-    NodeLog.Opened opened = NodeLog.open(disk, directory.log(), directory.identity().storeId(), options.log(),
-        from, replay);
+    flusher = new Flusher(base, compactor, locks, options, from, drops::finish);
+    NodeLog.Opened opened = Replay.recover(this, (position, replay) -> NodeLog.open(disk, directory.log(),
+        directory.identity().storeId(), options.log(), position, replay));
     log = opened.log();
     report = opened.report();
     tellReport();
@@ -255,6 +250,10 @@ public final class Store implements AutoCloseable {
     return flusher;
   }
 
+  TableDrops drops() {
+    return drops;
+  }
+
   Compactor compactor() {
     return compactor;
   }
@@ -291,7 +290,7 @@ public final class Store implements AutoCloseable {
 
   /** The same, also of a slot in copy. */
   SlotState anyState(int table, int slot) {
-    if (!dropping.isEmpty() && dropping.contains(table)) {
+    if (drops.isUnderWay(table)) {
       throw new TableGoneException(table);
     }
     TableSlots slots = tables.get(table);
@@ -322,7 +321,7 @@ public final class Store implements AutoCloseable {
   /** Under the slot's lock: whether this is what is known of the slot. */
   boolean isCurrent(SlotState state) {
     TableSlots slots = tables.get(state.table);
-    return slots != null && slots.find(state.slot) == state && !dropping.contains(state.table);
+    return slots != null && slots.find(state.slot) == state && !drops.isUnderWay(state.table);
   }
 
   /** What RocksDB has of a slot; null: nothing. */
@@ -331,14 +330,14 @@ public final class Store implements AutoCloseable {
     return stored == null ? null : Layout.header(stored);
   }
 
-  /** What a slot is, without bringing it into memory. Under its lock. */
+  /** What a slot is, without bringing it into memory. Without its lock, the parts may not fit together. */
   SlotHeader peek(int table, int slot) {
     TableSlots slots = tables.get(table);
     SlotState known = slots == null ? null : slots.find(slot);
     if (known != null) {
       return known.header();
     }
-    SlotHeader stored = dropping.contains(table) ? null : header(Layout.prefix(table, slot));
+    SlotHeader stored = drops.isUnderWay(table) ? null : header(Layout.prefix(table, slot));
     return stored == null ? SlotHeader.NONE : stored;
   }
 
@@ -380,10 +379,19 @@ public final class Store implements AutoCloseable {
 
   /** Count of keys in a part of a table, with those that have expired and are not deleted. @param to inclusive */
   public long keys(int table, int from, int to) {
+    return sum(table, from, to, slot -> keys(table, slot));
+  }
+
+  /** The same for who must not wait for any command, of whose changes some may be in it. */
+  public long keysAbout(int table, int from, int to) {
+    return sum(table, from, to, slot -> peek(table, slot).keys());
+  }
+
+  private long sum(int table, int from, int to, IntToLongFunction ofSlot) {
     long sum = 0;
     try (SlotWalk walk = walk(table, from, to)) {
       for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
-        sum += keys(table, slot);
+        sum += ofSlot.applyAsLong(slot);
       }
     }
     return sum;
@@ -421,7 +429,7 @@ public final class Store implements AutoCloseable {
         all.seek(Layout.tableFrom(table + 1));
       }
     }
-    found.addAll(dropping);
+    found.addAll(drops.underWay());
     return found;
   }
 
@@ -436,30 +444,11 @@ public final class Store implements AutoCloseable {
       if (!tables.containsKey(table) && !tables().contains(table)) {
         return;
       }
-      long position = logDrop(table);
-      snapshots.closeOf(table);
-      images.closeOf(table);
-      log.sync();
-      erase(table, position);
-      dropping.remove(table);
+      drops.drop(table);
     } catch (LogException e) {
       throw new StoreException(Kind.DISK, "table " + table + " cannot be dropped: " + e.getMessage(), e);
     } finally {
       flusher.unlockRounds();
-    }
-  }
-
-  private long logDrop(int table) throws LogException {
-    RecordBuffer record = new RecordBuffer();
-    record.dropTable(table, clock.millis());
-    locks.lockAll();
-    try {
-      long position = log.append(record);
-      dropping.add(table);
-      forgetTable(table);
-      return position;
-    } finally {
-      locks.unlockAll();
     }
   }
 
@@ -471,25 +460,6 @@ public final class Store implements AutoCloseable {
     }
     due.forget(table);
     heavyKeys.forgetTable(table);
-  }
-
-  /**
-   * Deletes a table's range, and writes down which of the log's records that ends. That is durable before any file goes:
-   * after a crash between them the log's records would continue slots which RocksDB no longer has.
-   */
-  void erase(int table, long position) {
-    byte[] from = Layout.tableFrom(table);
-    byte[] to = Layout.tableFrom(table + 1);
-    try (WriteBatch batch = new WriteBatch()) {
-      batch.deleteRange(from, to);
-      batch.put(Layout.dropped(table), Layout.position(position));
-      base.write(batch);
-    } catch (RocksDBException e) {
-      throw Base.trouble("a batch for RocksDB cannot be made", e);
-    }
-    base.flush();
-    base.deleteFiles(from, to);
-    compactor.offer(List.of(new Compactor.Range(from, to)));
   }
 
   /** Has all files of a table rewritten without what is deleted, in the background. */

@@ -3,6 +3,7 @@ package io.pika.node.store;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
 
 /**
  * The locks of all slots of all tables, many slots to a lock. Whoever needs several takes them by ascending
@@ -45,11 +46,34 @@ public final class StripedLocks {
     locks[stripe].unlock();
   }
 
-  /** @param stripes ascending, without repetitions */
+  /**
+   * Lets those go that it has when one is held for long, since others wait for them, and begins again behind that one.
+   *
+   * @param stripes ascending, without repetitions
+   */
   public void lock(int[] stripes) {
-    for (int stripe : stripes) {
-      locks[stripe].lock();
+    for (int tries = 0; stripes.length > 1 && tries < PATIENT_TRIES; tries++) {
+      int held = lockAllBut(stripes);
+      if (held < 0) {
+        return;
+      }
+      lock(held);
+      unlock(held);
     }
+    for (int stripe : stripes) {
+      lock(stripe);
+    }
+  }
+
+  /** -1, or one that is held for long: then none is taken. */
+  private int lockAllBut(int[] stripes) {
+    for (int i = 0; i < stripes.length; i++) {
+      if (!tryLock(stripes[i], PATIENCE_NANOS)) {
+        unlock(Arrays.copyOf(stripes, i));
+        return stripes[i];
+      }
+    }
+    return -1;
   }
 
   public void unlock(int[] stripes) {
@@ -66,37 +90,7 @@ public final class StripedLocks {
     locks[stripe(slot.table, slot.slot)].unlock();
   }
 
-  /** Lets those go that it has when one is held for long, since others wait for them, and begins again behind that one. */
-  void lockAll() {
-    for (int tries = 0; tries < PATIENT_TRIES; tries++) {
-      int held = lockAllBut();
-      if (held < 0) {
-        return;
-      }
-      locks[held].lock();
-      locks[held].unlock();
-    }
-    for (ReentrantLock lock : locks) {
-      lock.lock();
-    }
-  }
-
-  /** -1, or one that is held for long: then none is taken. */
-  private int lockAllBut() {
-    for (int i = 0; i < STRIPES; i++) {
-      if (!tryLock(i, PATIENCE_NANOS)) {
-        for (int taken = 0; taken < i; taken++) {
-          locks[taken].unlock();
-        }
-        return i;
-      }
-    }
-    return -1;
-  }
-
-  void unlockAll() {
-    for (int i = STRIPES - 1; i >= 0; i--) {
-      locks[i].unlock();
-    }
+  static int[] all() {
+    return IntStream.range(0, STRIPES).toArray();
   }
 }

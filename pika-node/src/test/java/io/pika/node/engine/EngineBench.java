@@ -36,7 +36,10 @@ final class EngineBench implements AutoCloseable, Leadership {
   final List<Announcement> announced = new ArrayList<>();
   long epoch = 1;
   Verdict verdict = Verdict.LEADS;
+  /** One that is led by another node at a later epoch. */
+  int movedSlot = -1;
   boolean replicated;
+  Followers followers = Followers.NOT_ASKED;
   /** Of the lease that is held, or was. */
   long lease = 1;
 
@@ -49,14 +52,15 @@ final class EngineBench implements AutoCloseable, Leadership {
   }
 
   SlotExecutor executor() {
-    SlotExecutor executor = new SlotExecutor(bench.store(), this);
+    SlotExecutor executor = new SlotExecutor(bench.store(), this, followers,
+        new Workers("long-commands", 2, 256), null);
     executor.listen(announced::add);
     return executor;
   }
 
   @Override
   public Verdict check(int table, int slot, long asked) {
-    return verdict != Verdict.LEADS || asked == epoch ? verdict : Verdict.WRONG_EPOCH;
+    return verdict != Verdict.LEADS || asked == epoch && slot != movedSlot ? verdict : Verdict.WRONG_EPOCH;
   }
 
   @Override

@@ -265,4 +265,18 @@ class ParkingTest {
         .matches("-ERR this command changes more than \\d+ bytes; nothing was changed");
     assertThat(engine.bench.store().keys(1, 0, 9)).isZero();
   }
+
+  /** As when the lease runs out for a moment: no change of the topology sends it away. */
+  @Test
+  void whoseEndIsRefusedDoesNotWaitOn() {
+    SlotTask waiting = parkTaker(1);
+    executor.run(List.of(waiting));
+    engine.verdict = Verdict.NOT_LEADER;
+
+    executor.run(List.of(new SlotTask(1, SLOT, engine.epoch, waiting.request(),
+        new Unpark(((Park) waiting.job()).ticket()), new EngineBench.Told(2, (_, _) -> {}))));
+
+    assertThat(executor.waiting()).isZero();
+    assertThat(told).containsExactly("1:" + "NOT_LEADER".length());
+  }
 }

@@ -201,4 +201,12 @@ class RangeExecutorTest {
     assertThat(run(ranges::count)).isEqualTo("NOT_LEADER");
     assertThat(run(ranges::flush)).isEqualTo("NOT_LEADER");
   }
+
+  @Test
+  void anEmptySlotThatHasMovedIsNotPassedOver() {
+    engine.movedSlot = 3;
+    assertThat(run(ranges::flush)).isEqualTo("WRONG_EPOCH");
+    assertThat(run(task -> ranges.keys(task, KeyFilter.ALL))).isEqualTo("WRONG_EPOCH");
+    assertThat(engine.scan(ranges, 0, SLOTS - 1, 0, 10)).isEqualTo("WRONG_EPOCH");
+  }
 }

@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -365,5 +367,46 @@ class SlotExecutorTest {
       executor.run(List.of(engine.task(1, EngineBench.GET, nobody, "GET", "refused")));
     }
     assertThat(executor.hotKeys().hottest(10)).extracting(key -> key.name().utf8()).containsExactly("hot");
+  }
+
+  @Test
+  void whatIsInheritedIsNotReadWhileNoRecordOfThisEpochCanBeWritten() {
+    engine.run(engine.set(1, "a", "inherited"));
+    engine.epoch = 3;
+    engine.followers = new AlwaysKept();
+    engine.bench.disk.room(0);
+
+    assertThat(engine.run(engine.get(1, "a"))).singleElement().asString().startsWith("0 -MISCONF");
+    engine.bench.disk.room(Long.MAX_VALUE);
+    assertThat(engine.run(engine.get(1, "a"))).containsExactly("0 inherited");
+  }
+
+  /** Replies wait for followers, who have all at once. */
+  private static final class AlwaysKept implements Followers {
+    @Override
+    public boolean areAsked() {
+      return true;
+    }
+
+    @Override
+    public boolean mustHave(int table, int slot, long position) {
+      return true;
+    }
+
+    @Override
+    public Reply.@Nullable Err tooFew(int table, int slot) {
+      return null;
+    }
+
+    @Override
+    public void whenKept(int table, int from, int to, long position, Kept then) {
+      then.settled(null);
+    }
+
+    @Override
+    public void whenFollowed(int table, int from, int to, long position, int followers, long timeoutMs,
+        IntConsumer then) {
+      then.accept(followers);
+    }
   }
 }

@@ -287,4 +287,15 @@ class AcknowledgementsTest {
     assertThat(followers.stats().late()).isZero();
     assertThat(followers.stats().waiting()).isZero();
   }
+
+  /** A node that starts may be elected before it has made all its parts. */
+  @Test
+  void aTableThatWasKnownBeforeAsksToo() {
+    table(Acks.MAJORITY, 1, SELF, List.of(1, 2, 3), List.of());
+
+    assertThat(new Acknowledgements(SELF, topology, () -> Duration.ZERO, time, (_, _) -> -1).areAsked())
+        .isTrue();
+    table(Acks.NONE, 1, SELF, List.of(1, 2, 3), List.of());
+    assertThat(followers.areAsked()).isFalse();
+  }
 }

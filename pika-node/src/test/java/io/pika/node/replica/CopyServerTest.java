@@ -34,6 +34,7 @@ class CopyServerTest {
 
   private static final class Connection implements PeerStream {
     final LinkedBlockingQueue<CopyMessage> sent = new LinkedBlockingQueue<>();
+    volatile boolean isClosed;
 
     @Override
     public void send(ByteBuf message) {
@@ -42,7 +43,9 @@ class CopyServerTest {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+      isClosed = true;
+    }
 
     CopyMessage next() throws InterruptedException {
       CopyMessage message = sent.poll(20, TimeUnit.SECONDS);
@@ -89,5 +92,32 @@ class CopyServerTest {
     say(session, new CopyMessage.Next());
     assertThat(connection.next()).isEqualTo(new CopyMessage.Sorry(CopyMessage.Why.FAILED));
     Awaitility.await().until(() -> source.store().images().count() == 0);
+  }
+
+  @Test
+  void theLogIsStillThereForWhoHasJustHungUp() throws Exception {
+    PeerStream.Receiver session = server.accept(2, connection);
+    long copiedAt = source.store().log().endPosition();
+    say(session, new CopyMessage.Want(SLOT, 1));
+    assertThat(connection.next()).isInstanceOf(CopyMessage.Begin.class);
+    session.closed();
+    Awaitility.await().until(() -> connection.isClosed);
+
+    for (int i = 0; i < 3; i++) {
+      source.run(1, 0, keys -> keys.put(bytes("later"), Entry.string(new byte[5_000], 0)));
+    }
+    source.store().flush();
+
+    assertThat(source.store().log().stats().startPosition()).isLessThanOrEqualTo(copiedAt);
+  }
+
+  @Test
+  void aMessageForWhichThereIsNoMemoryEndsTheConnection() {
+    connection.write(_ -> {
+      throw new OutOfMemoryError("outside the heap");
+    });
+
+    assertThat(connection.sent).isEmpty();
+    assertThat(connection.isClosed).isTrue();
   }
 }

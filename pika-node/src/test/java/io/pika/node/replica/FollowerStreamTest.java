@@ -88,4 +88,28 @@ class FollowerStreamTest {
     assertThat(said).containsExactly(new Message.Acknowledge(1));
     assertThat(needs).isEmpty();
   }
+
+  @Test
+  void aSlotIsNotFollowedWhileAnotherCopyOfItIsToCome() {
+    boolean[] isComing = {true};
+    FollowerStream waiting = new FollowerStream(1, node.log, node, node, new Copies() {
+      @Override
+      public void needed(Need need) {
+        needs.add(need);
+      }
+
+      @Override
+      public boolean isComing(Slot slot, long epoch) {
+        return isComing[0];
+      }
+    }, said::add);
+
+    waiting.want(Map.of(SLOT, 1L));
+    waiting.copied(SLOT);
+    assertThat(said).isEmpty();
+    isComing[0] = false;
+    waiting.copied(SLOT);
+    assertThat(said).singleElement().isInstanceOf(Message.Subscribe.class);
+    assertThat(needs).isEmpty();
+  }
 }

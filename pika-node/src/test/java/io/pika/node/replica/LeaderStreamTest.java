@@ -253,4 +253,38 @@ class LeaderStreamTest {
     assertThat(kept.text()).hasFileName("1-0-1-20.txt").isNotEmptyFile();
     assertThat(Files.size(kept.text().resolveSibling("1-0-1-20.records"))).isEqualTo(5 * 102L);
   }
+
+  @Test
+  void shortMessagesAreBoundedByTheirNumber() throws Exception {
+    LeaderStream wide = new LeaderStream(node.log, node, node, LeaderStream.Limits.DEFAULT, said::add);
+    lead(SLOT, 1);
+    wide.receive(
+        new Message.Subscribe(List.of(new Message.Wish(SLOT, 1, Position.NONE, 0, History.NONE))));
+    for (int i = 0; i < LeaderStream.MOST_ON_THE_WAY + 10; i++) {
+      node.write(SLOT, 1, new byte[1]);
+      wide.pump();
+      node.flush();
+    }
+
+    assertThat(said).hasSize(LeaderStream.MOST_ON_THE_WAY);
+    assertThat(wide.hasWork()).isFalse();
+  }
+
+  @Test
+  void theLogIsKeptForWhoCatchesUp() throws Exception {
+    lead(SLOT, 1);
+    for (int i = 0; i < 100; i++) {
+      node.write(SLOT, 1, new byte[50]);
+    }
+    wishFromTheBegin(SLOT);
+    for (int i = 0; i < 100; i++) {
+      pumpAll();
+      node.flush();
+      acknowledgeAll();
+    }
+
+    assertThat(said).noneMatch(Message.TurnDown.class::isInstance);
+    assertThat(stream.acknowledged(SLOT)).isEqualTo(node.log.endPosition());
+    assertThat(node.log.stats().segments()).as("and no longer").isOne();
+  }
 }

@@ -119,4 +119,17 @@ class HangUpTest {
     client.close();
     awaitNoClient(1);
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void whoHasHungUpBeforeItsTurnToWaitDoesNotBegin(int node) throws Exception {
+    String slow = "EVAL \"for i = 1, 3000000 do end\" 1 key\r\n";
+
+    untilClosed(cluster.connect(node), slow + "BLPOP list 0\r\n");
+
+    try (RespConnection other = cluster.connect(node)) {
+      other.call("RPUSH", "list", "a");
+      assertThat(other.call("LLEN", "list").number()).isEqualTo(1);
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.pika.node.store;
 
 import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.pika.node.history.SlotPosition;
 import io.pika.node.log.LogCursor;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -218,5 +220,26 @@ class FollowingTest {
     });
     assertThat(answer.promised()).isFalse();
     assertThat(answer.newest().epoch()).isEqualTo(3);
+  }
+
+  @Test
+  void whoWaitsForASlotThatIsHeldForLongLetsTheOthersGo() throws Exception {
+    try (StoreBench bench = new StoreBench(directory.resolve("held"))) {
+      StripedLocks locks = bench.store().locks();
+      List<Following.End> ends = List.of(new Following.End(new Slot(0, 1), 1, 0),
+          new Following.End(new Slot(0, 2), 1, 0));
+      FutureTask<Following.Result> taking = new FutureTask<>(
+          () -> new Following(bench.store()).take(ByteBuffer.allocate(0), ends, (_, _) -> true));
+      locks.lock(locks.stripe(0, 2));
+      Thread thread = Thread.ofPlatform().start(taking);
+      await().until(() -> thread.getState() == Thread.State.WAITING);
+
+      boolean isFree = locks.tryLock(locks.stripe(0, 1), 0);
+
+      locks.unlock(locks.stripe(0, 2));
+      assertThat(isFree).isTrue();
+      locks.unlock(locks.stripe(0, 1));
+      assertThat(taking.get().outcomes()).hasSize(2);
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.pika.node.store;
 
 import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pika.node.log.LogCursor;
 import io.pika.node.log.LogException;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -325,5 +327,18 @@ class SlotTwinSimTest {
       }
     }
     assertThat(crashes).isGreaterThan(SEEDS / 2);
+  }
+
+  /** No record tells of it. */
+  @Test
+  void aTwinWhoseOriginWasCopiedAnewIsGivenUp() throws Exception {
+    try (StoreBench bench = new StoreBench(directory);
+        SlotTwin twin = Objects.requireNonNull(SlotTwin.begin(bench.store(), TABLE, TWIN, () -> true))) {
+      twin.checkOrigin();
+      Objects.requireNonNull(SlotRebuild.begin(bench.store(), TABLE, ORIGIN, _ -> true))
+          .finish(Layout.SlotHeader.NONE.summary());
+
+      assertThatThrownBy(twin::checkOrigin).isInstanceOf(SlotTwin.GapException.class);
+    }
   }
 }

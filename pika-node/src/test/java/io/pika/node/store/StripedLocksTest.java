@@ -12,13 +12,13 @@ class StripedLocksTest {
   private static final int HELD = 500;
 
   @Test
-  void whoWantsAllHoldsUpNobodyWhileOneIsHeldForLong() throws Exception {
+  void whoWantsManyHoldsUpNobodyWhileOneIsHeldForLong() throws Exception {
     StripedLocks locks = new StripedLocks();
     CountDownLatch done = new CountDownLatch(1);
     locks.lock(HELD);
     Thread.ofVirtual().start(() -> {
-      locks.lockAll();
-      locks.unlockAll();
+      locks.lock(StripedLocks.all());
+      locks.unlock(StripedLocks.all());
       done.countDown();
     });
     for (int i = 0; i < 200; i++) {

@@ -182,7 +182,8 @@ final class PeerClient {
     long nowMs = shared.timer().nowMs();
     for (Pending next = arriving.poll(); next != null; next = arriving.poll()) {
       if (fence.passes(next.request)) {
-        next.deadlineMs = nowMs + next.request.timeoutMs();
+        int timeoutMs = next.request.timeoutMs();
+        next.deadlineMs = timeoutMs == PeerRequest.FOR_EVER ? Long.MAX_VALUE : nowMs + timeoutMs;
         unsent.add(next);
       } else {
         failUnsent(next, PeerOutcome.NotSent.Cause.UNREACHABLE);

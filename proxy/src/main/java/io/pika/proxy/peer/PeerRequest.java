@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record PeerRequest(int table, int slotFrom, int slotTo, long epoch, Order order, int protocol,
     int timeoutMs, ByteBuf command) {
+  /** As a timeout: none. */
+  public static final int FOR_EVER = Integer.MAX_VALUE;
 
   /** How a request stands to others of the sender's. The codes are on the wire and never change. */
   public enum Order {

@@ -167,7 +167,7 @@ public final class Waits {
       } else {
         stats.forwarded().increment();
         sent(there);
-        upstream.send(range.leader(), peerRequest(there, what, request, Integer.MAX_VALUE),
+        upstream.send(range.leader(), peerRequest(there, what, request, PeerRequest.FOR_EVER),
             outcome -> done(what, outcome));
       }
       if (isCancelled() && what.equals(PARK)) {
@@ -277,9 +277,7 @@ public final class Waits {
           switch (outcome) {
             case PeerOutcome.Answered answered -> answered.reply().release();
             case PeerOutcome.Continues odd -> odd.bytes().release();
-            case PeerOutcome.NotSent _ -> unparkLater(there);
-            case PeerOutcome.Refused _,PeerOutcome.Unknown _ -> {
-            }
+            case PeerOutcome.NotSent _,PeerOutcome.Refused _,PeerOutcome.Unknown _ -> unparkLater(there);
           }
         });
         return;
@@ -295,7 +293,7 @@ public final class Waits {
 
                   @Override
                   public void refused() {
-                    stats.retried().increment();
+                    unparkLater(there);
                   }
                 }));
       } catch (RejectedExecutionException busy) {
@@ -310,6 +308,7 @@ public final class Waits {
           return;
         }
       }
+      stats.retried().increment();
       timer.after(options.maxBackOff().toMillis(), () -> unpark(there));
     }
   }

@@ -72,9 +72,9 @@ class QuietConnectionTest {
         PeerPool pool = new PeerPool(1, pair.topology, PeerPair.SECRET, ONE_CONNECTION, pair.transport, timer,
             new SecureRandom())) {
       assertThat(PeerPair.text(send(pool, "echo", 1_000).get(20, TimeUnit.SECONDS))).isEqualTo("echo");
-      CompletableFuture<PeerOutcome> waiting = send(pool, "wait", 2 * HOUR_MS);
+      CompletableFuture<PeerOutcome> waiting = send(pool, "wait", PeerRequest.FOR_EVER);
       await().until(() -> peer.seen.size() == 2);
-      timer.goOn(HOUR_MS);
+      timer.goOn(1_000L * HOUR_MS);
       CompletableFuture<PeerOutcome> late = send(pool, "never answered", 100);
       await().until(() -> {
         timer.goOn(50);

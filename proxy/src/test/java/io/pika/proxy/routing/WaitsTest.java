@@ -11,6 +11,7 @@ import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
+import io.pika.proxy.peer.PeerStatus;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -114,5 +115,15 @@ class WaitsTest {
     wait.cancel();
     callbacks.getFirst().done(answer("$8\r\nresolved\r\n"));
     assertThat(sent).containsExactly(Waits.RESOLVE, Waits.UNPARK, Waits.PARK, Waits.UNPARK);
+  }
+
+  @Test
+  void anEndThatWasRefusedOrLostIsSentAgain() {
+    begin().cancel();
+    callbacks.removeLast().done(new PeerOutcome.Refused(PeerStatus.NOT_LEADER, 0));
+    timer.runAll();
+    callbacks.removeLast().done(new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.DEADLINE));
+    timer.runAll();
+    assertThat(sent).containsExactly(Waits.PARK, Waits.UNPARK, Waits.UNPARK, Waits.UNPARK);
   }
 }

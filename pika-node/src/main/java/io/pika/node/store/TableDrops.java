@@ -1,0 +1,93 @@
+package io.pika.node.store;
+
+import io.pika.node.log.LogException;
+import io.pika.node.log.RecordBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+
+/**
+ * Deletes tables. A drop is a record of the log, with which the table's effects in memory go. RocksDB keeps the position of that record in the same batch as the
+ * range delete: records of the id from before it are never applied again, and those after it start from nothing.
+ */
+final class TableDrops {
+  private final Store store;
+  /** Tables whose drop is in the log, up to that position, and not yet done below. Changed under the lock of rounds. */
+  private final Map<Integer, Long> underWay = new ConcurrentHashMap<>();
+
+  TableDrops(Store store) {
+    this.store = store;
+  }
+
+  /** Then nobody may look. Any thread. */
+  boolean isUnderWay(int table) {
+    return !underWay.isEmpty() && underWay.containsKey(table);
+  }
+
+  Set<Integer> underWay() {
+    return underWay.keySet();
+  }
+
+  /** Under the lock of rounds. */
+  void drop(int table) throws LogException {
+    if (!isUnderWay(table)) {
+      log(table);
+    }
+    finish();
+  }
+
+  private void log(int table) throws LogException {
+    RecordBuffer record = new RecordBuffer();
+    record.dropTable(table, store.nowMs());
+    int[] stripes = StripedLocks.all();
+    store.locks().lock(stripes);
+    try {
+      underWay.put(table, store.log().append(record));
+      store.forgetTable(table);
+    } finally {
+      store.locks().unlock(stripes);
+    }
+  }
+
+  /** Under the lock of rounds, and before each round: recovery must not be told to begin behind effects that went with a drop which then failed. */
+  void finish() throws LogException {
+    for (Map.Entry<Integer, Long> drop : underWay.entrySet()) {
+      int table = drop.getKey();
+      store.snapshots().closeOf(table);
+      store.images().closeOf(table);
+      store.log().sync();
+      erase(table, drop.getValue());
+      underWay.remove(table);
+    }
+  }
+
+  /**
+   * Deletes a table's range, and writes down which of the log's records that ends. That is durable before any file goes:
+   * after a crash between them the log's records would continue slots which RocksDB no longer has.
+   */
+  void erase(int table, long position) {
+    Compactor.Range range = new Compactor.Range(Layout.tableFrom(table), Layout.tableFrom(table + 1));
+    mark(table, range, position);
+    if (store.base().fileBytes(range) > 0) {
+      store.base().deleteFiles(range.from(), range.to());
+      // A compaction may have moved the mark into one of these, and files at the table's ends stay.
+      mark(table, range, position);
+    }
+    store.compactor().offer(List.of(range));
+  }
+
+  private void mark(int table, Compactor.Range range, long position) {
+    try (WriteBatch batch = new WriteBatch()) {
+      batch.deleteRange(range.from(), range.to());
+      batch.put(Layout.dropped(table), Layout.position(position));
+      Replay.name(store.base(), batch, position);
+      store.base().write(batch);
+    } catch (RocksDBException e) {
+      throw Base.trouble("a batch for RocksDB cannot be made", e);
+    }
+    store.base().flush();
+  }
+}
