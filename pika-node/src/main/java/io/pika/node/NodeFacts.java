@@ -12,6 +12,7 @@ import io.pika.node.replica.Replication;
 import io.pika.node.server.NodeServer;
 import io.pika.node.server.TableMetrics;
 import io.pika.node.store.Store;
+import io.pika.node.store.StoreException;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -23,9 +24,12 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the node reports about itself: all of it is asked for by the heartbeat's thread, troubles also by /health. */
 public final class NodeFacts {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeFacts.class);
   /** Below this much free disk the operator should hear of it. */
   private static final long LOW_DISK_BYTES = 256L << 20;
 
@@ -64,7 +68,7 @@ public final class NodeFacts {
     Replication followers = replication;
 
     replicas = followers == null ? List.of() : followers.report();
-    List<TableSize> counted = clients == null ? List.of() : sizes.next(clients.self());
+    List<TableSize> counted = clients == null ? List.of() : count(clients.self());
     return new NodeReport(sizes.keys(), store.diskBytes(),
         freeBytes(),
         usedMemory(), clients == null ? 0 : clients.operations(),
@@ -73,6 +77,16 @@ public final class NodeFacts {
         clients == null ? Load.getDefaultInstance() : clients.load(), counted,
         String.join("; ", Stream.concat(troubles().stream(), certificates.get().stream()).toList()),
         clients != null && followers != null);
+  }
+
+  /** A heartbeat goes out without them. */
+  private List<TableSize> count(int self) {
+    try {
+      return sizes.next(self);
+    } catch (StoreException e) {
+      LOG.warn("The keys of a table cannot be counted: {}", e.getMessage());
+      return List.of();
+    }
   }
 
   /** Of tables that this node leads slots of, as the last heartbeat had it. */

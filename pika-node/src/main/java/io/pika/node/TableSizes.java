@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 /**
  * Keys and bytes of the tables of which this node leads slots. Counting reads the disk, so with each heartbeat it goes on for a
  * moment only: a few tables are counted anew every few seconds, ten thousand within minutes. While nothing is written, what is known is
- * told again only when the manager may be another one, or may have missed some. Used by one thread.
+ * told again only when the manager may be another one, or may have missed some. Used by one thread, which keeps the lease and so waits for no slot.
  */
 final class TableSizes {
   private static final long ROUND_NANOS = 5_000_000_000L;
@@ -129,7 +129,7 @@ final class TableSizes {
     long bytes = 0;
     for (SlotRange range : table.ranges()) {
       if (range.leader() == self) {
-        count += store.keys(table.id(), range.from(), range.to());
+        count += store.keysAbout(table.id(), range.from(), range.to());
         bytes += store.fileBytes(table.id(), range.from(), range.to());
       }
     }

@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,12 +30,16 @@ class TableSizesTest {
   private long now;
   private long stream;
 
-  @Test
-  void sizesAreToldToEachManagerAndCountedWhenSomethingWasWritten(@TempDir Path directory)
-      throws LogException {
+  @BeforeEach
+  void leadATable() {
     topology.apply(
         new TopologyChange(1, true, List.of(), List.of(new Table(TABLE, "t", 1, TableState.READY, false, "",
             List.of(new SlotRange(0, 0, 1, 1, List.of(1))))), List.of(), List.of()));
+  }
+
+  @Test
+  void sizesAreToldToEachManagerAndCountedWhenSomethingWasWritten(@TempDir Path directory)
+      throws LogException {
     try (Store store = Store.open(directory, StoreOptions.DEFAULT, InstantSource.system())) {
       TableSizes sizes = new TableSizes(store, topology, () -> stream, () -> now);
       TableSize empty = sizes.next(1).getFirst();
@@ -48,6 +54,22 @@ class TableSizesTest {
       now += ROUND;
       assertThat(sizes.next(1).getFirst().getKeys()).isEqualTo(1);
       assertThat(sizes.keys()).isEqualTo(1);
+    }
+  }
+
+  /** Else one long command would cost the node its lease. */
+  @Test
+  void aSlotThatIsHeldIsNotWaitedFor(@TempDir Path directory) throws LogException {
+    try (Store store = Store.open(directory, StoreOptions.DEFAULT, InstantSource.system())) {
+      put(store);
+      TableSizes sizes = new TableSizes(store, topology, () -> stream, () -> now);
+      store.locks().lock(store.locks().stripe(TABLE, 0));
+      try {
+        assertThat(CompletableFuture.supplyAsync(() -> sizes.next(1).getFirst().getKeys()))
+            .succeedsWithin(Duration.ofSeconds(20)).isEqualTo(1L);
+      } finally {
+        store.locks().unlock(store.locks().stripe(TABLE, 0));
+      }
     }
   }
 

@@ -92,7 +92,9 @@ final class Withdrawals {
           .setWithdraw(WithdrawOrder.newBuilder().setNode(leader).setForMs(reports.withdrawnForMs())),
           question.answer);
     }
-    return reports.mayBackUntil(node);
+    // While its grant runs it may be renewed without a gap, and then it goes on backing.
+    long until = reports.mayBackUntil(node);
+    return now - until > 0 ? until : reports.mayBackUntil(leader);
   }
 
   private long backedLast(OrderAnswer answer, long heardNanos) {

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * docs/decisions/2026-11-26-replication-ships-the-log.md. Looks at tables with several replicas only.
  */
 public final class Failover {
+  /** From a registration, or from the begin of a term. */
+  private static final long COMING_MS = 2_000;
+
   private final StateView state;
   private final Collection<TableRecord> tables;
   private final Observations observations;
@@ -236,8 +239,9 @@ public final class Failover {
    * Any record that was acknowledged is on n + 1 of the r replicas that count, so in one of any r - n answers. When nothing was
    * promised, one is enough.
    */
-  private static int needed(int counting, Acks acks) {
-    int followers = acks.needed(counting);
+  private static int needed(Earlier promise) {
+    int counting = promise.counting().size();
+    int followers = promise.acks().needed(counting);
     return followers == 0 ? 1 : counting - followers;
   }
 
@@ -249,52 +253,87 @@ public final class Failover {
     return promises;
   }
 
+  /** A replica that has answered, and counts. */
+  private record Vote(Request.Voter voter, Answer answer) {
+    int node() {
+      return voter.node();
+    }
+  }
+
   private Verdict verdict(TableRecord table, SlotRange range, int slot) {
     List<Earlier> promises = promises(table, range, slot);
-    List<Request.Voter> voters = new ArrayList<>();
-    List<Integer> answered = new ArrayList<>();
-    List<Integer> missing = new ArrayList<>();
+    List<Vote> votes = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
     boolean owed = false;
-    int best = 0;
-    @Nullable Answer highest = null;
     for (int replica : range.replicas()) {
       NodeRecord node = state.node(replica);
       if (node == null || promises.stream().noneMatch(promise -> promise.counting().contains(replica))) {
         continue;
       }
       Answer answer = ballot.answer(replica, node.startedAtMs(), table.id(), slot, range.epoch() + 1);
-      owed |= answer == null && !observations.of(replica).leaseIsOver()
-          && (ballot.owesAnAnswer(replica) || ballot.canBeAsked(replica, node.startedAtMs()));
-      if (answer == null || !answer.counts()) {
-        missing.add(replica);
-        continue;
-      }
-      voters.add(new Request.Voter(replica, node.startedAtMs()));
-      answered.add(replica);
-      if (highest == null || answer.isAbove(highest)) {
-        highest = answer;
-        best = replica;
-      } else if (!highest.isAbove(answer) && highest.digest() != answer.digest()) {
-        alarms.add(
-            "nodes " + best + " and " + replica + " have different contents at one position of slot " + slot
-                + " of table " + table.name());
+      owed |= answer == null && isWorthWaitingFor(node, table);
+      if (answer != null && answer.counts()) {
+        votes.add(new Vote(new Request.Voter(replica, node.startedAtMs()), answer));
+      } else {
+        missing.add(String.valueOf(replica));
       }
     }
-    boolean enough = true;
-    int needed = 0;
-    for (Earlier promise : promises) {
-      int wanted = needed(promise.counting().size(), promise.acks());
-      needed = Math.max(needed, wanted);
-      enough &= promise.counting().stream().filter(answered::contains).count() >= wanted;
-    }
-    enough |= !voters.isEmpty() && overrides.acceptsLoss(table.id());
-    if (highest == null || !enough) {
-      return new Verdict.Waits(voters.size() + " of " + needed + " answers that it takes; missing: node"
-          + (missing.size() == 1 ? " " : "s ")
-          + String.join(", ", missing.stream().map(String::valueOf).toList()));
+    compareContents(table, slot, votes);
+    if (votes.isEmpty() || !areEnough(votes, promises) && !overrides.acceptsLoss(table.id())) {
+      int needed = promises.stream().mapToInt(Failover::needed).max().orElseThrow();
+      return new Verdict.Waits(votes.size() + " of " + needed + " answers that it takes; missing: node"
+          + (missing.size() == 1 ? " " : "s ") + String.join(", ", missing));
     }
     return owed
         ? new Verdict.Waits("waiting a moment for the other replicas")
-        : new Verdict.Leads(best, voters);
+        : choose(table, votes, promises);
+  }
+
+  /** Where one answer is enough, also one that is about to be connected: it may be the only one that has the newest writes. */
+  private boolean isWorthWaitingFor(NodeRecord node, TableRecord table) {
+    Observed observed = observations.of(node.id());
+    boolean isComing = !hasAcks(table) && !observed.serves() && observed.silentMs() < COMING_MS;
+    return !observed.leaseIsOver()
+        && (isComing || ballot.owesAnAnswer(node.id()) || ballot.canBeAsked(node.id(), node.startedAtMs()));
+  }
+
+  private static boolean hasAcks(TableRecord table) {
+    return !table.replication().acks().equals(Acks.NONE);
+  }
+
+  private static boolean areEnough(List<Vote> votes, List<Earlier> promises) {
+    return promises.stream().allMatch(promise -> votes.stream()
+        .filter(vote -> promise.counting().contains(vote.node())).count() >= needed(promise));
+  }
+
+  /** One without a lease would be deposed at once, and elected again: with a full disk it never gets one. */
+  private Verdict choose(TableRecord table, List<Vote> votes, List<Earlier> promises) {
+    Vote highest = highest(votes);
+    List<Vote> able = votes.stream().filter(vote -> !observations.of(vote.node()).leaseIsOver()).toList();
+    if (!able.isEmpty()) {
+      Vote best = highest(able);
+      if (!highest.answer.isAbove(best.answer) || hasAcks(table) && areEnough(able, promises)
+          || overrides.acceptsLoss(table.id())) {
+        return new Verdict.Leads(best.node(), votes.stream().map(Vote::voter).toList());
+      }
+    }
+    return new Verdict.Waits("node " + highest.node() + " has the newest records, but no lease; see its log");
+  }
+
+  /** The first of them. */
+  private static Vote highest(List<Vote> votes) {
+    return votes.stream().reduce((one, next) -> next.answer.isAbove(one.answer) ? next : one).orElseThrow();
+  }
+
+  private void compareContents(TableRecord table, int slot, List<Vote> votes) {
+    for (int i = 1; i < votes.size(); i++) {
+      Vote one = highest(votes.subList(0, i));
+      Vote other = votes.get(i);
+      if (!one.answer.isAbove(other.answer) && !other.answer.isAbove(one.answer)
+          && one.answer.digest() != other.answer.digest()) {
+        alarms.add("nodes " + one.node() + " and " + other.node()
+            + " have different contents at one position of slot " + slot + " of table " + table.name());
+      }
+    }
   }
 }

@@ -22,6 +22,7 @@ import io.pika.core.rpc.TopologyUpdate;
 import io.pika.core.rpc.WatchTopologyRequest;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
+import io.pika.manager.plan.Observed;
 import io.pika.manager.state.AttachmentChanges;
 import io.pika.manager.state.Decision;
 import io.pika.manager.state.NodeRecord;
@@ -99,10 +100,10 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
         : NodeReports.Process.KNOWN;
   }
 
-  /** The same directory started twice: whoever is alive at another address stays the node. */
+  /** The same directory started twice: whoever is alive at another address, or may still lead there, stays the node. */
   private static void refuseASecondOne(Term term, RegisterRequest request) {
     NodeRecord known = term.state().nodeOfStore(request.getStoreId());
-    if (known == null || !term.reports().of(known.id()).isAlive()) {
+    if (known == null || isGone(term.reports().of(known.id()))) {
       return;
     }
     NodeInfo info = known.info();
@@ -115,6 +116,10 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     }
   }
 
+  private static boolean isGone(Observed node) {
+    return !node.isAlive() && node.leaseIsOver();
+  }
+
   @Override
   public StreamObserver<HeartbeatRequest> heartbeat(StreamObserver<HeartbeatReply> out) {
     return new HeartbeatAnswers(this::answer, (ServerCallStreamObserver<HeartbeatReply>) out);
@@ -123,6 +128,10 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   private HeartbeatReply answer(HeartbeatRequest request) {
     Term term = term();
     check(term, request.getClusterId(), request.getNodeId(), request.getStoreId());
+    if (request.getStartedAtMs() != 0 && !isRegistered(term, request.getNodeId(), request.getStartedAtMs())) {
+      throw Status.FAILED_PRECONDITION.withDescription("another process has registered as node "
+          + request.getNodeId() + "; was the directory copied?").asRuntimeException();
+    }
     boolean renews = term.heard(request.getNodeId(), request);
     return HeartbeatReply.newBuilder().setLeaseMs(renews ? beat.leaseMs() : 0).setBackedMs(beat.backedMs())
         .setTopologyVersion(term.feed().version()).addAllCompare(term.reports().comparisons().orders())
@@ -148,8 +157,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     return new NodeLine(greeting -> {
       Term term = term();
       check(term, greeting.getClusterId(), greeting.getNodeId(), greeting.getStoreId());
-      NodeRecord node = term.state().node(greeting.getNodeId());
-      if (node == null || node.startedAtMs() != greeting.getStartedAtMs()) {
+      if (!isRegistered(term, greeting.getNodeId(), greeting.getStartedAtMs())) {
         throw Status.ABORTED.withDescription("node " + greeting.getNodeId()
             + " was registered by another process; register first").asRuntimeException();
       }
@@ -217,6 +225,11 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
 
   private static ChangeAttachmentsReply refusal(String words) {
     return ChangeAttachmentsReply.newBuilder().setRefusal(words).build();
+  }
+
+  private static boolean isRegistered(Term term, int id, long startedAtMs) {
+    NodeRecord node = term.state().node(id);
+    return node != null && node.startedAtMs() == startedAtMs;
   }
 
   private static void check(Term term, String clusterId, int nodeId, String storeId) {

@@ -386,14 +386,14 @@ final class FailoverSim {
     long version = record.registeredVersion();
     boolean renews = isNew == NodeReports.Process.NEW;
     toNode(node, process, () -> {
-      node.registered(id, version, nowMs);
+      node.registered(id, version);
       extend(node, renews, sentAt);
     });
   }
 
-  private static void extend(SimReplica node, boolean renews, double sentAt) {
+  private void extend(SimReplica node, boolean renews, double sentAt) {
     if (renews) {
-      node.extend(sentAt);
+      node.extend(sentAt, nowMs);
     }
   }
 

@@ -40,7 +40,7 @@ final class SimReplica {
   double leaseEnd;
   /** By the manager's word alone. */
   private double grantEnd;
-  private double registeredAt;
+  private double grantedSince;
   /** By node: when this one backed it last, and until when it does so no more. */
   private final double[] backedAt;
   private final double[] withdrawnUntil;
@@ -96,16 +96,18 @@ final class SimReplica {
     return nowMs * clock;
   }
 
-  void registered(int nodeId, long topologyVersion, long nowMs) {
+  void registered(int nodeId, long topologyVersion) {
     id = nodeId;
     if (registeredVersion == 0) {
       registeredVersion = topologyVersion;
-      registeredAt = localTime(nowMs);
     }
   }
 
   /** The manager has answered what was sent then. */
-  void extend(double sentAt) {
+  void extend(double sentAt, long nowMs) {
+    if (grantEnd <= localTime(nowMs)) {
+      grantedSince = localTime(nowMs);
+    }
     grantEnd = Math.max(grantEnd, sentAt + FailoverSim.LEASE_MS);
     backed(sentAt);
   }
@@ -122,7 +124,7 @@ final class SimReplica {
 
   boolean backs(int other, long nowMs) {
     double now = localTime(nowMs);
-    if (registeredVersion == 0 || grantEnd <= now || now - registeredAt <= FailoverSim.LEASE_MS * 1.25
+    if (registeredVersion == 0 || grantEnd <= now || now - grantedSince <= FailoverSim.LEASE_MS * 1.25
         || withdrawnUntil[other] > now) {
       return false;
     }

@@ -35,6 +35,8 @@ final class FailoverTest {
   private final Map<String, Answer> answers = new HashMap<>();
   private final Set<Integer> connected = new HashSet<>();
   private final Set<Integer> owing = new HashSet<>();
+  /** Registered so many milliseconds ago, and not heard since. */
+  private final Map<Integer, Long> starting = new HashMap<>();
   private boolean brakeIsOff;
   private boolean acceptsLoss;
 
@@ -94,7 +96,8 @@ final class FailoverTest {
       }
     };
     return Failover.plan(state, state.replicatedTables(), node -> new Observed(
-        silent.contains(node) ? Health.SUSPECT : Health.ALIVE, 0, 0, Set.of(), silent.contains(node)), ballot,
+        silent.contains(node) ? Health.SUSPECT : Health.ALIVE, starting.getOrDefault(node, 0L), 0, Set.of(),
+        silent.contains(node), Map.of(), List.of(), !starting.containsKey(node)), ballot,
         overrides);
   }
 
@@ -204,5 +207,37 @@ final class FailoverTest {
     answers.put("3/1", new Answer(1, 20, 99, false, false));
     assertThat(plan().alarms()).containsExactly(
         "nodes 2 and 3 have different contents at one position of slot 1 of table shop");
+  }
+
+  /** As when all nodes are started after one of them had led alone for long. */
+  @Test
+  void underAcksNoneAProcessThatHasJustRegisteredIsWaitedFor() {
+    table(Acks.NONE, List.of());
+    node(1, 11);
+    answers(3, 20, false);
+    starting.put(1, 10L);
+    assertThat(plan().steps()).isEmpty();
+    starting.put(1, 2_000L);
+    assertThat(after(plan())).extracting(SlotRange::leader).containsExactly(3);
+  }
+
+  /** As one whose disk is full. */
+  @Test
+  void whoAnswersAndGetsNoLeaseCountsButDoesNotLead() {
+    node(1, 11);
+    silent.add(1);
+    answers(1, 20, false);
+    answers(2, 20, false);
+    assertThat(after(plan())).extracting(SlotRange::leader).containsExactly(2);
+    answers(1, 21, false);
+    assertThat(plan().stuck()).singleElement().extracting(Failover.Stuck::why).asString()
+        .startsWith("node 1 has the newest records, but no lease");
+    answers(3, 19, false);
+    assertThat(after(plan())).as("the others have all that was acknowledged").extracting(SlotRange::leader)
+        .containsExactly(2);
+    table(Acks.NONE, List.of());
+    assertThat(plan().steps()).isEmpty();
+    acceptsLoss = true;
+    assertThat(after(plan())).extracting(SlotRange::leader).containsExactly(2);
   }
 }

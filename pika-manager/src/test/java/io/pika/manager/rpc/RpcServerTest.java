@@ -350,4 +350,14 @@ final class RpcServerTest {
   private static HeartbeatRequest heartbeat(int node, String store) {
     return HeartbeatRequest.newBuilder().setClusterId("cluster-1").setNodeId(node).setStoreId(store).build();
   }
+
+  @Test
+  void aProcessWhosePlaceAnotherOneHasTakenGetsNoLease() throws Exception {
+    stub(SECRET).register(node("s1", 1000).setStartedAtMs(7).build());
+    stub(SECRET).register(node("s1", 1000).setNodeId(1).setStartedAtMs(8).build());
+
+    assertThat(heartbeats(heartbeat(1, "s1").toBuilder().setStartedAtMs(8).build())).hasSize(1);
+    assertThatThrownBy(() -> heartbeats(heartbeat(1, "s1").toBuilder().setStartedAtMs(7).build()))
+        .hasMessageContaining("FAILED_PRECONDITION").hasMessageContaining("another process");
+  }
 }

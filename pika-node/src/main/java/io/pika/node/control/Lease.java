@@ -21,7 +21,8 @@ public final class Lease {
   private volatile long grantEndNanos;
   private volatile long grantNanos;
   private volatile long backedNanos;
-  private volatile long registeredAtNanos;
+  /** Since when there is a grant, without a gap. */
+  private volatile long grantedSinceNanos;
   /** Version of the topology at which this process registered; before that it leads nothing that needs a lease. */
   private volatile long registeredAt = Long.MAX_VALUE;
 
@@ -65,6 +66,10 @@ public final class Lease {
     if (leaseMs <= 0) {
       return;
     }
+    long now = nanoTime.getAsLong();
+    if (grantEndNanos - now <= 0) {
+      grantedSinceNanos = now;
+    }
     grantNanos = leaseMs * 1_000_000;
     backedNanos = Math.min(backedMs, leaseMs) * 1_000_000;
     if (sentAtNanos + grantNanos - grantEndNanos > 0) {
@@ -102,20 +107,17 @@ public final class Lease {
   }
 
   /**
-   * Whether this process may back other nodes: the manager counts on it, and an earlier process of this node, which may have been
-   * asked to withdraw, was gone before any lease began that still runs.
+   * Whether this process may back other nodes: the manager has counted on it since before any lease began that still runs. A node without a grant is not
+   * asked to withdraw, and what an earlier process was asked is not known.
    */
   boolean mayBackOthers() {
     long now = nanoTime.getAsLong();
     return registeredAt != Long.MAX_VALUE && grantEndNanos - now > 0
-        && now - registeredAtNanos > grantNanos / 4 * 5;
+        && now - grantedSinceNanos > grantNanos / 4 * 5;
   }
 
   /** What was decided before is not for this process. Another registration of the same process changes nothing. */
   public synchronized void registeredAt(long topologyVersion) {
-    if (registeredAt == Long.MAX_VALUE) {
-      registeredAtNanos = nanoTime.getAsLong();
-    }
     registeredAt = registeredAt == Long.MAX_VALUE
         ? topologyVersion
         : Math.max(registeredAt, topologyVersion);

@@ -159,7 +159,7 @@ public final class Membership implements AutoCloseable {
     try {
       while (stop.getCount() > 0) {
         news.drainPermits();
-        boolean answered = registered ? beat() : tryToRegister();
+        boolean answered = speak();
         retryMs = answered ? RETRY_FIRST_MS : Math.min(retryMs * 2, RETRY_LONGEST_MS);
         if (isResting()) {
           boolean _ = news.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
@@ -170,6 +170,17 @@ public final class Membership implements AutoCloseable {
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Whether it was answered. */
+  private boolean speak() {
+    try {
+      return registered ? beat() : tryToRegister();
+    } catch (RuntimeException | OutOfMemoryError failure) {
+      LOG.debug("A heartbeat failed", failure);
+      report("no heartbeat could be sent: " + failure);
+      return false;
     }
   }
 

@@ -56,4 +56,16 @@ class BackingTest {
     pass(70);
     assertThat(backing.withdraw(LEADER, 500)).isEqualTo(70);
   }
+
+  /** Meanwhile a leader may have been replaced, whom all others have stopped backing. */
+  @Test
+  void whoWasAwayForLongerThanItsLeaseWaitsAsANewProcessDoes() {
+    lease.registeredAt(5);
+    passWithTheManager(2_000);
+    pass(1_000);
+    passWithTheManager(1_200);
+    assertThat(backing.backs(LEADER)).isFalse();
+    passWithTheManager(200);
+    assertThat(backing.backs(LEADER)).isTrue();
+  }
 }

@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,6 +53,7 @@ class ControlPlaneTest {
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final MemoryIdentity identity = new MemoryIdentity();
   private final MemoryTables tables = new MemoryTables();
+  private final AtomicInteger failingReports = new AtomicInteger();
   private FakeManager manager;
   private Topology topology = new Topology();
   private final Promises promises = new Promises();
@@ -78,6 +80,13 @@ class ControlPlaneTest {
     assertThat(topology.table("default")).isNotNull();
     assertThat(lease.isHeld()).isTrue();
     assertThat(manager.registered.getFirst().getZone()).isEqualTo("rack-1");
+  }
+
+  @Test
+  void heartbeatsGoOnAfterOneThatCouldNotBeMade() throws Exception {
+    failingReports.set(1);
+    control().start();
+    awaitOnDisk(1);
   }
 
   @Test
@@ -449,11 +458,18 @@ class ControlPlaneTest {
         secret, Duration.ofSeconds(2), null);
     ControlPlane control = new ControlPlane(client, ADDRESS, identity, topology, cache, tables, this::promise,
         promises, lease,
-        () -> new NodeReport(1, 2, 3, 4, 5, 6, List.of(), Load.getDefaultInstance(), List.of(), "", true),
+        this::report,
         1_000,
         System::nanoTime);
     opened.add(control);
     return control;
+  }
+
+  private NodeReport report() {
+    if (failingReports.getAndDecrement() > 0) {
+      throw new IllegalStateException("this report fails");
+    }
+    return new NodeReport(1, 2, 3, 4, 5, 6, List.of(), Load.getDefaultInstance(), List.of(), "", true);
   }
 
   private ReplicaPosition promise(int table, int slot, long epoch)
