@@ -108,6 +108,7 @@ public final class NodeServer implements AutoCloseable {
   private final KeyCounts keyCounts;
   private final KeyCountsByType keyCountsByType;
   private final TableLibraries libraries;
+  private final ScriptCache scriptCache = new ScriptCache();
   private final Scripting scripting;
   private final CopyReads copyReads;
   private final ServerContext context;
@@ -134,7 +135,6 @@ public final class NodeServer implements AutoCloseable {
         new ScriptRunner.Bounds(() -> settings.get(NodeSettings.LUA_TIME_LIMIT),
             () -> settings.get(NodeSettings.LUA_MEMORY_LIMIT)),
         parts.nanoTime);
-    ScriptCache scriptCache = new ScriptCache();
     this.libraries = new TableLibraries(parts.topology, runner.libraries());
     Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries::of,
         new UsersOfScripts(users, accessLog, statistics));
@@ -356,6 +356,7 @@ public final class NodeServer implements AutoCloseable {
     keyCounts.forget(table);
     keyCountsByType.forget(table);
     libraries.forget(table);
+    scriptCache.clear(table);
     pauses.resume(table);
   }
 

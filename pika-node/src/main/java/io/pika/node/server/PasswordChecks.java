@@ -12,7 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import javax.crypto.Mac;
@@ -24,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks passwords against tables and their users. The slow hash is computed on a bounded pool, once for each right
  * password; after that a fast hash under a key of this process answers. A table or user that does not exist costs the same
- * time and gives the same answer as a wrong password. Wrong ones are rationed by table and client address, without hindering those who
- * know the right one. Any thread.
+ * time and gives the same answer as a wrong password. Wrong ones are rationed by table and client address, without hindering an address that
+ * has given the right one before. Any thread.
  */
 final class PasswordChecks {
   private static final Logger LOG = LoggerFactory.getLogger(PasswordChecks.class);
@@ -38,6 +42,9 @@ final class PasswordChecks {
 
   /** Where hashes are slow because the machine is busy, nobody pays for that. */
   private static final Duration HIGHEST_PRICE = Duration.ofSeconds(1);
+
+  /** Slow hashes that one address may have asked for at a time: others have theirs within seconds. */
+  static final int MOST_OF_AN_ADDRESS = 64;
 
   private static final int REMEMBERED_FAILURES = 10_000;
   private static final int REMEMBERED_PASSWORDS = 100_000;
@@ -89,6 +96,9 @@ final class PasswordChecks {
 
   private record Asker(String tableName, String address) {}
 
+  /** @param asked the fast hash of candidates and password */
+  private record Login(Bytes asked, String address) {}
+
   /** Each wrong password moves the instant on by an interval; how far it is ahead of now is how many there were. */
   private record Failures(long paidUntilNanos) {}
 
@@ -100,7 +110,11 @@ final class PasswordChecks {
   /** Which candidate a password was found right for, by a fast hash of them all and the password. */
   private final Cache<Bytes, Integer> right = Caffeine.newBuilder().maximumSize(REMEMBERED_PASSWORDS)
       .executor(Runnable::run).build();
+  private final Cache<Login, Integer> proven = Caffeine.newBuilder().maximumSize(REMEMBERED_PASSWORDS)
+      .executor(Runnable::run).build();
   private final Cache<Asker, Failures> failures;
+  /** Who waits for slow hashes, by address and what was asked: a pool of connections asks the same many times. Guarded by itself. */
+  private final Map<String, Map<Bytes, List<Answer>>> waiting = new HashMap<>();
 
   /**
    * @param random makes what only this process knows
@@ -125,45 +139,79 @@ final class PasswordChecks {
    * @param answer told on the pool's thread, or at once for what needs no slow hash
    */
   void check(List<Candidate> candidates, byte[] password, String address, Answer answer) {
-    Bytes remembered = Bytes.of(fastHash(candidates, password));
-    Integer known = right.getIfPresent(remembered);
-    if (known != null) {
-      answer.checked(Verdict.FITS, known);
-      return;
-    }
-    if (!candidates.stream().allMatch(candidate -> mayTry(new Asker(candidate.table, address)))) {
+    Login login = new Login(Bytes.of(fastHash(candidates, password)), address);
+    Integer known = proven.getIfPresent(login);
+    // Before the fast hash answers: else it would tell who guesses which one is right.
+    if (known == null && !candidates.stream().allMatch(each -> mayTry(new Asker(each.table, address)))) {
       answer.checked(Verdict.RATIONED, -1);
       return;
     }
-    try {
-      pool.execute(() -> {
-        int found = -1;
-        try {
-          found = slowly(candidates, password, address);
-        } catch (RuntimeException broken) {
-          LOG.error("a password for {} cannot be checked", candidates.getFirst().table, broken);
-        }
-        if (found >= 0) {
-          right.put(remembered, found);
-        }
-        answer.checked(found < 0 ? Verdict.REFUSED : Verdict.FITS, found);
-      });
-    } catch (RejectedExecutionException full) {
+    known = known == null ? right.getIfPresent(login.asked) : known;
+    if (known != null) {
+      proven.put(login, known);
+      answer.checked(Verdict.FITS, known);
+      return;
+    }
+    int place = lineUp(login, answer);
+    if (place < 0) {
       answer.checked(Verdict.BUSY, -1);
+    } else if (place == 0) {
+      try {
+        pool.execute(() -> checkSlowly(login, candidates, password));
+      } catch (RejectedExecutionException full) {
+        tell(login, Verdict.BUSY, -1);
+      }
     }
   }
 
-  /** Every candidate takes as long, whether there is anything or not. */
-  private int slowly(List<Candidate> candidates, byte[] password, String address) {
-    long before = nanoTime.read();
-    for (int i = 0; i < candidates.size(); i++) {
-      if (fits(candidates.get(i).secret, password)) {
-        return i;
+  /** How many wait for the same already; negative: the address has asked for too much. */
+  private int lineUp(Login login, Answer answer) {
+    synchronized (waiting) {
+      Map<Bytes, List<Answer>> own = waiting.computeIfAbsent(login.address, _ -> new HashMap<>());
+      if (own.size() >= MOST_OF_AN_ADDRESS && !own.containsKey(login.asked)) {
+        return -1;
       }
+      List<Answer> line = own.computeIfAbsent(login.asked, _ -> new ArrayList<>(1));
+      line.add(answer);
+      return line.size() - 1;
+    }
+  }
+
+  private void tell(Login login, Verdict verdict, int candidate) {
+    List<Answer> line = new ArrayList<>();
+    synchronized (waiting) {
+      waiting.computeIfPresent(login.address, (_, own) -> {
+        line.addAll(Objects.requireNonNull(own.remove(login.asked)));
+        return own.isEmpty() ? null : own;
+      });
+    }
+    line.forEach(answer -> answer.checked(verdict, candidate));
+  }
+
+  private void checkSlowly(Login login, List<Candidate> candidates, byte[] password) {
+    int found = -1;
+    try {
+      found = firstThatFits(candidates, password, login.address);
+    } catch (RuntimeException broken) {
+      LOG.error("a password for {} cannot be checked", candidates.getFirst().table, broken);
+    }
+    if (found >= 0) {
+      right.put(login.asked, found);
+      proven.put(login, found);
+    }
+    tell(login, found < 0 ? Verdict.REFUSED : Verdict.FITS, found);
+  }
+
+  /** Every candidate takes as long, whether there is anything or not. Those before the one that fits were guesses too. */
+  private int firstThatFits(List<Candidate> candidates, byte[] password, String address) {
+    long before = nanoTime.read();
+    int wrong = 0;
+    while (wrong < candidates.size() && !fits(candidates.get(wrong).secret, password)) {
+      wrong++;
     }
     long price = Math.min(SHARE * (nanoTime.read() - before), HIGHEST_PRICE.toNanos());
-    candidates.forEach(candidate -> failed(new Asker(candidate.table, address), price));
-    return -1;
+    candidates.subList(0, wrong).forEach(candidate -> failed(new Asker(candidate.table, address), price));
+    return wrong < candidates.size() ? wrong : -1;
   }
 
   private boolean fits(@Nullable Secret secret, byte[] password) {

@@ -9,6 +9,7 @@ import io.pika.core.model.StoredUser;
 import io.pika.core.topology.Topology;
 import io.pika.node.acl.User;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,8 @@ final class TableUsers {
   private static final Logger LOG = LoggerFactory.getLogger(TableUsers.class);
   /** Who logs in with the table's own password. */
   static final String DEFAULT = StoredUser.DEFAULT;
+  /** Stands for one that was deleted. */
+  private static final User GONE = withoutRights();
 
   private final Topology topology;
   private final Cache<Attachment, User> ready = Caffeine.newBuilder().weakKeys().build();
@@ -48,11 +51,15 @@ final class TableUsers {
       return User.of(StoredUser.decode(stored.content()));
     } catch (IllegalArgumentException damaged) {
       LOG.error("the user {} cannot be read", stored.name(), damaged);
-      return User.of(new StoredUser(false, false, List.of(), List.of()));
+      return withoutRights();
     }
   }
 
-  /** The user that a session is; null when it uses the table's own password, or when its user is gone. */
+  private static User withoutRights() {
+    return User.of(new StoredUser(false, false, List.of(), List.of()));
+  }
+
+  /** The user that a session is; null when it uses the table's own password. One that is gone may do nothing: it can go between two checks of a command. */
   @Nullable
   User of(Session session) {
     String name = session.user();
@@ -61,12 +68,12 @@ final class TableUsers {
     }
     AttachmentSet now = set(session.table());
     if (session.judgedBy() != now) {
-      session.judge(now, in(now, name));
+      session.judge(now, Objects.requireNonNullElse(in(now, name), GONE));
     }
     return session.judge();
   }
 
   boolean isGone(Session session) {
-    return session.user() != null && of(session) == null;
+    return of(session) == GONE;
   }
 }

@@ -63,11 +63,11 @@ final class UserChanges {
 
   private void checkNow(ClientConnection connection) {
     Session session = connection.session();
-    if (session.user() == null) {
-      return;
-    }
     User user = users.of(session);
     if (user == null) {
+      return;
+    }
+    if (users.isGone(session)) {
       cut(connection, "its user was deleted");
     } else if (!maySubscribe(user, session)) {
       cut(connection, "it is subscribed to what its user may not see any more");

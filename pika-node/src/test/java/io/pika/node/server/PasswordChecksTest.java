@@ -122,4 +122,48 @@ class PasswordChecksTest {
     checks.check(List.of(candidate), password, address, (verdict, which) -> verdicts.add(verdict));
     return verdicts.getFirst();
   }
+
+  @Test
+  void whoIsRationedDoesNotLearnWhatOthersHaveProven() {
+    check(RIGHT);
+    for (int i = 0; i < PasswordChecks.FREE_FAILURES; i++) {
+      check(of(SHOP), WRONG, "10.0.0.2");
+    }
+    assertThat(check(of(SHOP), RIGHT, "10.0.0.2")).isEqualTo(Verdict.RATIONED);
+    assertThat(check(of(SHOP), RIGHT, "10.0.0.3")).isEqualTo(Verdict.FITS);
+  }
+
+  /** As by a tenant who has given a user of his own the name of another table. */
+  @Test
+  void aGuessCountsAlthoughItFitsALaterCandidate() {
+    Candidate own = new Candidate("mine", new Secret("6/shop", true, Secret.Form.SHA_256, List.of()));
+    List<Verdict> verdicts = new ArrayList<>();
+    for (int i = 0; i <= PasswordChecks.FREE_FAILURES; i++) {
+      checks.check(List.of(of(SHOP), own), ("guess" + i).getBytes(UTF_8), "10.0.0.1",
+          (verdict, _) -> verdicts.add(verdict));
+    }
+    assertThat(verdicts).endsWith(Verdict.FITS, Verdict.RATIONED);
+  }
+
+  @Test
+  void oneAddressDoesNotFillThePoolAndTheSameLoginIsCheckedOnce() {
+    List<Runnable> queued = new ArrayList<>();
+    List<Verdict> verdicts = new ArrayList<>();
+    PasswordChecks slow = new PasswordChecks(new SecureRandom(), queued::add, () -> 0);
+    for (int i = 0; i <= PasswordChecks.MOST_OF_AN_ADDRESS; i++) {
+      slow.check(List.of(new Candidate("name" + i, null)), WRONG, "10.0.0.2",
+          (verdict, _) -> verdicts.add(verdict));
+    }
+    assertThat(verdicts).containsExactly(Verdict.BUSY);
+    verdicts.clear();
+    queued.clear();
+
+    for (int i = 0; i < 500; i++) {
+      slow.check(List.of(of(SHOP)), RIGHT, "10.0.0.1", (verdict, _) -> verdicts.add(verdict));
+    }
+
+    assertThat(queued).hasSize(1);
+    queued.getFirst().run();
+    assertThat(verdicts).hasSize(500).containsOnly(Verdict.FITS);
+  }
 }
