@@ -218,7 +218,7 @@ public final class Planner {
         List<SlotRange> ranges = Placement.replace(alone(table), job.subject(), candidates());
         ranges.stream().filter(range -> !table.ranges().contains(range))
             .forEach(range -> plannedSlots.merge(range.leader(), (long) range.slots(), Long::sum));
-        moves.add(new Request.Placed(table.id(), ranges));
+        moves.add(new Request.Placed(table.id(), table.ranges(), ranges));
       }
       cursor = table.id();
       if (moves.size() == MOVES_A_STEP) {

@@ -2,6 +2,7 @@ package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Placement.Candidate;
+import io.pika.manager.state.Earlier;
 import io.pika.manager.state.Elections;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.NodeRecord;
@@ -57,12 +58,24 @@ final class Reshape {
   }
 
   private Outcome plan(long job) {
-    if (!table.earlier().isEmpty() || !table.ranges().stream().allMatch(settlement::isKnown)) {
-      return settlement.isSettled()
-          ? new Outcome(List.of(new Request.SettleReplicas(job, table.id(), table.changedVersion())), null)
-          : new Outcome(List.of(), "waiting for " + String.join(", ", waits));
+    boolean isKnown = table.ranges().stream().allMatch(settlement::isKnown);
+    if (isKnown && table.earlier().isEmpty()) {
+      return outcome(job, changes());
     }
-    List<Request.Reshaped> changes = changes();
+    if (settlement.isSettled()) {
+      return new Outcome(List.of(new Request.SettleReplicas(job, table.id(), table.changedVersion())), null);
+    }
+    // The follower that is waited for may be gone for good: then it takes a new one.
+    return outcome(job, isKnown && lacksFollowers()
+        ? changes().stream().filter(Request.Reshaped::onlyAdds).toList()
+        : List.of());
+  }
+
+  private boolean lacksFollowers() {
+    return table.ranges().stream().flatMap(range -> Earlier.counting(range).stream()).anyMatch(this::isLost);
+  }
+
+  private Outcome outcome(long job, List<Request.Reshaped> changes) {
     if (!changes.isEmpty()) {
       return new Outcome(List.of(new Request.Reshape(job, table.id(), changes)), null);
     }

@@ -138,6 +138,10 @@ final class JobSteps {
     List<Change> changes = new ArrayList<>();
     for (Request.Placed placed : replace.moves()) {
       TableRecord table = state.table(placed.table());
+      if (table != null && !table.ranges().equals(placed.before())) {
+        // Another job came first in this pass.
+        return NOTHING;
+      }
       if (table != null) {
         changes.add(new Change.TablePut(table.withRanges(placed.ranges(), version)));
       }

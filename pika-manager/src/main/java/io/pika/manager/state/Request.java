@@ -253,9 +253,10 @@ public sealed interface Request {
     }
   }
 
-  /** New ranges of a table. */
-  record Placed(int table, List<SlotRange> ranges) {
+  /** New ranges of a table. @param before as the planner found them */
+  record Placed(int table, List<SlotRange> before, List<SlotRange> ranges) {
     public Placed {
+      before = List.copyOf(before);
       ranges = List.copyOf(ranges);
     }
   }
@@ -270,7 +271,13 @@ public sealed interface Request {
   }
 
   /** @param after the same slots and leader, with other replicas or learners */
-  record Reshaped(SlotRange before, SlotRange after) {}
+  record Reshaped(SlotRange before, SlotRange after) {
+    /** Whether all replicas stay, and those that count go on counting. */
+    public boolean onlyAdds() {
+      return after.replicas().containsAll(before.replicas())
+          && Earlier.counting(after).containsAll(Earlier.counting(before));
+    }
+  }
 
   /** All leaders go by the table as it was at a version, and enough followers have what was acknowledged before. */
   record SettleReplicas(long job, int table, long version) implements Step {}

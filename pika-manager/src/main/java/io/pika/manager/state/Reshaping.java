@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Other numbers of replicas and acks for a table that is in use. One change at a time: the next one is made when all leaders go
- * by the one before. See docs/decisions/2026-11-26-replication-ships-the-log.md.
+ * by the one before, and nothing is taken away until enough followers have what was before. See docs/decisions/2026-11-26-replication-ships-the-log.md.
  */
 final class Reshaping {
   private static final Decision NOTHING = new Decision.Accepted(List.of(), 0);
@@ -35,24 +35,28 @@ final class Reshaping {
       return new Decision.Rejected(impossible);
     }
     Acks before = table.replication().acks();
-    List<Earlier> earlier = before.equals(set.replication().acks())
-        ? List.of()
-        : table.ranges().stream().filter(SlotRange::isReplicated).map(range -> Earlier.of(range, before))
-            .toList();
+    // A move may have left some.
+    List<Earlier> earlier = new ArrayList<>(table.earlier());
+    if (!before.equals(set.replication().acks())) {
+      table.ranges().stream().filter(SlotRange::isReplicated).map(range -> Earlier.of(range, before))
+          .forEach(earlier::add);
+    }
     return Decider.changed(state, JobKind.SET_REPLICATION,
         table.withReplication(set.replication(), earlier, state.nextVersion()), set.origin(), nowMs);
   }
 
   static Decision reshape(StateView state, JobRecord job, Request.Reshape reshape) {
     TableRecord table = state.table(reshape.table());
-    if (table == null || !isAbout(job, table) || !table.earlier().isEmpty() || table.coming() > 0) {
+    if (table == null || !isAbout(job, table) || table.coming() > 0) {
       return NOTHING;
     }
     long version = state.nextVersion();
     List<SlotRange> ranges = new ArrayList<>(table.ranges());
-    List<Earlier> earlier = new ArrayList<>();
+    List<Earlier> earlier = new ArrayList<>(table.earlier());
     for (Request.Reshaped change : reshape.changes()) {
-      if (!isPossible(state, change) || !Ranges.replace(ranges, change.before(), decided(change, version))) {
+      boolean isDue = table.earlier().isEmpty() || change.onlyAdds();
+      if (!isDue || !isPossible(state, change)
+          || !Ranges.replace(ranges, change.before(), decided(change, version))) {
         continue;
       }
       if (!Earlier.counting(change.before()).equals(Earlier.counting(change.after()))) {

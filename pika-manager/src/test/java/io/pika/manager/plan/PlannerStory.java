@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -102,6 +103,9 @@ final class PlannerStory {
       case "makes", "fails" -> makesTwins(Integer.parseInt(words[1]), words[0].equals("makes"));
       case "hands" -> handOver(Integer.parseInt(words[1]));
       case "plan" -> plan();
+      case "earlier" -> say(Objects.requireNonNull(state.table(words[1])).earlier().stream()
+          .map(each -> each.from() + "-" + each.to() + " " + each.counting())
+          .collect(Collectors.joining(", ")));
       case "nodes" -> say(state.nodes().stream().map(known -> String.valueOf(known.id()))
           .collect(Collectors.joining(" ")));
       case "tables" -> state.tables().values().forEach(table -> say(text(table)));
