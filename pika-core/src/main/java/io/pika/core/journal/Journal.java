@@ -68,8 +68,9 @@ public final class Journal implements Closeable {
       if (output.size() > end) {
         cutBytes = output.size() - end;
         output.truncate(end);
-        output.force();
       }
+      // A killed process may have left its last append in the operating system's memory.
+      output.force();
     } else {
       output = replace(List.of());
     }

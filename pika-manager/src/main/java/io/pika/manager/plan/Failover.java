@@ -312,7 +312,10 @@ public final class Failover {
     List<Vote> able = votes.stream().filter(vote -> !observations.of(vote.node()).leaseIsOver()).toList();
     if (!able.isEmpty()) {
       Vote best = highest(able);
-      if (!highest.answer.isAbove(best.answer) || hasAcks(table) && areEnough(able, promises)
+      // Without acks, what one has alone may have been acknowledged: it is waited for while it is there.
+      boolean mayPassOver = hasAcks(table) || votes.stream()
+          .noneMatch(vote -> vote.answer.isAbove(best.answer) && observations.of(vote.node()).isAlive());
+      if (!highest.answer.isAbove(best.answer) || mayPassOver && areEnough(able, promises)
           || overrides.acceptsLoss(table.id())) {
         return new Verdict.Leads(best.node(), votes.stream().map(Vote::voter).toList());
       }

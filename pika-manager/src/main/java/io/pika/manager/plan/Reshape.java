@@ -67,7 +67,7 @@ final class Reshape {
     }
     // The follower that is waited for may be gone for good: then it takes a new one.
     return outcome(job, isKnown && lacksFollowers()
-        ? changes().stream().filter(Request.Reshaped::onlyAdds).toList()
+        ? changes().stream().filter(change -> change.takesNothingAway(table.earlier())).toList()
         : List.of());
   }
 

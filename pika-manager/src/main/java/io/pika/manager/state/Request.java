@@ -272,10 +272,11 @@ public sealed interface Request {
 
   /** @param after the same slots and leader, with other replicas or learners */
   record Reshaped(SlotRange before, SlotRange after) {
-    /** Whether all replicas stay, and those that count go on counting. */
-    public boolean onlyAdds() {
-      return after.replicas().containsAll(before.replicas())
-          && Earlier.counting(after).containsAll(Earlier.counting(before));
+    /** Whether all replicas stay that count or may have counted, and those that count go on counting. */
+    public boolean takesNothingAway(List<Earlier> earlier) {
+      return Earlier.counting(after).containsAll(Earlier.counting(before)) && before.learners().stream()
+          .filter(node -> !after.replicas().contains(node))
+          .noneMatch(node -> earlier.stream().anyMatch(each -> each.counting().contains(node)));
     }
   }
 

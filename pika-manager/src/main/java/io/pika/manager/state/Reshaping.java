@@ -54,7 +54,7 @@ final class Reshaping {
     List<SlotRange> ranges = new ArrayList<>(table.ranges());
     List<Earlier> earlier = new ArrayList<>(table.earlier());
     for (Request.Reshaped change : reshape.changes()) {
-      boolean isDue = table.earlier().isEmpty() || change.onlyAdds();
+      boolean isDue = table.earlier().isEmpty() || change.takesNothingAway(table.earlier());
       if (!isDue || !isPossible(state, change)
           || !Ranges.replace(ranges, change.before(), decided(change, version))) {
         continue;

@@ -37,6 +37,7 @@ final class FailoverTest {
   private final Set<Integer> owing = new HashSet<>();
   /** Registered so many milliseconds ago, and not heard since. */
   private final Map<Integer, Long> starting = new HashMap<>();
+  private final Set<Integer> leaseless = new HashSet<>();
   private boolean brakeIsOff;
   private boolean acceptsLoss;
 
@@ -97,7 +98,8 @@ final class FailoverTest {
     };
     return Failover.plan(state, state.replicatedTables(), node -> new Observed(
         silent.contains(node) ? Health.SUSPECT : Health.ALIVE, starting.getOrDefault(node, 0L), 0, Set.of(),
-        silent.contains(node), Map.of(), List.of(), !starting.containsKey(node)), ballot,
+        silent.contains(node) || leaseless.contains(node), Map.of(), List.of(), !starting.containsKey(node)),
+        ballot,
         overrides);
   }
 
@@ -225,7 +227,7 @@ final class FailoverTest {
   @Test
   void whoAnswersAndGetsNoLeaseCountsButDoesNotLead() {
     node(1, 11);
-    silent.add(1);
+    leaseless.add(1);
     answers(1, 20, false);
     answers(2, 20, false);
     assertThat(after(plan())).extracting(SlotRange::leader).containsExactly(2);
@@ -239,5 +241,8 @@ final class FailoverTest {
     assertThat(plan().steps()).isEmpty();
     acceptsLoss = true;
     assertThat(after(plan())).extracting(SlotRange::leader).containsExactly(2);
+    acceptsLoss = false;
+    silent.add(1);
+    assertThat(after(plan())).as("it was stopped").extracting(SlotRange::leader).containsExactly(2);
   }
 }

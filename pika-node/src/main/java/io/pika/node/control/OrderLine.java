@@ -99,12 +99,21 @@ final class OrderLine implements AutoCloseable {
     long pauseMs = FIRST_PAUSE_MS;
     try {
       while (!stopped) {
-        boolean worked = membership.isRegistered() && attend();
+        boolean worked = membership.isRegistered() && tryToAttend();
         pauseMs = worked ? FIRST_PAUSE_MS : Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
         Thread.sleep(pauseMs);
       }
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean tryToAttend() throws InterruptedException {
+    try {
+      return attend();
+    } catch (RuntimeException | OutOfMemoryError failure) {
+      LOG.error("the line for the manager's orders failed, and is opened again", failure);
+      return false;
     }
   }
 

@@ -143,7 +143,9 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
 
   private boolean isUnneeded(int table, int slot, long epoch) {
     Table now = topology.table(table);
-    if (now == null || now.state() == TableState.DROPPING || slot >= now.slots()) {
+    // A sweep takes its time, and this may be a newer table than the disk has.
+    if (now == null || now.state() == TableState.DROPPING || slot >= now.slots()
+        || durableVersion.getAsLong() < topology.version()) {
       return false;
     }
     SlotRange range = now.range(slot);

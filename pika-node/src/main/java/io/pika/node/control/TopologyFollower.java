@@ -55,8 +55,13 @@ final class TopologyFollower implements AutoCloseable {
   private void run() {
     try {
       while (!stopped) {
-        if (membership.isRegistered()) {
-          follow();
+        try {
+          if (membership.isRegistered()) {
+            follow();
+          }
+        } catch (RuntimeException | OutOfMemoryError failure) {
+          // Whatever it was: a node that hears of no change any more is worse.
+          LOG.error("the topology from {} was not applied", manager.address(), failure);
         }
         Thread.sleep(RETRY_MS);
       }
@@ -79,9 +84,6 @@ final class TopologyFollower implements AutoCloseable {
     } catch (IllegalArgumentException malformed) {
       LOG.error("the manager at {} sent a topology that this version cannot read: {}", manager.address(),
           malformed.getMessage());
-    } catch (RuntimeException bug) {
-      // Whatever it was: a node that hears of no change any more is worse.
-      LOG.error("the topology from {} was not applied: a bug", manager.address(), bug);
     } finally {
       stream.cancel("no longer read", null);
     }

@@ -114,7 +114,7 @@ final class Comparer implements AutoCloseable {
         for (Table table : epochs.kept()) {
           long order = orders.getOrDefault(table.id(), NO_ORDER);
           if (order != NO_ORDER || orders.isEmpty()) {
-            compareAll(table, order);
+            tryToCompare(table, order);
           }
         }
         found.keySet().removeIf(slot -> !epochs.leads(slot));
@@ -134,6 +134,14 @@ final class Comparer implements AutoCloseable {
   private synchronized void pause(long ms) throws InterruptedException {
     if (!stopped) {
       wait(ms);
+    }
+  }
+
+  private void tryToCompare(Table table, long order) throws InterruptedException {
+    try {
+      compareAll(table, order);
+    } catch (StoreException e) {
+      LOG.warn("The replicas of table {} are not compared in this round: {}", table.id(), e.getMessage());
     }
   }
 

@@ -141,9 +141,13 @@ final class PasswordChecks {
   void check(List<Candidate> candidates, byte[] password, String address, Answer answer) {
     Login login = new Login(Bytes.of(fastHash(candidates, password)), address);
     Integer known = proven.getIfPresent(login);
-    // Before the fast hash answers: else it would tell who guesses which one is right.
+    // Both before the fast hash answers: else it would tell who guesses which one is right.
     if (known == null && !candidates.stream().allMatch(each -> mayTry(new Asker(each.table, address)))) {
       answer.checked(Verdict.RATIONED, -1);
+      return;
+    }
+    if (known == null && !hasRoom(login)) {
+      answer.checked(Verdict.BUSY, -1);
       return;
     }
     known = known == null ? right.getIfPresent(login.asked) : known;
@@ -152,28 +156,31 @@ final class PasswordChecks {
       answer.checked(Verdict.FITS, known);
       return;
     }
-    int place = lineUp(login, answer);
-    if (place < 0) {
-      answer.checked(Verdict.BUSY, -1);
-    } else if (place == 0) {
+    if (lineUp(login, answer)) {
       try {
         pool.execute(() -> checkSlowly(login, candidates, password));
       } catch (RejectedExecutionException full) {
+        // It has learned that this is none that others have given.
+        candidates.forEach(candidate -> failed(new Asker(candidate.table, address), 0));
         tell(login, Verdict.BUSY, -1);
       }
     }
   }
 
-  /** How many wait for the same already; negative: the address has asked for too much. */
-  private int lineUp(Login login, Answer answer) {
+  private boolean hasRoom(Login login) {
     synchronized (waiting) {
-      Map<Bytes, List<Answer>> own = waiting.computeIfAbsent(login.address, _ -> new HashMap<>());
-      if (own.size() >= MOST_OF_AN_ADDRESS && !own.containsKey(login.asked)) {
-        return -1;
-      }
-      List<Answer> line = own.computeIfAbsent(login.asked, _ -> new ArrayList<>(1));
+      Map<Bytes, List<Answer>> own = waiting.getOrDefault(login.address, Map.of());
+      return own.size() < MOST_OF_AN_ADDRESS || own.containsKey(login.asked);
+    }
+  }
+
+  /** Whether it is the first that waits for this. */
+  private boolean lineUp(Login login, Answer answer) {
+    synchronized (waiting) {
+      List<Answer> line = waiting.computeIfAbsent(login.address, _ -> new HashMap<>())
+          .computeIfAbsent(login.asked, _ -> new ArrayList<>(1));
       line.add(answer);
-      return line.size() - 1;
+      return line.size() == 1;
     }
   }
 

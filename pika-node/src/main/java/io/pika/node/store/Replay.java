@@ -49,9 +49,9 @@ final class Replay implements RecordConsumer {
 
   /**
    * Opens the log and replays it. A log that has lost its end must not give out a position again that a drop or a copy names: the next recovery would
-   * skip that record. So RocksDB gets all that is left, and is then ahead of the log, which begins anew there if the operator accepts that.
+   * skip that record. If the operator accepts that, RocksDB gets all that is left, and the log begins anew behind these.
    */
-  static NodeLog.Opened recover(Store store, Opener opener)
+  static NodeLog.Opened recover(Store store, boolean acceptDamage, Opener opener)
       throws IOException, DamagedLogException, LogException {
     Replay replay = new Replay(store, applied(store.base()));
     NodeLog.Opened opened = opener.open(replay.position, replay);
@@ -60,8 +60,11 @@ final class Replay implements RecordConsumer {
       return opened;
     }
     opened.log().close();
-    store.flusher().flushRecovered(() -> named);
-    store.base().flush();
+    // Else opening is refused now, and the operator may still bring the end back.
+    if (acceptDamage) {
+      store.flusher().flushRecovered(() -> named);
+      store.base().flush();
+    }
     NodeLog.Opened anew = opener.open(named, replay);
     return new NodeLog.Opened(anew.log(), opened.report().and(anew.report()));
   }

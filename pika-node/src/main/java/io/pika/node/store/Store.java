@@ -141,8 +141,9 @@ public final class Store implements AutoCloseable {
     long from = Replay.applied(base);
     compactor = new Compactor(base, options.deadBytes());
     flusher = new Flusher(base, compactor, locks, options, from, drops::finish);
-    NodeLog.Opened opened = Replay.recover(this, (position, replay) -> NodeLog.open(disk, directory.log(),
-        directory.identity().storeId(), options.log(), position, replay));
+    NodeLog.Opened opened = Replay.recover(this, options.log().acceptDamage(),
+        (position, replay) -> NodeLog.open(disk, directory.log(),
+            directory.identity().storeId(), options.log(), position, replay));
     log = opened.log();
     report = opened.report();
     tellReport();
@@ -484,6 +485,9 @@ public final class Store implements AutoCloseable {
         for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
           findDue(table, slot);
         }
+      } catch (StoreException e) {
+        LOG.error("Keys of table {} from before the start may stay on the disk when they have expired", table,
+            e);
       }
     }
   }

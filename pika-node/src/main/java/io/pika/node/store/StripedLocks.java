@@ -13,8 +13,11 @@ public final class StripedLocks {
   /** A power of two. */
   public static final int STRIPES = 1024;
 
+  private static final int[] ALL = IntStream.range(0, STRIPES).toArray();
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final int PATIENT_TRIES = 100;
+  private static final int PATIENT_TRIES = 3;
+  /** Nobody waits for who wants all, and everybody would while it insists. */
+  private static final int PATIENT_TRIES_FOR_ALL = 100;
 
   private final ReentrantLock[] locks = new ReentrantLock[STRIPES];
 
@@ -47,12 +50,24 @@ public final class StripedLocks {
   }
 
   /**
-   * Lets those go that it has when one is held for long, since others wait for them, and begins again behind that one.
+   * Lets those go that it has when one is held for long, since others wait for them, and begins again behind that one; a few times, then it insists.
    *
    * @param stripes ascending, without repetitions
    */
   public void lock(int[] stripes) {
-    for (int tries = 0; stripes.length > 1 && tries < PATIENT_TRIES; tries++) {
+    lock(stripes, stripes.length > 1 ? PATIENT_TRIES : 0);
+  }
+
+  void lockAll() {
+    lock(ALL, PATIENT_TRIES_FOR_ALL);
+  }
+
+  void unlockAll() {
+    unlock(ALL);
+  }
+
+  private void lock(int[] stripes, int patientTries) {
+    for (int tries = 0; tries < patientTries; tries++) {
       int held = lockAllBut(stripes);
       if (held < 0) {
         return;
@@ -88,9 +103,5 @@ public final class StripedLocks {
 
   void unlock(SlotState slot) {
     locks[stripe(slot.table, slot.slot)].unlock();
-  }
-
-  static int[] all() {
-    return IntStream.range(0, STRIPES).toArray();
   }
 }

@@ -42,13 +42,12 @@ final class TableDrops {
   private void log(int table) throws LogException {
     RecordBuffer record = new RecordBuffer();
     record.dropTable(table, store.nowMs());
-    int[] stripes = StripedLocks.all();
-    store.locks().lock(stripes);
+    store.locks().lockAll();
     try {
       underWay.put(table, store.log().append(record));
       store.forgetTable(table);
     } finally {
-      store.locks().unlock(stripes);
+      store.locks().unlockAll();
     }
   }
 

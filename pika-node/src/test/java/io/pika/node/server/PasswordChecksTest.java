@@ -165,5 +165,7 @@ class PasswordChecksTest {
     assertThat(queued).hasSize(1);
     queued.getFirst().run();
     assertThat(verdicts).hasSize(500).containsOnly(Verdict.FITS);
+    slow.check(List.of(of(SHOP)), RIGHT, "10.0.0.2", (verdict, _) -> verdicts.add(verdict));
+    assertThat(verdicts).as("right or wrong, who has no room learns nothing").endsWith(Verdict.BUSY);
   }
 }

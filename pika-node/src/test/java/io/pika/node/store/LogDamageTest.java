@@ -49,10 +49,15 @@ class LogDamageTest {
   void anEndThatIsGoneIsNoticedByWhatWasDeletedThere() throws Exception {
     try (StoreBench bench = open(false)) {
       fill(bench);
+      set(bench, 2, "in the last file");
       bench.store().dropTable(1);
+      CrashDisk whole = bench.disk.copy();
       CrashDisk left = withoutFile(bench, bench.disk.paths().size() - 1);
 
       assertThatThrownBy(() -> bench.crash(left)).hasMessageContaining("--accept-log-damage");
+
+      bench.crash(whole);
+      assertThat(bench.keys(2, 0)).as("it was brought back").containsExactly("in the last file");
     }
   }
 

@@ -12,13 +12,13 @@ class StripedLocksTest {
   private static final int HELD = 500;
 
   @Test
-  void whoWantsManyHoldsUpNobodyWhileOneIsHeldForLong() throws Exception {
+  void whoWantsAllHoldsUpNobodyWhileOneIsHeldForLong() throws Exception {
     StripedLocks locks = new StripedLocks();
     CountDownLatch done = new CountDownLatch(1);
     locks.lock(HELD);
     Thread.ofVirtual().start(() -> {
-      locks.lock(StripedLocks.all());
-      locks.unlock(StripedLocks.all());
+      locks.lockAll();
+      locks.unlockAll();
       done.countDown();
     });
     for (int i = 0; i < 200; i++) {
