@@ -1,7 +1,6 @@
 package io.pika.node.replica;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.pika.node.copy.Chunk;
 import io.pika.node.copy.Contents;
 import io.pika.node.history.History;

@@ -1,7 +1,6 @@
 package io.pika.node.replica;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.pika.node.log.LogSignal;
 import io.pika.node.log.NodeLog;
 import io.pika.proxy.peer.PeerStream;
