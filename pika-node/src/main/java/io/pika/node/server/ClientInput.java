@@ -81,7 +81,9 @@ final class ClientInput {
   boolean account(long others) {
     shrink();
     long before = accounted;
-    long now = others + bytes.capacity();
+    // All that was reserved, unless it is a buffer that everybody may have.
+    long now = others
+        + (bytes.capacity() > InputBudget.TINY_BYTES ? bytes.capacity() : bytes.readableBytes());
     if (now == before) {
       return true;
     }
