@@ -146,7 +146,7 @@ public final class NodeMain implements AutoCloseable {
     }
   }
 
-  /** @param end told with the exit code when the manager has the process end */
+  /** @param end told with the exit code when the process has to end */
   private void start(Settings settings, boolean acceptLogDamage, IntConsumer end)
       throws StartException, IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
@@ -162,7 +162,7 @@ public final class NodeMain implements AutoCloseable {
     Path directory = settings.get(NodeSettings.DIR);
     Store store = open(directory, settings, memory, acceptLogDamage, clock);
     // Before the manager is waited for, who is being connected to meanwhile.
-    PeerTransport transport = transport(settings, certificates);
+    PeerTransport transport = transport(settings, certificates, end);
     TopologyCache cache = closing(TopologyCache.open(directory.resolve("topology")));
     Topology topology = new Topology();
     Lease lease = new Lease(System::nanoTime);
@@ -353,11 +353,16 @@ public final class NodeMain implements AutoCloseable {
     settings.onChange(NodeSettings.REPL_COMPARE_RATE, replication::compareRate);
   }
 
-  private PeerTransport transport(Settings settings, Certificates certificates) {
+  private PeerTransport transport(Settings settings, Certificates certificates, IntConsumer end) {
     int asked = settings.get(NodeSettings.IO_THREADS);
     int loops = asked > 0 ? asked : Math.clamp(Runtime.getRuntime().availableProcessors() - 1L, 1, MAX_LOOPS);
     PeerTransport transport = PeerTransport.start(loops, "loop", settings.get(NodeSettings.IO_URING))
         .with(certificates.peers());
+    // Heartbeats would go on, and the node would keep slots that it cannot serve.
+    transport.onLoopFailure(cause -> {
+      LOG.error("the node stops: an event loop has failed", cause);
+      end.accept(ExitCode.FAILED);
+    });
     opened.push(() -> transport.group().shutdownGracefully(0, STOP_MS, TimeUnit.MILLISECONDS).await(STOP_MS));
     return transport;
   }

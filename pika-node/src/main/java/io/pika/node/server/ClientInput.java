@@ -81,9 +81,9 @@ final class ClientInput {
   boolean account(long others) {
     shrink();
     long before = accounted;
-    // All that was reserved, unless it is a buffer that everybody may have.
-    long now = others
-        + (bytes.capacity() > InputBudget.TINY_BYTES ? bytes.capacity() : bytes.readableBytes());
+    // All that was reserved, which the allocator rounds up to a power of two; unless it is a buffer that everybody may have.
+    long reserved = (long) bytes.writerIndex() + bytes.maxFastWritableBytes();
+    long now = others + (reserved > InputBudget.TINY_BYTES ? reserved : bytes.readableBytes());
     if (now == before) {
       return true;
     }

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ServerSocketChannel;
+import io.netty.util.internal.PlatformDependent;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Probes;
 import java.io.IOException;
@@ -28,6 +29,7 @@ final class ClientServer {
 
   private final EventLoopGroup loops;
   private final ServerContext context;
+  private final ReadBuffers reads = new ReadBuffers(PlatformDependent.maxDirectMemory() / 16);
   private final List<Channel> listeners = new ArrayList<>();
   private volatile boolean stopped;
 
@@ -54,6 +56,7 @@ final class ClientServer {
           @Override
           protected void initChannel(Channel channel) {
             keepAlive(channel, keepAliveSeconds.getAsInt());
+            reads.serve(channel);
             if (tls != null) {
               tls.add(channel);
             }

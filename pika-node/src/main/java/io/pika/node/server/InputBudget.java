@@ -10,7 +10,7 @@ final class InputBudget {
   /** What every client may hold although the node is over its limit, so that small commands go on. */
   static final long SMALL_BYTES = 64 << 10;
   /** The same where thousands do that. */
-  static final long TINY_BYTES = 4 << 10;
+  static final int TINY_BYTES = 4 << 10;
 
   private final AtomicLong used = new AtomicLong();
   private final long ceiling;

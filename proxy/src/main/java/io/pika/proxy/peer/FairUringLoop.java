@@ -10,6 +10,8 @@ import io.netty.channel.uring.IoUringIoHandle;
 import io.netty.channel.uring.IoUringIoHandler;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An event loop on io_uring whose tasks do not wait until its sockets are quiet. Netty 4.2 (18 at least) goes round all sockets up to 64
@@ -17,6 +19,7 @@ import java.util.concurrent.ThreadFactory;
  * Decision: sockets and tasks take turns.
  */
 final class FairUringLoop extends SleepingLoop {
+  private static final Logger LOG = LoggerFactory.getLogger(FairUringLoop.class);
   /** Long enough for a batch of commands, or of requests to a peer, to come together. */
   private static final long TURN_NANOS = 100_000;
   /** The clock costs a third of what the least event does. */
@@ -66,8 +69,22 @@ final class FairUringLoop extends SleepingLoop {
   private record Yielding(IoHandle socket, FairUringLoop loop) implements IoUringIoHandle {
     @Override
     public void handle(IoRegistration registration, IoEvent event) {
-      socket.handle(registration, event);
+      try {
+        socket.handle(registration, event);
+      } catch (OutOfMemoryError full) {
+        // Netty lets it end the loop when there is no buffer for a read.
+        giveUp(full);
+      }
       loop.afterEvent();
+    }
+
+    private void giveUp(OutOfMemoryError full) {
+      LOG.warn("closing a connection: no memory to read from it: {}", full.getMessage());
+      try {
+        socket.close();
+      } catch (Exception failure) {
+        LOG.warn("it cannot be closed", failure);
+      }
     }
 
     @Override

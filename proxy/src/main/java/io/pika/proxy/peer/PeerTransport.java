@@ -16,6 +16,7 @@ import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.pika.core.model.NodeInfo;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,15 @@ public record PeerTransport(EventLoopGroup group, Class<? extends SocketChannel>
 
   public PeerTransport with(@Nullable PeerTls chosen) {
     return new PeerTransport(group, socket, serverSocket, allocator, chosen);
+  }
+
+  /** @param told on any thread, when an error has ended one of the loops: its connections are not served any more */
+  public void onLoopFailure(Consumer<Throwable> told) {
+    group.forEach(loop -> loop.terminationFuture().addListener(ended -> {
+      if (!ended.isSuccess()) {
+        told.accept(ended.cause());
+      }
+    }));
   }
 
   /** Goes first in a pipeline of a connection that a peer has opened. */

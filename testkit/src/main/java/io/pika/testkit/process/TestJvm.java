@@ -13,7 +13,8 @@ import java.util.List;
 final class TestJvm {
   private static final List<String> ALWAYS = List.of("-XX:+UseSerialGC", "-XX:-UsePerfData",
       "-Dio.netty.jfr.enabled=false", "-XX:+ExitOnOutOfMemoryError", "--enable-native-access=ALL-UNNAMED",
-      "--sun-misc-unsafe-memory-access=allow");
+      "--sun-misc-unsafe-memory-access=allow", "--add-opens=java.base/java.nio=ALL-UNNAMED",
+      "-Dio.netty.tryReflectionSetAccessible=true");
   private static final List<String> NO_PROFILES = List.of("-XX:+UnlockDiagnosticVMOptions",
       "-XX:-C1ProfileBranches", "-XX:-C1ProfileCalls", "-XX:-C1ProfileVirtualCalls",
       "-XX:-C1ProfileInlinedCalls", "-XX:-C1ProfileCheckcasts", "-XX:Tier4InvocationThreshold=50000",

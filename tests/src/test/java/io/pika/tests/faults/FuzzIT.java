@@ -338,6 +338,33 @@ class FuzzIT {
     assertStillWell();
   }
 
+  /** Each is little enough for everybody to have, and all together are more than the node has outside its heap. */
+  @Test
+  @Order(7)
+  void thousandsOfUnfinishedRequestsStopNobodyElse() throws Exception {
+    byte[] unfinished = ("*6\r\n$4\r\nMSET\r\n" + ("$15000\r\n" + "x".repeat(15_000) + "\r\n").repeat(4))
+        .getBytes(ISO_8859_1);
+    List<RespConnection> clients = new ArrayList<>();
+    try {
+      for (int i = 0; i < 3_500; i++) {
+        clients.add(node.connect());
+      }
+      for (RespConnection client : clients) {
+        client.sendRaw(unfinished);
+        client.flush();
+      }
+      TestCluster.await("some are refused", PATIENCE, () -> {
+        assertServes();
+        return node.process().log().lines().filter(line -> line.contains("maxmemory-clients"))
+            .count() > 1_000;
+      });
+    } finally {
+      closeAll(clients);
+    }
+    assertStillWell();
+    assertThat(node.process().log()).doesNotContain("no memory", "OutOfDirectMemoryError");
+  }
+
   private static void closeAll(List<RespConnection> clients) throws IOException {
     for (RespConnection client : clients) {
       client.close();
