@@ -2,7 +2,6 @@ package io.pika.node.lua;
 
 import static io.pika.node.lua.Builtin.one;
 
-import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
 /** The functions that Redis leaves of lbaselib.c, and the globals that scripts begin with. */
@@ -321,18 +320,16 @@ public final class BaseLibrary {
   private static Object[] load(LuaState state, LuaArgs args) {
     LuaFunction reader = args.function(1);
     LuaString name = args.string(2, LuaString.of("=(load)"));
-    ByteArrayOutputStream source = new ByteArrayOutputStream();
+    LuaBuffer source = new LuaBuffer(state);
     while (true) {
       Object[] piece = state.callBack(reader);
       if (piece.length == 0 || piece[0] == Nil.NIL || piece[0] == LuaString.EMPTY) {
-        return load(state, LuaString.of(source.toByteArray()), chunkName(name));
+        return load(state, source.string(), chunkName(name));
       }
       if (!(piece[0] instanceof LuaString || piece[0] instanceof Double)) {
         throw state.error("reader function must return a string");
       }
-      byte[] bytes = Operations.text(state, piece[0]).bytes();
-      state.charge(bytes.length * 2L);
-      source.writeBytes(bytes);
+      source.write(Operations.text(state, piece[0]).bytes());
       if (source.size() > 1 << 20) {
         throw state.error("the chunk is too long");
       }

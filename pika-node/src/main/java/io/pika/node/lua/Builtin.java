@@ -27,7 +27,15 @@ public final class Builtin extends LuaFunction {
 
   @Override
   public Object[] call(LuaState state, Object[] args) {
-    return body.call(state, new LuaArgs(state, args));
+    CallStack here = state.stack;
+    long reserved = here.reserved;
+    int holds = here.holds();
+    try {
+      return body.call(state, new LuaArgs(state, args));
+    } finally {
+      here.reserved = reserved;
+      here.holdsAre(holds);
+    }
   }
 
   /** The type of a value, as type() names it. */

@@ -16,6 +16,8 @@ final class CallStack {
   int nativeBase;
   int depth;
   final int maxDepth;
+  /** Bytes that functions of Java keep while they run. */
+  long reserved;
   /** Values that are held while something else is evaluated: they are in no variable. */
   private Object[] held = new Object[16];
   private int holds;
@@ -29,7 +31,10 @@ final class CallStack {
   }
 
   void holdsAre(int before) {
-    holds = before;
+    while (holds > before) {
+      // What is not counted any more must not be kept either.
+      held[--holds] = Nil.NIL;
+    }
   }
 
   /** Keeps a value counted; returns how many bytes that took in addition. */

@@ -8,6 +8,8 @@ final class LuaPattern {
   private static final int UNFINISHED = -1;
   private static final int POSITION = -2;
   private static final int MAX_NESTING = 20_000;
+  /** So many bytes could be copied while one of a set is looked at. */
+  private static final long SET_BYTE_WORK = 16;
 
   private final LuaState state;
   private final byte[] source;
@@ -38,6 +40,7 @@ final class LuaPattern {
 
   /** Where a match that begins at s ends; -1: none does. */
   int match(int s, int p) {
+    state.tick();
     level = 0;
     nesting = 0;
     return doMatch(s, p);
@@ -158,6 +161,7 @@ final class LuaPattern {
           p++;
         }
       } while (p >= pattern.length || pattern[p] != ']');
+      state.ticks((p - start) * SET_BYTE_WORK);
       return p + 1;
     }
     return p;
@@ -198,6 +202,7 @@ final class LuaPattern {
 
   /** @param end place of the closing bracket */
   private boolean matchSet(int c, int start, int end) {
+    state.ticks((end - start) * SET_BYTE_WORK);
     boolean wanted = true;
     int p = start;
     if (at(p + 1) == '^') {

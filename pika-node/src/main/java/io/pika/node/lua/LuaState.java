@@ -37,8 +37,6 @@ public final class LuaState {
 
   CallStack stack = new CallStack(STACK_MIB * CallStack.DEPTH_OF_MIB);
   private final Coroutines coroutines;
-  /** Memory of Java functions that have called back. */
-  private long pinned;
   private int addresses;
   private final IdentityHashMap<Object, Integer> addressOf = new IdentityHashMap<>();
   private final Map<Class<?>, Object> own = new HashMap<>();
@@ -131,6 +129,12 @@ public final class LuaState {
     }
   }
 
+  /** The same for memory that no value of the script leads to. It stays counted until the {@link Builtin} that runs returns; outside of one, for good. */
+  public void reserve(long bytes) {
+    charge(bytes);
+    stack.reserved += bytes;
+  }
+
   private void measure(long coming) {
     long live = coming > memoryLimit ? 0 : reachable();
     charged = live + coming;
@@ -141,7 +145,7 @@ public final class LuaState {
   }
 
   private long reachable() {
-    return measure().bytes() + pinned + (long) addressOf.size() * NODE;
+    return measure().bytes() + (long) addressOf.size() * NODE;
   }
 
   private static final int NODE = 64;
@@ -171,10 +175,12 @@ public final class LuaState {
     return LuaString.of(text);
   }
 
-  /** A new table, counted. */
+  /** A new table. With all that is put into it, it stays counted as long as what is {@linkplain #reserve reserved}. */
   public LuaTable table() {
     charge(LuaTable.TABLE_BYTES);
-    return new LuaTable();
+    LuaTable table = new LuaTable();
+    hold(table);
+    return table;
   }
 
   /** Keeps a value counted while something else is evaluated. */
@@ -272,11 +278,6 @@ public final class LuaState {
       throw error("C stack overflow");
     }
     stack.nativeCalls++;
-  }
-
-  /** Counts what a Java function keeps while it calls back; negative: lets it go. */
-  void pin(long bytes) {
-    pinned += bytes;
   }
 
   /** An error with the position of the innermost function, if that is one of the script. */

@@ -13,7 +13,7 @@ final class MemoryCount {
   private long bytes;
 
   void add(CallStack stack) {
-    bytes += stack.holds() * 8L;
+    bytes += stack.reserved + stack.holds() * 8L;
     for (int i = 0; i < stack.holds(); i++) {
       open(stack.held(i));
     }
@@ -88,7 +88,8 @@ final class MemoryCount {
       case LuaClosure closure -> {
         open(closure.upvalues);
         open(closure.globals);
-        yield 48 + closure.prototype.sourceBytes;
+        Prototype.Text text = closure.prototype.text;
+        yield 48 + (seen.add(text) ? text.bytes() : 0);
       }
       case Builtin builtin -> {
         openAll(builtin.captured());

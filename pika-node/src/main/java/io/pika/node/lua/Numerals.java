@@ -32,7 +32,9 @@ final class Numerals {
     if (!folds || a == null || b == null || Double.isNaN(operator.apply(a, b))) {
       return null;
     }
-    zeros.removeIf(zero -> zero == left || zero == right);
+    // The operands are the last numbers that were read.
+    zeros.subList(Math.max(0, zeros.size() - 2), zeros.size())
+        .removeIf(zero -> zero == left || zero == right);
     return of(line, operator.apply(a, b));
   }
 

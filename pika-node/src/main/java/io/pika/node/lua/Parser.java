@@ -11,13 +11,13 @@ final class Parser {
   private static final int BYTES_PER_BYTE = 24;
 
   private final Lexer lexer;
-  private final int sourceBytes;
+  private final Prototype.Text text;
   private FunctionScope scope;
   private int levels;
 
   private Parser(byte[] source, String chunk) throws LuaSyntaxException {
     lexer = new Lexer(source, chunk);
-    sourceBytes = (int) Math.min((long) source.length * BYTES_PER_BYTE, Integer.MAX_VALUE);
+    text = new Prototype.Text((long) source.length * BYTES_PER_BYTE);
     scope = new FunctionScope(null, 0, lexer);
   }
 
@@ -27,15 +27,15 @@ final class Parser {
     parser.scope.isVararg = true;
     Block body = parser.block();
     parser.expect(Token.EOF);
-    return parser.prototype(0, List.of(), body, parser.sourceBytes);
+    return parser.prototype(0, List.of(), body);
   }
 
-  private Prototype prototype(int line, List<LocalVariable> parameters, Block body, int bytes) {
+  private Prototype prototype(int line, List<LocalVariable> parameters, Block body) {
     scope.numerals.share();
     int[] captured = parameters.stream().filter(each -> each.isCaptured).mapToInt(each -> each.slot)
         .toArray();
     return new Prototype(lexer.chunk(), line, parameters.size(), scope.isVararg, scope.slots(), captured,
-        scope.upvalueSources(), body, scope.depth + 3, bytes);
+        scope.upvalueSources(), body, scope.depth + 3, text);
   }
 
   private void enterLevel() throws LuaSyntaxException {
@@ -556,7 +556,7 @@ final class Parser {
     take(Token.RIGHT_PARENTHESIS);
     Block body = block();
     takeMatch(Token.END, Token.FUNCTION, line);
-    Prototype prototype = prototype(line, List.of(parameters), body, 0);
+    Prototype prototype = prototype(line, List.of(parameters), body);
     scope = outer;
     return new Expressions.FunctionExpr(line, prototype);
   }

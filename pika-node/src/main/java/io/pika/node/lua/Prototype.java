@@ -13,11 +13,17 @@ final class Prototype {
   final Block body;
   /** How deep its evaluation nests at most. */
   final int depth;
-  /** About what its text takes when parsed; 0: it belongs to a chunk that is counted elsewhere. */
-  final int sourceBytes;
+  final Text text;
+
+  /**
+   * One for all functions of a chunk: any of them may be the last that is kept.
+   *
+   * @param bytes about what the chunk takes when it is parsed
+   */
+  record Text(long bytes) {}
 
   Prototype(String chunk, int line, int parameters, boolean isVararg, int slots, int[] capturedParameters,
-      int[] upvalueSources, Block body, int depth, int sourceBytes) {
+      int[] upvalueSources, Block body, int depth, Text text) {
     this.chunk = chunk;
     this.line = line;
     this.parameters = parameters;
@@ -27,6 +33,6 @@ final class Prototype {
     this.upvalueSources = upvalueSources;
     this.body = body;
     this.depth = depth;
-    this.sourceBytes = sourceBytes;
+    this.text = text;
   }
 }

@@ -1,6 +1,5 @@
 package io.pika.node.lua;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
@@ -10,7 +9,7 @@ final class StringFormat {
   private final LuaState state;
   private final LuaArgs args;
   private final byte[] format;
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final LuaBuffer out;
   private int at;
   private int argument = 1;
 
@@ -21,6 +20,7 @@ final class StringFormat {
 
   private StringFormat(LuaState state, LuaArgs args) {
     this.state = state;
+    this.out = new LuaBuffer(state);
     this.args = args;
     this.format = args.string(1).bytes();
   }
@@ -28,7 +28,7 @@ final class StringFormat {
   static Object[] format(LuaState state, LuaArgs args) {
     StringFormat work = new StringFormat(state, args);
     work.run();
-    return Builtin.one(state.string(work.out.toByteArray()));
+    return Builtin.one(work.out.string());
   }
 
   private void run() {
@@ -99,9 +99,8 @@ final class StringFormat {
 
   private void text(LuaString string) {
     byte[] bytes = string.bytes();
-    state.charge(bytes.length * 3L);
     if (precision < 0 && bytes.length >= 100) {
-      out.writeBytes(bytes);
+      out.write(bytes);
       return;
     }
     int length = 0;
@@ -170,14 +169,13 @@ final class StringFormat {
     for (int i = 0; i < room && !left; i++) {
       out.write(' ');
     }
-    out.writeBytes(bytes);
+    out.write(bytes);
     for (int i = 0; i < room && left; i++) {
       out.write(' ');
     }
   }
 
   private void quoted(LuaString string) {
-    state.charge(string.length() * 6L);
     out.write('"');
     for (byte each : string.bytes()) {
       switch (each) {
@@ -185,8 +183,8 @@ final class StringFormat {
           out.write('\\');
           out.write(each);
         }
-        case '\r' -> out.writeBytes(new byte[]{'\\', 'r'});
-        case 0 -> out.writeBytes(new byte[]{'\\', '0', '0', '0'});
+        case '\r' -> out.write(new byte[]{'\\', 'r'});
+        case 0 -> out.write(new byte[]{'\\', '0', '0', '0'});
         default -> out.write(each);
       }
     }

@@ -1,18 +1,16 @@
 package io.pika.node.lua;
 
-import java.io.ByteArrayOutputStream;
-
 /** string.gsub. */
 final class StringSubstitution {
   private final LuaState state;
   private final LuaString source;
   private final LuaPattern matcher;
   private final Object replacement;
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private long pinned;
+  private final LuaBuffer out;
 
   private StringSubstitution(LuaState state, LuaString source, LuaPattern matcher, Object replacement) {
     this.state = state;
+    this.out = new LuaBuffer(state);
     this.source = source;
     this.matcher = matcher;
     this.replacement = replacement;
@@ -30,13 +28,8 @@ final class StringSubstitution {
       throw args.error(3, "string/function/table expected");
     }
     boolean anchored = pattern.length() > 0 && pattern.at(0) == '^';
-    StringSubstitution work = new StringSubstitution(state, source, new LuaPattern(state, source, pattern),
-        replacement);
-    try {
-      return work.run(anchored, most);
-    } finally {
-      state.pin(-work.pinned);
-    }
+    return new StringSubstitution(state, source, new LuaPattern(state, source, pattern), replacement)
+        .run(anchored, most);
   }
 
   private Object[] run(boolean anchored, int most) {
@@ -51,8 +44,7 @@ final class StringSubstitution {
       if (end > s) {
         s = end;
       } else if (s < source.length()) {
-        append(source.bytes(), s, s + 1);
-        s++;
+        out.write(source.at(s++));
       } else {
         break;
       }
@@ -60,21 +52,13 @@ final class StringSubstitution {
         break;
       }
     }
-    append(source.bytes(), s, source.length());
-    return new Object[]{state.string(out.toByteArray()), (double) count};
+    keep(s, source.length());
+    return new Object[]{out.string(), (double) count};
   }
 
-  private void append(byte[] bytes, int from, int to) {
-    if (to > from) {
-      int more = to - from;
-      if (out.size() + (long) more - pinned / 3 > 4096) {
-        long grown = Math.max(4096, out.size()) * 3L + more * 3L;
-        state.charge(grown);
-        state.pin(grown);
-        pinned += grown;
-      }
-      out.write(bytes, from, more);
-    }
+  /** A part of the source stays as it is. */
+  private void keep(int from, int to) {
+    out.write(source.bytes(), from, to - from);
   }
 
   private Object value(int from, int to) {
@@ -102,16 +86,16 @@ final class StringSubstitution {
     for (int i = 0; i < bytes.length; i++) {
       int next = i + 1 < bytes.length ? bytes[i + 1] & 0xff : 0;
       if (bytes[i] != '%') {
-        append(bytes, i, i + 1);
+        out.write(bytes[i]);
       } else if (next < '0' || next > '9') {
         i++;
-        append(new byte[]{(byte) next}, 0, 1);
+        out.write(next);
       } else {
         i++;
         byte[] part = next == '0'
             ? LuaString.of(source.bytes(), from, to).bytes()
             : Operations.text(state, matcher.capture(next - '1', from, to)).bytes();
-        append(part, 0, part.length);
+        out.write(part);
       }
     }
     return LuaString.EMPTY;
@@ -119,13 +103,12 @@ final class StringSubstitution {
 
   private void write(Object value, int from, int to) {
     if (!Expr.isTrue(value)) {
-      append(source.bytes(), from, to);
+      keep(from, to);
       return;
     }
     if (!(value instanceof LuaString || value instanceof Double)) {
       throw state.error("invalid replacement value (a " + Operations.typeName(value) + ")");
     }
-    byte[] bytes = Operations.text(state, value).bytes();
-    append(bytes, 0, bytes.length);
+    out.write(Operations.text(state, value).bytes());
   }
 }

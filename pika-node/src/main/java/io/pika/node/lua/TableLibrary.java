@@ -2,8 +2,6 @@ package io.pika.node.lua;
 
 import static io.pika.node.lua.Builtin.one;
 
-import java.io.ByteArrayOutputStream;
-
 /** ltablib.c. */
 final class TableLibrary {
   private TableLibrary() {}
@@ -30,27 +28,19 @@ final class TableLibrary {
     LuaTable table = args.table(1);
     int from = args.int32(3, 1);
     int to = args.isNoneOrNil(4) ? table.length() : args.int32(4);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    long charged = 0;
+    LuaBuffer out = new LuaBuffer(state);
     for (long i = from; i <= to; i++) {
       Object value = table.get((int) i);
       if (!(value instanceof LuaString || value instanceof Double)) {
         throw state.error("invalid value (" + Operations.typeName(value) + ") at index " + i
             + " in table for 'concat'");
       }
-      byte[] bytes = Operations.text(state, value).bytes();
-      charged += bytes.length + (long) between.length;
-      state.tick();
-      if (charged > 1 << 16) {
-        state.charge(charged * 3);
-        charged = 0;
-      }
-      out.writeBytes(bytes);
+      out.write(Operations.text(state, value).bytes());
       if (i < to) {
-        out.writeBytes(between);
+        out.write(between);
       }
     }
-    return one(state.string(out.toByteArray()));
+    return one(out.string());
   }
 
   private static Object[] forEach(LuaState state, LuaArgs args) {

@@ -1,6 +1,7 @@
 package io.pika.node.script;
 
 import io.pika.node.lua.Builtin;
+import io.pika.node.lua.LuaBuffer;
 import io.pika.node.lua.LuaError;
 import io.pika.node.lua.LuaNumbers;
 import io.pika.node.lua.LuaState;
@@ -8,7 +9,6 @@ import io.pika.node.lua.LuaString;
 import io.pika.node.lua.LuaTable;
 import io.pika.node.lua.LuaUserdata;
 import io.pika.node.lua.Nil;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /** cjson.encode. */
@@ -18,25 +18,21 @@ final class JsonWriter {
 
   private final LuaState state;
   private final JsonSettings settings;
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private int charged;
+  private final LuaBuffer out;
 
   JsonWriter(LuaState state, JsonSettings settings) {
     this.state = state;
+    this.out = new LuaBuffer(state);
     this.settings = settings;
   }
 
   LuaString write(Object value) {
     write(value, 0, 1);
-    return state.string(out.toByteArray());
+    return out.string();
   }
 
   private void write(Object value, int depth, int stack) {
     state.tick();
-    if (out.size() - charged > 4096) {
-      state.charge((out.size() - charged) * 3L);
-      charged = out.size();
-    }
     switch (value) {
       case LuaString string -> string(string);
       case Double number -> number(number);
@@ -53,7 +49,7 @@ final class JsonWriter {
   }
 
   private void text(String text) {
-    out.writeBytes(text.getBytes(StandardCharsets.ISO_8859_1));
+    out.write(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   private void number(double number) {
@@ -136,7 +132,6 @@ final class JsonWriter {
   }
 
   private void string(LuaString string) {
-    state.charge(string.length() * 3L);
     out.write('"');
     for (byte each : string.bytes()) {
       int c = each & 0xff;

@@ -41,6 +41,9 @@ public final class LibraryReader {
    * @throws RefusalException it is none, in Redis' words
    */
   public Library read(byte[] code) {
+    if (code.length > Script.MAX_BYTES) {
+      throw new RefusalException("ERR the library is longer than " + Script.MAX_BYTES + " bytes");
+    }
     return threads.run(() -> readHere(code));
   }
 

@@ -1,38 +1,31 @@
 package io.pika.node.script;
 
+import io.pika.node.lua.LuaBuffer;
 import io.pika.node.lua.LuaState;
 import io.pika.node.lua.LuaString;
 import io.pika.node.lua.LuaTable;
-import java.io.ByteArrayOutputStream;
 
 /** cmsgpack.pack: the smallest form that holds a number, whole numbers as such. */
 final class PackWriter {
   private static final int MAX_NESTING = 16;
 
   private final LuaState state;
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private int charged;
+  private final LuaBuffer out;
 
   PackWriter(LuaState state) {
     this.state = state;
+    this.out = new LuaBuffer(state);
   }
 
   LuaString packed() {
-    return state.string(out.toByteArray());
+    return out.string();
   }
 
   /** @param level tables below a certain one are nil, for tables may hold themselves */
   void write(Object value, int level) {
     state.tick();
-    if (out.size() - charged > 4096) {
-      state.charge((out.size() - charged) * 3L);
-      charged = out.size();
-    }
     switch (value) {
-      case LuaString string -> {
-        state.charge(string.length() * 3L);
-        writeBytes(string.bytes());
-      }
+      case LuaString string -> writeBytes(string.bytes());
       case Boolean truth -> out.write(truth ? 0xc3 : 0xc2);
       case Double number -> writeNumber(number);
       case LuaTable table when level < MAX_NESTING -> writeTable(table, level + 1);
@@ -58,7 +51,7 @@ final class PackWriter {
     } else {
       head(0xdb, length, 4);
     }
-    out.writeBytes(bytes);
+    out.write(bytes);
   }
 
   private void writeNumber(double number) {

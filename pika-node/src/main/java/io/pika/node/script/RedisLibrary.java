@@ -73,11 +73,10 @@ final class RedisLibrary {
     if (args.size() == 0) {
       return failed(state, "ERR Please specify at least one argument for this redis lib call", raises, false);
     }
-    byte[][] words = words(args);
+    byte[][] words = words(state, args);
     if (words == null) {
       return failed(state, "ERR Lua redis lib command arguments must be strings or integers", raises, false);
     }
-    state.tick();
     Reply reply;
     try {
       reply = host.run(Request.of(words));
@@ -91,8 +90,9 @@ final class RedisLibrary {
     return new Object[]{value};
   }
 
-  private static byte @org.jspecify.annotations.Nullable [][] words(LuaArgs args) {
+  private static byte @org.jspecify.annotations.Nullable [][] words(LuaState state, LuaArgs args) {
     byte[][] words = new byte[args.size()][];
+    long bytes = 0;
     for (int i = 0; i < words.length; i++) {
       switch (args.get(i + 1)) {
         case LuaString string -> words[i] = string.bytes();
@@ -102,7 +102,11 @@ final class RedisLibrary {
           return null;
         }
       }
+      bytes += words[i].length;
     }
+    // A request has a copy of each word, though all may be the same string.
+    state.charge(bytes);
+    state.ticks(bytes);
     return words;
   }
 
@@ -221,7 +225,7 @@ final class RedisLibrary {
     if (args.size() == 0) {
       throw refuse(state, "Please specify at least one argument for this redis.acl_check_cmd() call");
     }
-    byte[][] words = words(args);
+    byte[][] words = words(state, args);
     if (words == null) {
       throw refuse(state, "redis.acl_check_cmd() command arguments must be strings or integers");
     }

@@ -1,5 +1,6 @@
 package io.pika.node.script;
 
+import io.pika.core.model.AttachmentKind;
 import io.pika.node.lua.Builtin;
 import io.pika.node.lua.LuaArgs;
 import io.pika.node.lua.LuaFunction;
@@ -16,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 /** redis.register_function while a library is read: collects its functions (function_lua.c). */
 final class Registration {
   private static final String UNKNOWN_FLAG = "unknown flag given";
+  /** What is kept of a function beside its words, about. */
+  private static final int FUNCTION_BYTES = 100;
+
   private final Map<String, Registered> functions = new LinkedHashMap<>();
+  private long bytes;
 
   /** A function with what runs it. */
   record Registered(Library.Function function, LuaFunction callback) {}
@@ -46,6 +51,12 @@ final class Registration {
     }
     if (!LibraryHeader.isName(named.name)) {
       throw RedisLibrary.refuse(state, LibraryHeader.badName().substring("ERR ".length()));
+    }
+    // These outlive the run, and its limit of memory.
+    bytes += FUNCTION_BYTES + named.name.length()
+        + (named.description == null ? 0 : named.description.length());
+    if (bytes > AttachmentKind.LIBRARY.maxBytes()) {
+      throw RedisLibrary.refuse(state, "too many functions, or too long names and descriptions");
     }
     Registered registered = new Registered(
         new Library.Function(named.name, named.description, Set.copyOf(named.flags)), named.callback);

@@ -17,7 +17,7 @@ import java.util.Set;
 public record Script(String sha, byte[] source, LuaChunk chunk, boolean hasShebang, Set<ScriptFlag> flags) {
   static final String CHUNK = "user_script";
   /** Longer ones are refused: they are parsed at once, and kept. */
-  private static final int MAX_BYTES = 1 << 20;
+  static final int MAX_BYTES = 1 << 20;
 
   /** @throws RefusalException it is no script */
   public static Script compile(byte[] source, String sha) {

@@ -2,12 +2,12 @@ package io.pika.node.script;
 
 import io.pika.node.lua.BaseLibrary;
 import io.pika.node.lua.LuaArgs;
+import io.pika.node.lua.LuaBuffer;
 import io.pika.node.lua.LuaError;
 import io.pika.node.lua.LuaNumbers;
 import io.pika.node.lua.LuaState;
 import io.pika.node.lua.LuaString;
 import io.pika.node.lua.LuaTable;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -31,18 +31,16 @@ final class StructLibrary {
   private static Object[] pack(LuaState state, LuaArgs given) {
     StructFormat format = new StructFormat(state, given);
     LuaArgs args = given.withNil();
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    LuaBuffer out = new LuaBuffer(state);
     int index = 2;
     while (format.next()) {
-      state.charge(MAX_ITEM);
-      out.writeBytes(new byte[(int) format.padding(out.size())]);
+      out.write(new byte[(int) format.padding(out.size())]);
       switch (format.option) {
         case 'x' -> out.write(0);
-        case 'f' -> out.writeBytes(ordered(format, Float.floatToRawIntBits((float) args.number(index++)), 4));
-        case 'd' -> out.writeBytes(ordered(format, Double.doubleToRawLongBits(args.number(index++)), 8));
+        case 'f' -> out.write(ordered(format, Float.floatToRawIntBits((float) args.number(index++)), 4));
+        case 'd' -> out.write(ordered(format, Double.doubleToRawLongBits(args.number(index++)), 8));
         case 'c', 's' -> {
           byte[] text = args.string(index++).bytes();
-          state.charge(text.length * 3L);
           int size = (int) (format.size == 0 ? text.length : format.size);
           if (text.length < size) {
             throw args.error(index, "string too short");
@@ -54,18 +52,15 @@ final class StructLibrary {
         }
         default -> {
           if (format.isInteger()) {
-            out.writeBytes(ordered(format, LuaNumbers.toUnsigned(args.number(index++)), (int) format.size));
+            out.write(ordered(format, LuaNumbers.toUnsigned(args.number(index++)), (int) format.size));
           } else {
             format.control();
           }
         }
       }
     }
-    return new Object[]{state.string(out.toByteArray())};
+    return new Object[]{out.string()};
   }
-
-  /** Of a value with its padding, about. */
-  private static final int MAX_ITEM = 48;
 
   private static byte[] ordered(StructFormat format, long value, int size) {
     byte[] bytes = new byte[size];

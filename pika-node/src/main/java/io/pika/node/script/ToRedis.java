@@ -30,12 +30,9 @@ final class ToRedis {
 
   private Reply reply(Object value, int depth) {
     state.tick();
-    state.charge(ITEM_BYTES);
+    state.reserve(ITEM_BYTES);
     return switch (value) {
-      case LuaString string -> {
-        state.charge(string.length());
-        yield Reply.bulk(string.bytes());
-      }
+      case LuaString string -> Reply.bulk(counted(string));
       case Boolean truth -> resp == 3 ? Reply.bool(truth) : truth ? Reply.ONE : Reply.NIL;
       case Double number -> Reply.of(toLong(number));
       case LuaTable table -> depth == MAX_DEPTH
@@ -43,6 +40,12 @@ final class ToRedis {
           : reply(table, depth + 1);
       default -> Reply.NIL;
     };
+  }
+
+  /** Each time that it is in the reply. */
+  private byte[] counted(LuaString string) {
+    state.reserve(string.length());
+    return string.bytes();
   }
 
   private static long toLong(double number) {
@@ -63,10 +66,10 @@ final class ToRedis {
 
   private @Nullable Reply special(LuaTable table, int depth) {
     if (table.get("err") instanceof LuaString error) {
-      return Reply.error(oneLine(error.bytes()));
+      return Reply.error(oneLine(counted(error)));
     }
     if (table.get("ok") instanceof LuaString status) {
-      return Reply.simple(new String(oneLine(status.bytes()), StandardCharsets.UTF_8));
+      return Reply.simple(new String(oneLine(counted(status)), StandardCharsets.UTF_8));
     }
     if (table.get("double") instanceof Double number) {
       return Reply.doubleNumber(number);
@@ -87,12 +90,12 @@ final class ToRedis {
       return new Reply.Set(members);
     }
     if (table.get("big_number") instanceof LuaString number) {
-      return Reply.bigNumber(new String(oneLine(number.bytes()), StandardCharsets.UTF_8));
+      return Reply.bigNumber(new String(oneLine(counted(number)), StandardCharsets.UTF_8));
     }
     if (table.get("verbatim_string") instanceof LuaTable verbatim
         && verbatim.get("format") instanceof LuaString format && format.length() == 3
         && verbatim.get("string") instanceof LuaString string) {
-      return Reply.verbatim(format.toString(), new String(string.bytes(), StandardCharsets.UTF_8));
+      return Reply.verbatim(format.toString(), new String(counted(string), StandardCharsets.UTF_8));
     }
     return null;
   }

@@ -114,8 +114,16 @@ final class FunctionCommands {
       throw new RefusalException(
           "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
     }
+    List<byte[]> codes = LibraryDump.read(payload, MAX_BYTES);
+    // The manager would refuse them too, but read they take thirty times as much.
+    if (codes.size() > AttachmentKind.LIBRARY.maxCount()
+        || codes.stream().mapToLong(code -> code.length).sum() > AttachmentKind.LIBRARY.maxBytesInAll()) {
+      throw new RefusalException(
+          "ERR a table may have " + AttachmentKind.LIBRARY.maxCount() + " libraries of "
+              + AttachmentKind.LIBRARY.maxBytesInAll() + " bytes in all");
+    }
     LibrarySet restored = LibrarySet.EMPTY;
-    for (byte[] code : LibraryDump.read(payload, MAX_BYTES)) {
+    for (byte[] code : codes) {
       restored = restored.with(reader.read(code), Existing.REFUSED);
     }
     LibrarySet added = restored;

@@ -2,6 +2,7 @@ package io.pika.node.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
@@ -12,6 +13,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nothing gets around the limits of time, memory and depth, and no text makes the parser fail. */
 @Timeout(120)
@@ -25,6 +28,8 @@ class ScriptLimitsTest {
 
   private final ScriptRunner runner = new ScriptRunner(
       new ScriptRunner.Bounds(() -> LIMIT_MS, () -> 16L << 20), System::nanoTime);
+  private final ScriptRunner unhurried = new ScriptRunner(
+      new ScriptRunner.Bounds(() -> 100_000, () -> 16L << 20), () -> 0);
 
   @Test
   void greedyScriptsAreAnsweredOrStoppedInTime() throws Exception {
@@ -32,17 +37,62 @@ class ScriptLimitsTest {
       assertThat(in).isNotNull();
       for (String script : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
         long start = System.nanoTime();
-        assertThat(run(script)).as(script).isNotNull();
+        assertThat(run(runner, script)).as(script).isNotNull();
         assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).as(script)
             .isLessThan(LIMIT_MS + LATE_MS);
       }
     }
   }
 
-  private Reply run(String script) {
+  /** Each wants twice the heap or more, in a way that no value of the script shows. */
+  @ParameterizedTest
+  @ValueSource(strings = {"return #table.concat(t)", "return #cjson.encode(t)", "return #cmsgpack.pack(t)",
+      "return #string.format(('%s'):rep(#t), unpack(t))", "return #struct.pack(('s'):rep(#t), unpack(t))",
+      "return t", "for i = 1, #t do t[i] = {err = s} end return t", "redis.call(unpack(t))",
+      "redis.acl_check_cmd(unpack(t))", "return #cjson.decode('[' .. ('[1],'):rep(1e6) .. '1]')",
+      "return #cmsgpack.unpack('\\221\\0\\80\\0\\0' .. ('\\144'):rep(80 * 65536))",
+      "s = 'return function() ' .. ('a=a '):rep(5e4) .. ' end' for i = 1, #t do t[i] = loadstring(s)() end"})
+  void whatFunctionsOfJavaHoldCountsAsMemory(String script) {
+    Reply reply = run(unhurried, "local s, t = ('x'):rep(1e6), {} for i = 1, 2000 do t[i] = s end " + script);
+
+    assertThat(reply).isInstanceOfSatisfying(Reply.Err.class,
+        error -> assertThat(error.text()).contains("lua-memory-limit"));
+  }
+
+  @Test
+  void whatTheyHeldDoesNotCountWhenTheyHaveReturnedOrFailed() {
+    assertThat(run(unhurried, """
+        local s = ('x'):rep(1e6)
+        for i = 1, 40 do cjson.decode(cjson.encode({{s}})) pcall(table.concat, {s, s, {}}) end
+        return 1""")).isEqualTo(Reply.ONE);
+  }
+
+  @Test
+  void aLibraryIsBoundedInItsTextAndInWhatItRegisters() {
+    String head = "#!lua name=large\n";
+    String described = head + "local s = 'x' for i = 1, 18 do s = s .. s end for i = 1, 5 do"
+        + " redis.register_function{function_name = 'f' .. i, callback = function() end, description = s} end";
+
+    assertThatThrownBy(() -> unhurried.libraries().read(bytes(head + "a=a ".repeat(1 << 18))))
+        .hasMessageContaining("the library is longer than");
+    assertThatThrownBy(() -> unhurried.libraries().read(bytes(described)))
+        .hasMessageContaining("too long names and descriptions");
+  }
+
+  /** It took minutes. */
+  @Test
+  void manyConstantsAreFoldedInLinearTime() {
+    assertThat(run(unhurried, "return #{" + "0,".repeat(250_000) + "-1,".repeat(170_000) + "}")).isNotNull();
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  private static Reply run(ScriptRunner runner, String script) {
     try {
       return runner.run(new ScriptRunner.Call(
-          new Program.Evaluation(Script.compile(script.getBytes(StandardCharsets.ISO_8859_1), "sha")), 0,
+          new Program.Evaluation(Script.compile(bytes(script), "sha")), 0,
           List.of(),
           List.of(), List.of()), new NoCommands());
     } catch (RefusalException stopped) {
@@ -63,7 +113,7 @@ class ScriptLimitsTest {
       String script = text.toString();
       assertThatCode(() -> {
         try {
-          Script.compile(script.getBytes(StandardCharsets.ISO_8859_1), "sha");
+          Script.compile(bytes(script), "sha");
         } catch (RefusalException refused) {
           assertThat(refused.reply().text()).as(script).startsWith("ERR ");
         }

@@ -88,4 +88,20 @@ class DamagedPayloadTest {
           .isInstanceOf(DamagedException.class);
     }
   }
+
+  @Test
+  void anEntryWithMoreFieldsThanAnyRequestIsRefusedBeforeTheyAreRead() {
+    RdbWriter out = new RdbWriter(MAX);
+    out.putType(RdbType.STREAM_LISTPACKS_2);
+    out.putLength(1);
+    ListpackWriter node = new ListpackWriter(100);
+    for (int head : new int[]{1, 0, 60_000_000}) {
+      node.add(head);
+    }
+    out.putString(new byte[16]);
+    out.putString(node.finish());
+
+    assertThatThrownBy(() -> Model.read(Payload.of(out), MAX)).isInstanceOf(DamagedException.class)
+        .hasMessageContaining("fields in a stream's entry");
+  }
 }

@@ -62,3 +62,5 @@ string.char(unpack({},1,7000))
 return table.maxn(setmetatable({},{}))
 local a={} for i=1,1e9 do a=setmetatable({},{__index=a}) end return a.x
 local a={} for i=1,3e5 do a=setmetatable({},{__index=a}) end return a.x
+return (('a'):rep(1e6):gsub('', ('%0'):rep(1e6)))
+return ('a'):rep(1e6):find('[' .. ('b'):rep(4e6) .. ']')

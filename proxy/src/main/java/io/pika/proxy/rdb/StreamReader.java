@@ -14,6 +14,9 @@ import java.util.List;
 
 /** Reads what {@link StreamWriter} writes, and the form before it, and hands it on as it comes. */
 public final class StreamReader {
+  /** More than XADD takes. An entry is counted when it is whole, and a megabyte that is compressed holds fifty million empty fields. */
+  private static final int MAX_FIELDS = 1 << 19;
+
   private static final int ID_BYTES = 16;
 
   private final RdbReader in;
@@ -70,9 +73,17 @@ public final class StreamReader {
     }
   }
 
-  private List<byte[]> takeFields(Listpack items) {
+  private static long takeFieldCount(Listpack items) {
+    long count = items.nextLong();
+    if (count > MAX_FIELDS) {
+      throw new DamagedException("more than " + MAX_FIELDS + " fields in a stream's entry");
+    }
+    return count;
+  }
+
+  private static List<byte[]> takeFields(Listpack items) {
     List<byte[]> fields = new ArrayList<>();
-    for (long left = items.nextLong(); left > 0; left--) {
+    for (long left = takeFieldCount(items); left > 0; left--) {
       fields.add(items.next());
     }
     return fields;
@@ -80,7 +91,7 @@ public final class StreamReader {
 
   private static Entry takeEntry(Id base, List<byte[]> nodeFields, boolean sameFields, Listpack items) {
     Id id = new Id(base.ms() + items.nextLong(), base.sequence() + items.nextLong());
-    long count = sameFields ? nodeFields.size() : items.nextLong();
+    long count = sameFields ? nodeFields.size() : takeFieldCount(items);
     List<byte[]> fieldsAndValues = new ArrayList<>();
     for (long i = 0; i < count; i++) {
       fieldsAndValues.add(sameFields ? nodeFields.get((int) i) : items.next());
