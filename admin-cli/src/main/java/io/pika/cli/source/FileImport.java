@@ -86,7 +86,7 @@ public final class FileImport {
   private void readLog(InputStream in, Part part, Place.InLog from) throws IOException {
     CommandTaker taker = run.commands();
     LogReader reader = new LogReader(in, from.offset());
-    LogSource source = new LogSource(options.choice(), taker, run.samples(), from);
+    LogSource source = new LogSource(options.choice(), taker, run.samples(), run.tally(), from);
     for (Request request = reader.next(); request != null; request = reader.next()) {
       source.take(request, reader.offset());
       run.meter().bytes(reader.offset());

@@ -15,5 +15,7 @@ public record ImportResult(Tally tally, int compared, List<Tally.Failure> differ
     different = List.copyOf(different);
   }
 
-  public boolean isGood() { return different.isEmpty() && tally.failedKeys() == 0; }
+  public boolean isGood() {
+    return different.isEmpty() && tally.failedKeys() == 0 && tally.refusedCommands().isEmpty();
+  }
 }

@@ -4,12 +4,15 @@ import io.pika.cli.transfer.Choice;
 import io.pika.cli.transfer.CommandTaker;
 import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.Samples;
+import io.pika.cli.transfer.Tally;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.Request;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,7 @@ final class LogSource {
   private final Choice choice;
   private final CommandTaker taker;
   private final Samples samples;
+  private final Tally tally;
   private long database;
   /** Of an open transaction; null: there is none. */
   private @Nullable List<Held> open;
@@ -28,10 +32,11 @@ final class LogSource {
   /** @param after offset behind it */
   private record Held(Request request, long after) {}
 
-  LogSource(Choice choice, CommandTaker taker, Samples samples, Place.InLog from) {
+  LogSource(Choice choice, CommandTaker taker, Samples samples, Tally tally, Place.InLog from) {
     this.choice = choice;
     this.taker = taker;
     this.samples = samples;
+    this.tally = tally;
     this.database = from.database();
     this.safe = from;
   }
@@ -80,7 +85,10 @@ final class LogSource {
           return;
         }
         case null, default -> {
-          if (choice.takesDatabase(database) || request.command() == Command.FLUSHALL) {
+          if (isBetweenDatabases(request)) {
+            tally.refused(request.text(0).toUpperCase(Locale.ROOT),
+                "it tells databases apart, and a table is one");
+          } else if (choice.takesDatabase(database) || request.command() == Command.FLUSHALL) {
             for (int key : KeyFinder.keyPositions(request)) {
               samples.forget(request.arg(key));
             }
@@ -91,5 +99,22 @@ final class LogSource {
     } finally {
       request.release();
     }
+  }
+
+  /** Whether it changes what is taken in a way that a table cannot follow. */
+  private boolean isBetweenDatabases(Request request) {
+    return switch (request.command()) {
+      case FLUSHDB -> choice.database().isEmpty();
+      case SWAPDB -> isChosen(request, 1) || isChosen(request, 2);
+      case MOVE -> isChosen(request, 2);
+      case COPY -> IntStream.range(3, request.size() - 1)
+          .anyMatch(at -> request.text(at).equalsIgnoreCase("db") && isChosen(request, at + 1))
+          && !choice.takesDatabase(database);
+      case null, default -> false;
+    };
+  }
+
+  private boolean isChosen(Request request, int argument) {
+    return choice.takesDatabase(Long.parseLong(request.text(argument)));
   }
 }

@@ -139,7 +139,7 @@ public final class ReplicaImport {
       this.in = spool.from(from.offset());
       this.reader = new LogReader(in, from.offset());
       this.taker = run.commands();
-      this.log = new LogSource(options.choice(), taker, run.samples(), from);
+      this.log = new LogSource(options.choice(), taker, run.samples(), run.tally(), from);
       this.sourceOffset = from.offset();
     }
 

@@ -3,6 +3,7 @@ package io.pika.cli.transfer;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
 import io.pika.cli.redis.RedisReply.Err;
+import io.pika.cli.redis.RedisReply.Int;
 import io.pika.cli.redis.RedisReply.Items;
 import io.pika.cli.redis.RedisTrouble;
 import io.pika.cli.transfer.Step.Role;
@@ -24,6 +25,8 @@ final class LogLane {
   private static final byte[] GET = ascii("GET");
 
   private final Tally tally;
+  /** A command by itself that is to be tried again, though its mark may have been set. */
+  private @Nullable Step putOff;
 
   LogLane(Tally tally) {
     this.tally = tally;
@@ -44,6 +47,10 @@ final class LogLane {
   }
 
   boolean isDone(RedisConnection open, Step step) throws IOException {
+    if (step.equals(putOff)) {
+      putOff = null;
+      return false;
+    }
     return Marks.isDone(open.call(GET, step.key().name()), step);
   }
 
@@ -58,6 +65,7 @@ final class LogLane {
     RedisReply marked = open.read();
     if (reply instanceof Err(String text)) {
       if (Lane.isPassing(text)) {
+        putOff = step;
         return new RedisTrouble("the table says: " + text);
       }
       tally.refused(name(step.commands().getFirst()), text);
@@ -94,10 +102,25 @@ final class LogLane {
       if (replies.get(i) instanceof Err(String text)) {
         tally.refused(name(step.commands().get(i)), text);
         refusals++;
+      } else if (replies.get(i) instanceof Int(long found) && found == 0
+          && prolongs(step.commands().get(i))) {
+        tally.refused(name(step.commands().get(i)), "the key had expired here before the source's prolonging"
+            + " came, and is missing: import again with --scan --skip-existing");
+        refusals++;
       }
     }
     tally.commands(step.commands().size() - refusals);
     return null;
+  }
+
+  /** Whether it says that a key is to be there now. A log has such a command only where the key was there. */
+  private static boolean prolongs(byte[][] command) {
+    return switch (name(command)) {
+      case "PERSIST" -> true;
+      case "PEXPIREAT" -> command.length == 3
+          && Long.parseLong(new String(command[2], StandardCharsets.US_ASCII)) > System.currentTimeMillis();
+      default -> false;
+    };
   }
 
   private static String name(byte[][] command) {

@@ -3,6 +3,7 @@ package io.pika.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pika.proxy.protocol.Request;
 import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.Pause;
 import io.pika.testkit.process.TestCluster;
@@ -11,6 +12,7 @@ import io.pika.testkit.wire.RespConnection;
 import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -158,11 +160,30 @@ class ImportIT {
         Path increment = increment(log);
         byte[] bytes = Files.readAllBytes(increment);
         Files.write(increment, Arrays.copyOf(bytes, bytes.length - 3));
-        Run cut = run(cluster, table, log.toString(), "--replace");
+        cluster.createTable(table + "-cut", 8, "");
+        Run cut = run(cluster, table + "-cut", log.toString());
         assertThat(cut.exitCode).as(cut.output).isZero();
         assertThat(cut.output).contains("ends in the middle of a command that begins at byte");
       }
     }
+  }
+
+  @Test
+  void whatATableCannotFollowOfALogIsNamedAndTheImportIsNotCalledGood(TestCluster cluster)
+      throws IOException {
+    cluster.createTable("log-lossy", 8, "");
+    StringBuilder log = new StringBuilder();
+    for (String command : List.of("SELECT 0", "SET session a PXAT 1000", "PEXPIREAT session 99000000000000",
+        "SET stays b", "SELECT 1", "SET other c", "MOVE other 0", "SWAPDB 1 0", "SWAPDB 1 2", "FLUSHDB")) {
+      log.append(Request.of(command.split(" ")).raw().toString(StandardCharsets.US_ASCII));
+    }
+
+    Run run = run(cluster, "log-lossy", Files.writeString(directory.resolve("lossy.aof"), log).toString());
+
+    assertThat(run.exitCode).as(run.output).isEqualTo(1);
+    assertThat(run.output).contains("1 times PEXPIREAT refused", "1 times MOVE refused",
+        "1 times SWAPDB refused");
+    assertThat(contents(cluster, "log-lossy")).hasSize(1);
   }
 
   @Test
