@@ -62,12 +62,14 @@ public final class BigKeySearch implements AutoCloseable {
         boolean _ = due.tryAcquire(AGAIN_MS, TimeUnit.MILLISECONDS);
         TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
         due.drainPermits();
-        round();
+        try {
+          round();
+        } catch (RuntimeException failure) {
+          LOG.error("Big keys cannot be looked for; it is tried again", failure);
+        }
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-    } catch (RuntimeException bug) {
-      LOG.error("Big keys from before are no longer looked for, until this node is restarted", bug);
     }
   }
 

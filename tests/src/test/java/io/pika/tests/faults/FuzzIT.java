@@ -344,6 +344,7 @@ class FuzzIT {
   void thousandsOfUnfinishedRequestsStopNobodyElse() throws Exception {
     byte[] unfinished = ("*6\r\n$4\r\nMSET\r\n" + ("$15000\r\n" + "x".repeat(15_000) + "\r\n").repeat(4))
         .getBytes(ISO_8859_1);
+    int logged = node.process().log().length();
     List<RespConnection> clients = new ArrayList<>();
     try {
       for (int i = 0; i < 3_500; i++) {
@@ -355,14 +356,15 @@ class FuzzIT {
       }
       TestCluster.await("some are refused", PATIENCE, () -> {
         assertServes();
-        return node.process().log().lines().filter(line -> line.contains("maxmemory-clients"))
+        return node.process().log().substring(logged).lines()
+            .filter(line -> line.contains("maxmemory-clients"))
             .count() > 1_000;
       });
     } finally {
       closeAll(clients);
     }
     assertStillWell();
-    assertThat(node.process().log()).doesNotContain("no memory", "OutOfDirectMemoryError");
+    assertThat(node.process().log().substring(logged)).doesNotContain("no memory", "OutOfDirectMemoryError");
   }
 
   private static void closeAll(List<RespConnection> clients) throws IOException {
