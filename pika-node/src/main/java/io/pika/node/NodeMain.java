@@ -73,6 +73,8 @@ public final class NodeMain implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
   private static final Switch ACCEPT_LOG_DAMAGE = new Switch("--accept-log-damage",
       "Go on although the log is damaged: it is cut at the damage, what follows is kept in side files. Loses data.");
+  private static final Switch ACCEPT_RESTORE = new Switch("--accept-restored-manager",
+      "Follow a manager that was restored from an old copy: tables and slots that it does not know here are deleted. Loses data.");
   private static final Duration MANAGER_DEADLINE = Duration.ofSeconds(3);
   /** Most that the event loops' last work may take; clients and peers are gone by then. */
   private static final long STOP_MS = 2_000;
@@ -82,18 +84,19 @@ public final class NodeMain implements AutoCloseable {
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
   public static void main(String[] arguments) throws InterruptedException {
-    switch (ProcessArguments.parse(arguments, NodeSettings.SPEC, NodeVersion.TEXT, ACCEPT_LOG_DAMAGE)) {
+    switch (ProcessArguments.parse(arguments, NodeSettings.SPEC, NodeVersion.TEXT, ACCEPT_LOG_DAMAGE,
+        ACCEPT_RESTORE)) {
       case ProcessArguments.Outcome.Say(String text, int exitCode) -> {
         (exitCode == ExitCode.OK ? System.out : System.err).println(text);
         System.exit(exitCode);
       }
       case ProcessArguments.Outcome.Run(Settings settings, List<Switch> switches) ->
-        System.exit(run(settings, switches.contains(ACCEPT_LOG_DAMAGE)));
+        System.exit(run(settings, switches));
     }
   }
 
   /** Serves until the process is told to stop. */
-  private static int run(Settings settings, boolean acceptLogDamage) throws InterruptedException {
+  private static int run(Settings settings, List<Switch> switches) throws InterruptedException {
     EarlyClasses.loadLibrary();
     Logging.configure(settings);
     CountDownLatch stop = new CountDownLatch(1);
@@ -115,7 +118,7 @@ public final class NodeMain implements AutoCloseable {
       }
     }));
     try (NodeMain node = new NodeMain()) {
-      node.start(settings, acceptLogDamage, code -> {
+      node.start(settings, switches, code -> {
         exitCode.set(code);
         stop.countDown();
       });
@@ -147,7 +150,7 @@ public final class NodeMain implements AutoCloseable {
   }
 
   /** @param end told with the exit code when the process has to end */
-  private void start(Settings settings, boolean acceptLogDamage, IntConsumer end)
+  private void start(Settings settings, List<Switch> switches, IntConsumer end)
       throws StartException, IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     long startedAtMs = clock.millis();
@@ -160,7 +163,7 @@ public final class NodeMain implements AutoCloseable {
     check(memory);
     SecureRandom random = new SecureRandom();
     Path directory = settings.get(NodeSettings.DIR);
-    Store store = open(directory, settings, memory, acceptLogDamage, clock);
+    Store store = open(directory, settings, memory, switches.contains(ACCEPT_LOG_DAMAGE), clock);
     // Before the manager is waited for, who is being connected to meanwhile.
     PeerTransport transport = transport(settings, certificates, end);
     TopologyCache cache = closing(TopologyCache.open(directory.resolve("topology")));
@@ -176,7 +179,7 @@ public final class NodeMain implements AutoCloseable {
         startedAtMs, System::nanoTime));
     control.ending(how -> end.accept(endedBy(how)));
     NodeAdmin admin = closing(listenForAdmin(listeners, secrets));
-    join(control);
+    join(control, switches.contains(ACCEPT_RESTORE));
 
     int self = store.identity().nodeId();
     TopologyLeadership leadership = new TopologyLeadership(topology, lease, promises, self);
@@ -307,9 +310,10 @@ public final class NodeMain implements AutoCloseable {
     }
   }
 
-  private static void join(ControlPlane control) throws StartException, IOException, InterruptedException {
+  private static void join(ControlPlane control, boolean acceptRestore)
+      throws StartException, IOException, InterruptedException {
     try {
-      control.start();
+      control.start(acceptRestore);
     } catch (ManagerRefusal refused) {
       throw new StartException(ExitCode.REFUSED, refused);
     }

@@ -8,9 +8,11 @@ import java.util.List;
  * One step of the topology.
  *
  * @param version the topology's version after this step
+ * @param era tells this version from one of the same number that a restored manager has made; 0: not known
  * @param snapshot what is not named here is forgotten
  */
-public record TopologyChange(long version, boolean snapshot, List<NodeInfo> nodes, List<Table> tables,
+public record TopologyChange(long version, long era, boolean snapshot, List<NodeInfo> nodes,
+    List<Table> tables,
     List<Integer> removedNodes, List<Integer> removedTables, List<AttachmentsChange> attachments) {
   public TopologyChange {
     nodes = List.copyOf(nodes);
@@ -23,6 +25,6 @@ public record TopologyChange(long version, boolean snapshot, List<NodeInfo> node
   /** A step that leaves attachments as they are; in a snapshot, there are none. */
   public TopologyChange(long version, boolean snapshot, List<NodeInfo> nodes, List<Table> tables,
       List<Integer> removedNodes, List<Integer> removedTables) {
-    this(version, snapshot, nodes, tables, removedNodes, removedTables, List.of());
+    this(version, 0, snapshot, nodes, tables, removedNodes, removedTables, List.of());
   }
 }

@@ -24,7 +24,7 @@ public final class TopologyCodec {
 
   public static TopologyUpdate encode(TopologyChange change) {
     TopologyUpdate.Builder update = TopologyUpdate.newBuilder().setVersion(change.version())
-        .setSnapshot(change.snapshot()).setComplete(true)
+        .setEra(change.era()).setSnapshot(change.snapshot()).setComplete(true)
         .addAllRemovedNodes(change.removedNodes()).addAllRemovedTables(change.removedTables());
     change.nodes().forEach(node -> update.addNodes(encode(node)));
     change.tables().forEach(table -> update.addTables(encode(table)));
@@ -33,7 +33,7 @@ public final class TopologyCodec {
   }
 
   public static TopologyChange decode(TopologyUpdate update) {
-    return new TopologyChange(update.getVersion(), update.getSnapshot(),
+    return new TopologyChange(update.getVersion(), update.getEra(), update.getSnapshot(),
         update.getNodesList().stream().map(TopologyCodec::decode).toList(),
         update.getTablesList().stream().map(TopologyCodec::decode).toList(), update.getRemovedNodesList(),
         update.getRemovedTablesList(),

@@ -63,6 +63,8 @@ public final class Controller {
   private volatile Failover.Outcome failover = Failover.Outcome.NOTHING;
   /** Topology version that the last look at all tables was made by; used by the loop only. */
   private long failoverVersion = -1;
+  /** This term has written itself into the eras; used by the loop only. */
+  private boolean hasEra;
   private volatile boolean stopped;
 
   /** @param done completed with the decision when it is durable, or with a MetadataException */
@@ -306,11 +308,13 @@ public final class Controller {
 
   /** Durable first, known then. */
   private boolean write(Draft draft) throws StateStore.Deposed {
-    List<Change> changes = draft.changes();
-    if (changes.isEmpty()) {
+    if (draft.isEmpty()) {
       return false;
     }
+    boolean begins = !hasEra && draft.beginEra(nowMs.getAsLong());
+    List<Change> changes = draft.changes();
     store.commit(changes);
+    hasEra |= begins;
     changes.forEach(state::evolve);
     for (Change change : changes) {
       switch (change) {

@@ -41,6 +41,7 @@ public final class TopologyFeed {
   private final ArrayDeque<Kept> ring = new ArrayDeque<>();
   private long ringBytes;
   private long version;
+  private long era;
   private boolean closed;
 
   /** @param before the version that this change follows */
@@ -67,6 +68,7 @@ public final class TopologyFeed {
     state.nodes().forEach(node -> nodes.put(node.id(), node.info()));
     attachments.putAll(state.attachments());
     version = state.counters().topologyVersion();
+    era = state.cluster().eras().of(version);
   }
 
   public long version() {
@@ -91,7 +93,8 @@ public final class TopologyFeed {
       if (update.getVersion() == version) {
         return;
       }
-      Kept kept = new Kept(version, update.build());
+      era = state.cluster().eras().of(update.getVersion());
+      Kept kept = new Kept(version, update.setEra(era).build());
       version = update.getVersion();
       ring.addLast(kept);
       ringBytes += kept.update().getSerializedSize();
@@ -199,8 +202,10 @@ public final class TopologyFeed {
   }
 
   private Next.Snapshot snapshot() {
-    return new Next.Snapshot(new Chunks(version, List.copyOf(nodes.values()), List.copyOf(tables.values()),
-        new TreeMap<>(attachments)), version);
+    return new Next.Snapshot(
+        new Chunks(version, era, List.copyOf(nodes.values()), List.copyOf(tables.values()),
+            new TreeMap<>(attachments)),
+        version);
   }
 
   private long version(int table, String kind) {
@@ -221,6 +226,7 @@ public final class TopologyFeed {
   /** Nodes first, then each table with what is attached to it; the last chunk is complete, also when there is nothing. */
   private static final class Chunks implements Iterator<TopologyUpdate> {
     private final long version;
+    private final long era;
     private final List<NodeInfo> nodes;
     private final List<TableRecord> tables;
     private final NavigableMap<AttachmentKey, Attachment> attachments;
@@ -229,10 +235,11 @@ public final class TopologyFeed {
     private boolean begun;
     private boolean ended;
 
-    Chunks(long version, List<NodeInfo> nodes, List<TableRecord> tables,
+    Chunks(long version, long era, List<NodeInfo> nodes, List<TableRecord> tables,
         NavigableMap<AttachmentKey, Attachment> attachments) {
       this.attachments = attachments;
       this.version = version;
+      this.era = era;
       this.nodes = nodes;
       this.tables = tables;
     }
@@ -244,7 +251,8 @@ public final class TopologyFeed {
 
     @Override
     public TopologyUpdate next() {
-      TopologyUpdate.Builder update = TopologyUpdate.newBuilder().setVersion(version).setSnapshot(true);
+      TopologyUpdate.Builder update = TopologyUpdate.newBuilder().setVersion(version).setEra(era)
+          .setSnapshot(true);
       if (!begun) {
         nodes.forEach(node -> update.addNodes(TopologyCodec.encode(node)));
         begun = true;

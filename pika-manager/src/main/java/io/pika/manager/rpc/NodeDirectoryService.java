@@ -18,6 +18,7 @@ import io.pika.core.rpc.NodeWord;
 import io.pika.core.rpc.Order;
 import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
+import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.TopologyUpdate;
 import io.pika.core.rpc.WatchTopologyRequest;
 import io.pika.manager.control.NodeReports;
@@ -33,23 +34,30 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The calls of nodes. FAILED_PRECONDITION means that the node is not one of this cluster and will not become one by
  * trying again; UNAVAILABLE and ABORTED may pass.
  */
 final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeDirectoryService.class);
   private static final long REGISTER_TIMEOUT_MS = 5000;
   private static final Duration ANNOUNCED_WITHIN = Duration.ofSeconds(1);
 
   private final Supplier<@Nullable Term> terms;
   private final Supplier<String> rival;
   private final Beat beat;
+  /** Nodes of which the log says already that they know more. */
+  private final Set<Integer> toldOf = ConcurrentHashMap.newKeySet();
 
   /** @param silence how long a node may act without having heard from the manager */
   record Beat(Duration heartbeat, NodeReports.Silence silence) {
@@ -72,6 +80,13 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   public void register(RegisterRequest request, StreamObserver<RegisterReply> out) {
     answer(out, () -> {
       Term term = term();
+      int firstLostTable = 0;
+      if (!request.getAcceptRestore()) {
+        refuseWhoKnowsMore(term, request.getClusterId(), request.getNodeId(), request.getSeen());
+      } else if (isLost(term, request.getSeen())) {
+        firstLostTable = term.state().cluster().eras().firstLostTable(request.getSeen().getEra(),
+            term.state().counters());
+      }
       refuseASecondOne(term, request);
       NodeReports.Process process = process(term, request);
       NodeInfo info = new NodeInfo(request.getNodeId(), request.getHost(), request.getClientPort(),
@@ -88,6 +103,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       return RegisterReply.newBuilder().setClusterId(term.state().cluster().clusterId()).setNodeId(id)
           .setHeartbeatMs((int) beat.heartbeat().toMillis())
           .setLeaseMs(process == NodeReports.Process.NEW ? beat.leaseMs() : 0).setBackedMs(beat.backedMs())
+          .setFirstLostTable(firstLostTable)
           .setTopologyVersion(node == null ? term.feed().version() : node.registeredVersion()).build();
     });
   }
@@ -127,6 +143,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
 
   private HeartbeatReply answer(HeartbeatRequest request) {
     Term term = term();
+    refuseWhoKnowsMore(term, request.getClusterId(), request.getNodeId(), request.getSeen());
     check(term, request.getClusterId(), request.getNodeId(), request.getStoreId());
     if (request.getStartedAtMs() != 0 && !isRegistered(term, request.getNodeId(), request.getStartedAtMs())) {
       throw Status.FAILED_PRECONDITION.withDescription("another process has registered as node "
@@ -142,6 +159,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   public void watchTopology(WatchTopologyRequest request, StreamObserver<TopologyUpdate> out) {
     try {
       Term term = term();
+      refuseWhoKnowsMore(term, request.getClusterId(), request.getNodeId(), request.getSeen());
       check(term, request.getClusterId(), request.getNodeId(), "");
       TopologyWatcher watcher = new TopologyWatcher((ServerCallStreamObserver<TopologyUpdate>) out,
           term.feed(),
@@ -156,6 +174,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   public StreamObserver<NodeWord> attend(StreamObserver<Order> out) {
     return new NodeLine(greeting -> {
       Term term = term();
+      refuseWhoKnowsMore(term, greeting.getClusterId(), greeting.getNodeId(), greeting.getSeen());
       check(term, greeting.getClusterId(), greeting.getNodeId(), greeting.getStoreId());
       if (!isRegistered(term, greeting.getNodeId(), greeting.getStartedAtMs())) {
         throw Status.ABORTED.withDescription("node " + greeting.getNodeId()
@@ -230,6 +249,23 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   private static boolean isRegistered(Term term, int id, long startedAtMs) {
     NodeRecord node = term.state().node(id);
     return node != null && node.startedAtMs() == startedAtMs;
+  }
+
+  private static boolean isLost(Term term, Seen seen) {
+    return term.state().cluster().eras().haveLost(seen.getEra(), seen.getVersion(), term.state().counters());
+  }
+
+  /** To such a node it is as if no manager could be reached: it goes on with what it has, and deletes nothing. */
+  private void refuseWhoKnowsMore(Term term, String clusterId, int node, Seen seen) {
+    if (clusterId.equals(term.state().cluster().clusterId()) && isLost(term, seen)) {
+      String words = "node " + node + " knows a topology (version " + seen.getVersion()
+          + ") that this manager has not: if that was restored from an old copy, restore a newer one, or copy"
+          + " the data out and start the node with --accept-restored-manager; see docs/manager.md";
+      if (toldOf.add(node)) {
+        LOG.error("{}", words);
+      }
+      throw Status.ABORTED.withDescription(words).asRuntimeException();
+    }
   }
 
   private static void check(Term term, String clusterId, int nodeId, String storeId) {

@@ -6,6 +6,14 @@ package io.pika.manager.state;
  * @param clusterId random, carried by every directory of data; empty until the cluster is founded
  * @param defaultTableMade the table {@code default} was made once; it is not made again after it was dropped
  */
-public record ClusterRecord(String clusterId, long createdAtMs, boolean defaultTableMade) {
-  public static final ClusterRecord NONE = new ClusterRecord("", 0, false);
+public record ClusterRecord(String clusterId, long createdAtMs, boolean defaultTableMade, Eras eras) {
+  public static final ClusterRecord NONE = new ClusterRecord("", 0, false, Eras.NONE);
+
+  ClusterRecord withDefaultTable() {
+    return new ClusterRecord(clusterId, createdAtMs, true, eras);
+  }
+
+  public ClusterRecord with(Eras more) {
+    return new ClusterRecord(clusterId, createdAtMs, defaultTableMade, more);
+  }
 }

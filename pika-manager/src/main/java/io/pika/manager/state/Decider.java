@@ -130,9 +130,8 @@ public final class Decider {
     if (state.cluster().defaultTableMade()) {
       return new Decision.Accepted(List.of(), 0);
     }
-    ClusterRecord made = new ClusterRecord(state.cluster().clusterId(), state.cluster().createdAtMs(), true);
     List<Change> changes = new ArrayList<>();
-    changes.add(new Change.ClusterPut(made));
+    changes.add(new Change.ClusterPut(state.cluster().withDefaultTable()));
     if (state.table(0) == null && state.table(Names.DEFAULT_TABLE) == null) {
       changes.addAll(accept(state, 0,
           new Request.CreateTable(Names.DEFAULT_TABLE, DEFAULT_TABLE_SLOTS, "", CrossSlot.REFUSE,
@@ -253,7 +252,7 @@ public final class Decider {
       return new Decision.Accepted(List.of(), 0);
     }
     return new Decision.Accepted(
-        List.of(new Change.ClusterPut(new ClusterRecord(found.clusterId(), nowMs, false))), 0);
+        List.of(new Change.ClusterPut(new ClusterRecord(found.clusterId(), nowMs, false, Eras.NONE))), 0);
   }
 
   private static Decision createToken(StateView state, Request.CreateToken create, long nowMs) {

@@ -50,6 +50,17 @@ public final class Draft implements StateView {
     more.forEach(this::add);
   }
 
+  /** Adds an era, if there is something in this draft that needs one; says whether. */
+  public boolean beginEra(long nowMs) {
+    Counters before = base.counters();
+    boolean needed = counters.topologyVersion() != before.topologyVersion()
+        || counters.nextTable() != before.nextTable();
+    if (needed) {
+      add(new Change.ClusterPut(cluster.with(cluster.eras().begun(nowMs, before))));
+    }
+    return needed;
+  }
+
   private void add(Change change) {
     switch (change) {
       case Change.TablePut put -> {

@@ -16,6 +16,7 @@ import io.pika.manager.state.AuditRecord;
 import io.pika.manager.state.ClusterRecord;
 import io.pika.manager.state.Counters;
 import io.pika.manager.state.Earlier;
+import io.pika.manager.state.Eras;
 import io.pika.manager.state.JobKind;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.JobRecord.Origin;
@@ -59,13 +60,20 @@ final class Records {
   private Records() {}
 
   static Bytes write(ClusterRecord cluster) {
-    return bytes(JSON.createObjectNode().put("id", cluster.clusterId()).put("at", cluster.createdAtMs())
-        .put("default", cluster.defaultTableMade()));
+    ObjectNode json = JSON.createObjectNode().put("id", cluster.clusterId()).put("at", cluster.createdAtMs())
+        .put("default", cluster.defaultTableMade());
+    for (Eras.Era era : cluster.eras().all()) {
+      json.withArrayProperty("eras").addArray().add(era.id()).add(era.afterVersion()).add(era.firstTable());
+    }
+    return bytes(json);
   }
 
   static ClusterRecord cluster(Bytes value) {
     JsonNode json = read(value);
-    return new ClusterRecord(text(json, "id"), json.path("at").asLong(), json.path("default").asBoolean());
+    List<Eras.Era> eras = json.path("eras").valueStream()
+        .map(era -> new Eras.Era(era.get(0).asLong(), era.get(1).asLong(), era.get(2).asInt())).toList();
+    return new ClusterRecord(text(json, "id"), json.path("at").asLong(), json.path("default").asBoolean(),
+        new Eras(eras));
   }
 
   static Bytes write(Counters counters) {

@@ -224,7 +224,7 @@ final class AttachmentsSimTest {
         List<AttachmentsChange> attached = new ArrayList<>();
         snapshot.chunks().forEachRemaining(
             chunk -> attached.addAll(TopologyCodec.decode(chunk).attachments()));
-        topology.apply(new TopologyChange(snapshot.version(), true, List.of(), List.of(), List.of(),
+        topology.apply(new TopologyChange(snapshot.version(), 0, true, List.of(), List.of(), List.of(),
             List.of(), attached));
       }
       case TopologyFeed.Next.Nothing nothing -> {

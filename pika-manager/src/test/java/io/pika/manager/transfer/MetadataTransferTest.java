@@ -20,6 +20,7 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterRecord;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Counters;
+import io.pika.manager.state.Eras;
 import io.pika.manager.state.Replication;
 import io.pika.manager.state.TableRecord;
 import io.pika.manager.store.Layout;
@@ -57,7 +58,8 @@ class MetadataTransferTest {
     fresh = new Place(store(), "new");
     file = directory.resolve("metadata.jsonl");
     List<Change> changes = new ArrayList<>();
-    changes.add(new Change.ClusterPut(new ClusterRecord("cluster-1", 1, true)));
+    changes.add(new Change.ClusterPut(
+        new ClusterRecord("cluster-1", 1, true, new Eras(List.of(new Eras.Era(5, 0, 1))))));
     changes.add(new Change.AttachmentPut(new AttachmentKey(7, AttachmentKind.USER, "änn"),
         new Attachment("änn", 3, Bytes.of(new byte[]{0, -1, 10, 13}))));
     for (int id = 1; id <= TABLES; id++) {

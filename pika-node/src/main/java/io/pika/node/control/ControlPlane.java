@@ -1,5 +1,6 @@
 package io.pika.node.control;
 
+import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.SlotsAsked;
 import io.pika.core.topology.Topology;
 import java.io.IOException;
@@ -36,6 +37,7 @@ public final class ControlPlane implements AutoCloseable {
   private final Supplier<NodeReport> report;
   private final IdentityKeeper identity;
   private final Promises promises;
+  private final TableData data;
   private final Backing backing;
 
   /** @param nanoTime monotonic; {@code lease} counts on the same one */
@@ -49,6 +51,7 @@ public final class ControlPlane implements AutoCloseable {
     this.report = report;
     this.identity = identity;
     this.promises = promises;
+    this.data = data;
     this.backing = new Backing(lease, nanoTime);
     this.keeper = new TopologyKeeper(topology, cache);
     this.sweeper = new TableSweeper(topology, data);
@@ -66,24 +69,16 @@ public final class ControlPlane implements AutoCloseable {
   /**
    * Returns when the node knows a topology: at once with the one on disk, else as soon as a manager has sent one.
    *
+   * @param acceptRestore waits for a manager, and follows it although it has lost what this node knows: that is deleted
    * @throws ManagerRefusal the manager was reached and will never take this node in
-   * @throws IOException the topology on disk cannot be read
+   * @throws IOException what is lost cannot be deleted
    */
-  public void start() throws ManagerRefusal, IOException, InterruptedException {
-    boolean known = keeper.load();
-    while (!membership.isRegistered()) {
-      try {
-        membership.register();
-      } catch (ManagerUnreachable unreachable) {
-        if (known) {
-          LOG.warn("{}; starting with the topology on disk, version {}", unreachable.getMessage(),
-              topology.version());
-          break;
-        }
-        LOG.warn("{}; this node has no topology on disk and waits for the manager", unreachable.getMessage());
-        Thread.sleep(RETRY);
-      }
+  public void start(boolean acceptRestore) throws ManagerRefusal, IOException, InterruptedException {
+    int firstLostTable = register(acceptRestore);
+    if (firstLostTable > 0) {
+      giveUp(firstLostTable);
     }
+    boolean known = firstLostTable == 0 && keeper.load();
     CountDownLatch first = new CountDownLatch(1);
     topology.listen(change -> first.countDown());
     topology.listen(change -> membership.wake());
@@ -97,6 +92,35 @@ public final class ControlPlane implements AutoCloseable {
     if (!known) {
       first.await();
     }
+  }
+
+  /** See {@link Membership#register}; 0 also where the topology on disk has to do. */
+  private int register(boolean acceptRestore) throws ManagerRefusal, InterruptedException {
+    long onDisk = keeper.seen().getVersion();
+    while (true) {
+      try {
+        return membership.register(acceptRestore);
+      } catch (ManagerUnreachable unreachable) {
+        if (onDisk > 0 && !acceptRestore) {
+          LOG.warn("{}; starting with the topology on disk, version {}", unreachable.getMessage(), onDisk);
+          return 0;
+        }
+        LOG.warn("{}; this node {} and waits for the manager", unreachable.getMessage(),
+            onDisk > 0 ? "is to accept a restore" : "has no topology on disk");
+        Thread.sleep(RETRY);
+      }
+    }
+  }
+
+  /** The topology last: after a crash in between, the manager still refuses this node. */
+  private void giveUp(int firstLostTable) throws IOException {
+    for (int table : List.copyOf(data.tables())) {
+      if (table >= firstLostTable) {
+        data.drop(table);
+        LOG.warn("deleted the data of table {}, which the restored manager has lost", table);
+      }
+    }
+    keeper.forget();
   }
 
   /** Who ends the process when the manager says so; to be named before the start. */
@@ -154,6 +178,11 @@ public final class ControlPlane implements AutoCloseable {
     @Override
     public long durableTopologyVersion() {
       return keeper.durableVersion();
+    }
+
+    @Override
+    public Seen seen() {
+      return keeper.seen();
     }
 
     @Override

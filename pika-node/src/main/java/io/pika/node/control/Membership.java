@@ -5,6 +5,7 @@ import io.pika.core.rpc.HeartbeatReply;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
+import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.SlotsAsked;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,6 +39,9 @@ public final class Membership implements AutoCloseable {
 
     /** The topology version that the node serves by and has on its disk. */
     long durableTopologyVersion();
+
+    /** The newest topology that it has. */
+    Seen seen();
 
     /** Dropped tables of which no data is left here. */
     Collection<Integer> purgedTables();
@@ -83,8 +87,13 @@ public final class Membership implements AutoCloseable {
     this.nanoTime = nanoTime;
   }
 
-  /** Registers once, on the caller's thread. Afterwards the identity is on disk and the lease has begun. */
-  public void register() throws ManagerRefusal, ManagerUnreachable {
+  /**
+   * Registers once, on the caller's thread. Afterwards the identity is on disk and the lease has begun.
+   *
+   * @param acceptRestore also with a manager that has lost what this node knows
+   * @return if it has: the first id of a table that does not mean the same to both; else 0
+   */
+  int register(boolean acceptRestore) throws ManagerRefusal, ManagerUnreachable {
     NodeIdentity identity = keeper.identity();
     long sentAt = nanoTime.getAsLong();
     RegisterReply reply = manager.register(RegisterRequest.newBuilder().setClusterId(identity.clusterId())
@@ -92,7 +101,7 @@ public final class Membership implements AutoCloseable {
         .setClientPort(address.clientPort()).setTlsPort(address.tlsPort()).setPeerPort(address.peerPort())
         .setAdminPort(address.adminPort())
         .setSoftwareVersion(address.softwareVersion()).setZone(address.zone()).setStartedAtMs(startedAtMs)
-        .build());
+        .setSeen(seen()).setAcceptRestore(acceptRestore).build());
     keep(identity, reply);
     heartbeatMs = Math.max(10, reply.getHeartbeatMs());
     pauseMs = heartbeatMs;
@@ -103,6 +112,12 @@ public final class Membership implements AutoCloseable {
     LOG.info("registered as node {} of cluster {} with the manager at {}", reply.getNodeId(),
         reply.getClusterId(),
         manager.address());
+    return reply.getFirstLostTable();
+  }
+
+  /** Goes with every call to the manager. */
+  Seen seen() {
+    return facts.seen();
   }
 
   private void keep(NodeIdentity identity, RegisterReply reply) throws ManagerRefusal, ManagerUnreachable {
@@ -186,7 +201,7 @@ public final class Membership implements AutoCloseable {
 
   private boolean tryToRegister() {
     try {
-      register();
+      register(false);
       return true;
     } catch (ManagerRefusal | ManagerUnreachable failure) {
       report(failure.getMessage());
@@ -240,7 +255,7 @@ public final class Membership implements AutoCloseable {
     long version = facts.durableTopologyVersion();
     NodeReport report = facts.report();
     return HeartbeatRequest.newBuilder().setClusterId(identity.clusterId()).setNodeId(identity.nodeId())
-        .setStoreId(identity.storeId()).setAppliedVersion(version)
+        .setStoreId(identity.storeId()).setAppliedVersion(version).setSeen(seen())
         .setKeys(report.keys())
         .setDiskUsedBytes(report.diskUsedBytes()).setDiskFreeBytes(report.diskFreeBytes())
         .setMemoryUsedBytes(report.memoryUsedBytes()).setOperations(report.operations())

@@ -178,7 +178,7 @@ final class OrderLine implements AutoCloseable {
   private Greeting greeting() {
     NodeIdentity self = identity.identity();
     return Greeting.newBuilder().setClusterId(self.clusterId()).setNodeId(self.nodeId())
-        .setStoreId(self.storeId()).setStartedAtMs(startedAtMs).build();
+        .setStoreId(self.storeId()).setStartedAtMs(startedAtMs).setSeen(membership.seen()).build();
   }
 
   private OrderAnswer answer(Order order) throws InterruptedException {

@@ -73,7 +73,7 @@ final class TopologyFollower implements AutoCloseable {
   private void follow() throws InterruptedException {
     BlockingClientCall<?, TopologyUpdate> stream = manager.watch(WatchTopologyRequest.newBuilder()
         .setClusterId(identity.identity().clusterId()).setNodeId(identity.identity().nodeId())
-        .setFromVersion(topology.version()).build());
+        .setFromVersion(topology.version()).setSeen(membership.seen()).build());
     try {
       read(stream);
     } catch (StatusException broken) {

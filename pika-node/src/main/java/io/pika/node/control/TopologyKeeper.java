@@ -1,5 +1,6 @@
 package io.pika.node.control;
 
+import io.pika.core.rpc.Seen;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import java.io.IOException;
@@ -18,6 +19,7 @@ final class TopologyKeeper {
   private final Topology topology;
   private final TopologyCache cache;
   private volatile long durableVersion;
+  private volatile Seen seen = Seen.getDefaultInstance();
   /** The cache misses a change that could not be written: only a whole snapshot mends it. */
   private boolean behind;
   private volatile @Nullable String trouble;
@@ -25,14 +27,29 @@ final class TopologyKeeper {
   TopologyKeeper(Topology topology, TopologyCache cache) {
     this.topology = topology;
     this.cache = cache;
+    cache.load().forEach(this::saw);
   }
 
   /** Applies what is on disk; false when there is nothing. */
-  boolean load() throws IOException {
-    List<TopologyChange> changes = cache.load();
-    changes.forEach(topology::apply);
+  boolean load() {
+    cache.load().stream().filter(change -> change.version() > 0).forEach(topology::apply);
     durableVersion = topology.version();
-    return !changes.isEmpty();
+    return durableVersion > 0;
+  }
+
+  /** Instead of {@link #load}: nothing is known any more, also after a restart. */
+  void forget() throws IOException {
+    seen = Seen.getDefaultInstance();
+    cache.replace(snapshot());
+  }
+
+  /** The newest that was applied, or is on disk. Any thread. */
+  Seen seen() {
+    return seen;
+  }
+
+  private void saw(TopologyChange change) {
+    seen = Seen.newBuilder().setEra(change.era()).setVersion(change.version()).build();
   }
 
   /** False when the change is from a manager that has lost what this node already knows: it is not applied. */
@@ -47,6 +64,7 @@ final class TopologyKeeper {
       return !change.snapshot();
     }
     topology.apply(change);
+    saw(change);
     write(change);
     return true;
   }
@@ -78,7 +96,7 @@ final class TopologyKeeper {
   }
 
   private TopologyChange snapshot() {
-    return new TopologyChange(topology.version(), true, List.copyOf(topology.nodes()),
+    return new TopologyChange(topology.version(), seen.getEra(), true, List.copyOf(topology.nodes()),
         List.copyOf(topology.tables()), List.of(), List.of(), topology.attachments());
   }
 

@@ -75,7 +75,7 @@ class ControlPlaneTest {
 
   @Test
   void aNewNodeRegistersKeepsItsIdAndServesByTheFirstSnapshot() throws Exception {
-    control().start();
+    control().start(false);
     assertThat(identity.identity()).isEqualTo(new NodeIdentity("store-1", "cluster-1", 3));
     assertThat(topology.table("default")).isNotNull();
     assertThat(lease.isHeld()).isTrue();
@@ -85,13 +85,13 @@ class ControlPlaneTest {
   @Test
   void heartbeatsGoOnAfterOneThatCouldNotBeMade() throws Exception {
     failingReports.set(1);
-    control().start();
+    control().start(false);
     awaitOnDisk(1);
   }
 
   @Test
   void onlyAVersionThatIsOnDiskIsReported() throws Exception {
-    control().start();
+    control().start(false);
     await().until(() -> manager.beats.stream().anyMatch(beat -> beat.getAppliedVersion() == 1));
     manager.push(update(2, table(7, "shop", TableState.READY)));
     await().until(() -> manager.beats.getLast().getAppliedVersion() == 2);
@@ -100,12 +100,12 @@ class ControlPlaneTest {
 
   @Test
   void aNodeStartsFromItsDiskWhenNoManagerAnswers() throws Exception {
-    control().start();
+    control().start(false);
     manager.push(update(2, table(7, "shop", TableState.READY)));
     await().until(() -> manager.beats.getLast().getAppliedVersion() == 2);
     restart();
     manager.close();
-    control().start();
+    control().start(false);
     assertThat(topology.version()).isEqualTo(2);
     assertThat(topology.table("shop")).isNotNull();
     assertThat(lease.isHeld()).isFalse();
@@ -113,10 +113,10 @@ class ControlPlaneTest {
 
   @Test
   void aStreamGoesOnFromTheVersionOnDisk() throws Exception {
-    control().start();
+    control().start(false);
     awaitOnDisk(1);
     restart();
-    control().start();
+    control().start(false);
     await().until(() -> manager.watches.size() == 2);
     assertThat(manager.watches.get(1).getFromVersion()).isEqualTo(1);
   }
@@ -137,7 +137,7 @@ class ControlPlaneTest {
   @Test
   void aManagerThatComesBackIsFoundAgain() throws Exception {
     ControlPlane control = control();
-    control.start();
+    control.start(false);
     int port = manager.address().port();
     manager.close();
     await().until(() -> !control.troubles().isEmpty());
@@ -151,7 +151,7 @@ class ControlPlaneTest {
   void theManagerThatLeadsIsFoundAmongThoseThatStandByAndSoIsTheNextOne() throws Exception {
     try (FakeManager next = FakeManager.start()) {
       next.refusal = Status.UNAVAILABLE.withDescription("this manager stands by");
-      control(FakeManager.SECRET, next, manager).start();
+      control(FakeManager.SECRET, next, manager).start(false);
       await().until(() -> lease.isHeld() && manager.watches.size() == 1);
       next.announced = 2;
       next.first.add(update(2, table(7, "shop", TableState.READY)));
@@ -164,7 +164,7 @@ class ControlPlaneTest {
   @Test
   void theLeaseRunsOutOnTheNodesOwnClockWhenTheManagerIsSilent() throws Exception {
     manager.answer = manager.answer.toBuilder().setLeaseMs(100).build();
-    control().start();
+    control().start(false);
     await().until(() -> !manager.beats.isEmpty());
     manager.close();
     await().atMost(Duration.ofSeconds(2)).until(() -> !lease.isHeld());
@@ -173,7 +173,7 @@ class ControlPlaneTest {
   @Test
   void heartbeatsShareAStreamUntilOneIsNotAnswered() throws Exception {
     ControlPlane control = control();
-    control.start();
+    control.start(false);
     await().until(() -> manager.beats.size() > 10);
     int streams = manager.beatStreams.get();
     assertThat(streams).isLessThan(manager.beats.size());
@@ -186,26 +186,26 @@ class ControlPlaneTest {
   @Test
   void theDirectoryOfAnotherClusterIsRefused() {
     identity.identity = new NodeIdentity("store-1", "cluster-of-others", 3);
-    assertThatThrownBy(() -> control().start()).isInstanceOf(ManagerRefusal.class)
+    assertThatThrownBy(() -> control().start(false)).isInstanceOf(ManagerRefusal.class)
         .hasMessageContaining("cluster-of-others").hasMessageContaining("cluster-1");
   }
 
   @Test
   void whatTheManagerRefusesIsNotTriedForEver() {
     manager.refusal = Status.FAILED_PRECONDITION.withDescription("node is of cluster a, this is cluster b");
-    assertThatThrownBy(() -> control().start()).isInstanceOf(ManagerRefusal.class)
+    assertThatThrownBy(() -> control().start(false)).isInstanceOf(ManagerRefusal.class)
         .hasMessageContaining("cluster a, this is cluster b");
   }
 
   @Test
   void aWrongSecretIsNamedWithItsSetting() {
-    assertThatThrownBy(() -> control("another secret").start()).isInstanceOf(ManagerRefusal.class)
+    assertThatThrownBy(() -> control("another secret").start(false)).isInstanceOf(ManagerRefusal.class)
         .hasMessageContaining("cluster-secret-file");
   }
 
   @Test
   void aNodeThatTheManagerHasForgottenRegistersAgain() throws Exception {
-    control().start();
+    control().start(false);
     await().until(() -> !manager.beats.isEmpty());
     manager.refusal = Status.NOT_FOUND.withDescription("no such node");
     await().until(() -> manager.registered.size() > 1 && !lease.isHeld());
@@ -218,7 +218,7 @@ class ControlPlaneTest {
     tables.ids.addAll(Set.of(0, 7));
     manager.first.set(0,
         update(1, table(0, "default", TableState.READY), table(7, "shop", TableState.READY)));
-    control().start();
+    control().start(false);
     manager.push(update(2, table(7, "shop", TableState.DROPPING)));
     await().until(() -> manager.beats.getLast().getPurgedTablesList().equals(List.of(7)));
     assertThat(tables.ids).containsExactly(0);
@@ -229,32 +229,32 @@ class ControlPlaneTest {
   @Test
   void aTableThatWasDroppedWhileTheNodeWasAwayIsDeleted() throws Exception {
     tables.ids.addAll(Set.of(0, 5));
-    control().start();
+    control().start(false);
     await().until(() -> tables.ids.equals(Set.of(0)));
   }
 
   @Test
   void nothingIsDeletedOnTheWordOfATopologyFromTheDiskAlone() throws Exception {
-    control().start();
+    control().start(false);
     awaitOnDisk(1);
     restart();
     manager.close();
     tables.ids.addAll(Set.of(0, 5));
-    control().start();
+    control().start(false);
     assertThat(tables.ids).containsExactlyInAnyOrder(0, 5);
   }
 
   @Test
   void slotsThatOtherNodesHaveNowAreDeletedWhenTheManagerHasSaidSo() throws Exception {
     manager.first.set(0, update(1, shared(1)));
-    control().start();
+    control().start(false);
     awaitOnDisk(1);
     restart();
     tables.ids.add(0);
     int port = manager.address().port();
     manager.close();
     ControlPlane control = control();
-    control.start();
+    control.start(false);
     assertThat(tables.erased).isEmpty();
 
     manager = FakeManager.startOn(port);
@@ -275,7 +275,7 @@ class ControlPlaneTest {
     tables.failures = 1;
     manager.first.set(0,
         update(1, table(0, "default", TableState.READY), table(7, "shop", TableState.DROPPING)));
-    control().start();
+    control().start(false);
     await().until(() -> tables.ids.equals(Set.of(0)));
   }
 
@@ -284,7 +284,7 @@ class ControlPlaneTest {
     manager.first.set(0, update(9, table(0, "default", TableState.READY)));
     manager.announced = 9;
     ControlPlane control = control();
-    control.start();
+    control.start(false);
     manager.push(update(4));
     await()
         .until(() -> control.troubles().stream().anyMatch(each -> each.contains("older than this node's")));
@@ -302,21 +302,21 @@ class ControlPlaneTest {
     manager.first.add(whole.toBuilder().clearTables().addTables(whole.getTables(1)).build());
     AtomicReference<Integer> seen = new AtomicReference<>(0);
     topology.listen(change -> seen.updateAndGet(count -> count + 1));
-    control().start();
+    control().start(false);
     assertThat(topology.tables()).hasSize(2);
     assertThat(seen.get()).isEqualTo(1);
   }
 
   @Test
   void aDamagedCopyOfTheTopologyIsPutAsideAndAskedForAgain() throws Exception {
-    control().start();
+    control().start(false);
     awaitOnDisk(1);
     restart();
     Path journal = directory.resolve("topology/journal");
     byte[] bytes = Files.readAllBytes(journal);
     bytes[bytes.length / 2] ^= 1;
     Files.write(journal, bytes);
-    control().start();
+    control().start(false);
     assertThat(topology.table("default")).isNotNull();
     assertThat(directory.resolve("topology.damaged/journal")).exists();
   }
@@ -324,7 +324,7 @@ class ControlPlaneTest {
   @Test
   void anIdIsOnDiskBeforeTheNodeCountsAsRegistered() throws Exception {
     identity.failures = 1;
-    control().start();
+    control().start(false);
     assertThat(identity.identity().nodeId()).isEqualTo(3);
     assertThat(manager.registered).hasSize(2);
   }
@@ -333,23 +333,24 @@ class ControlPlaneTest {
   void anotherNodeIdThanTheOneOnDiskIsRefused() {
     identity.identity = new NodeIdentity("store-1", "cluster-1", 3);
     manager.answer = RegisterReply.newBuilder().setClusterId("cluster-1").setNodeId(4).build();
-    assertThatThrownBy(() -> control().start()).isInstanceOf(ManagerRefusal.class)
+    assertThatThrownBy(() -> control().start(false)).isInstanceOf(ManagerRefusal.class)
         .hasMessageContaining("node 3");
   }
 
   @Test
   void everyWordToTheManagerSaysWhichProcessItIs() throws Exception {
-    control().start();
+    control().start(false);
     await().until(() -> !manager.words.isEmpty() && !manager.beats.isEmpty());
     assertThat(manager.registered.getFirst().getStartedAtMs()).isEqualTo(1_000);
     assertThat(manager.beats.getFirst().getStartedAtMs()).isEqualTo(1_000);
-    assertThat(manager.words.getFirst().getGreeting()).isEqualTo(Greeting.newBuilder().setNodeId(3)
-        .setClusterId("cluster-1").setStoreId("store-1").setStartedAtMs(1_000).build());
+    assertThat(manager.words.getFirst().getGreeting().toBuilder().clearSeen().build())
+        .isEqualTo(Greeting.newBuilder().setNodeId(3)
+            .setClusterId("cluster-1").setStoreId("store-1").setStartedAtMs(1_000).build());
   }
 
   @Test
   void positionsAreAnsweredInTheOrderInWhichTheyWereAskedFor() throws Exception {
-    control().start();
+    control().start(false);
     await().until(() -> !manager.words.isEmpty());
     manager.lines.getLast().onNext(positions(7, 0));
     await().until(() -> manager.words.size() == 2);
@@ -361,7 +362,7 @@ class ControlPlaneTest {
 
   @Test
   void anOrderForATableThatIsNotKnownYetIsRefusedAndTheLineStays() throws Exception {
-    control().start();
+    control().start(false);
     await().until(() -> !manager.words.isEmpty());
     manager.lines.getLast().onNext(positions(1, 99));
     manager.lines.getLast().onNext(positions(2, 0));
@@ -374,7 +375,7 @@ class ControlPlaneTest {
   void anElectionDoesNotWaitForAHandOver() throws Exception {
     ControlPlane control = control();
     CountDownLatch patience = new CountDownLatch(1);
-    control.start();
+    control.start(false);
     await().until(() -> !manager.words.isEmpty());
     manager.lines.getLast().onNext(handOver(1));
     await().until(() -> manager.words.size() == 2);
@@ -396,7 +397,7 @@ class ControlPlaneTest {
   @Test
   void heartbeatsSayWhichSlotsNobodyServesUntilAnotherLeaderIsKnown() throws Exception {
     manager.first.set(0, update(1, shared(1)));
-    control().start();
+    control().start(false);
     promises.promise(0, 4, 0, 2);
     promises.promise(0, 4, 1, 2);
     promises.promise(0, 4, 3, 2);
@@ -413,7 +414,7 @@ class ControlPlaneTest {
 
   @Test
   void aLineThatBreaksIsOpenedAgain() throws Exception {
-    control().start();
+    control().start(false);
     await().until(() -> manager.words.size() == 1);
     manager.lines.getLast().onError(Status.UNAVAILABLE.asRuntimeException());
     await().until(() -> manager.words.size() == 2 && manager.words.getLast().hasGreeting());
@@ -423,7 +424,7 @@ class ControlPlaneTest {
   void aProcessLeadsByDecisionsAfterItsFirstRegistrationOnly() throws Exception {
     manager.answer = manager.answer.toBuilder().setTopologyVersion(5).build();
     assertThat(lease.covers(Long.MAX_VALUE)).isFalse();
-    control().start();
+    control().start(false);
     assertThat(lease.covers(5)).isFalse();
     assertThat(lease.covers(6)).isTrue();
   }
@@ -435,7 +436,7 @@ class ControlPlaneTest {
 
   private static void start(ControlPlane control) {
     try {
-      control.start();
+      control.start(false);
     } catch (ManagerRefusal | IOException unexpected) {
       throw new IllegalStateException(unexpected);
     } catch (InterruptedException stopped) {

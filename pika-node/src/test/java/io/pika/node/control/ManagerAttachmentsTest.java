@@ -65,7 +65,7 @@ class ManagerAttachmentsTest {
   }
 
   private void arrives(long version, String name, String content) {
-    topology.apply(new TopologyChange(version, false, List.of(), List.of(), List.of(), List.of(),
+    topology.apply(new TopologyChange(version, 0, false, List.of(), List.of(), List.of(), List.of(),
         List.of(new AttachmentsChange(SHOP, AttachmentKind.USER, version,
             List.of(new Attachment(name, version, Bytes.of(content))), List.of()))));
   }
@@ -154,12 +154,12 @@ class ManagerAttachmentsTest {
     arrives(2, "ann", "rules");
     try (TopologyCache cache = TopologyCache.open(directory)) {
       TopologyKeeper keeper = new TopologyKeeper(topology, cache);
-      keeper.accept(new TopologyChange(3, false, List.of(), List.of(), List.of(), List.of(),
+      keeper.accept(new TopologyChange(3, 0, false, List.of(), List.of(), List.of(), List.of(),
           List.of(new AttachmentsChange(SHOP, AttachmentKind.LIBRARY, 3,
               List.of(new Attachment("lib", 3, Bytes.of("code"))), List.of()))));
-      cache.replace(new TopologyChange(3, true, List.of(), List.copyOf(topology.tables()), List.of(),
+      cache.replace(new TopologyChange(3, 0, true, List.of(), List.copyOf(topology.tables()), List.of(),
           List.of(), topology.attachments()));
-      keeper.accept(new TopologyChange(4, false, List.of(), List.of(), List.of(), List.of(),
+      keeper.accept(new TopologyChange(4, 0, false, List.of(), List.of(), List.of(), List.of(),
           List.of(new AttachmentsChange(SHOP, AttachmentKind.USER, 4, List.of(), List.of("ann")))));
     }
     Topology restarted = new Topology();

@@ -46,7 +46,7 @@ final class LocalAttachments implements Attachments {
         puts.add(new Attachment(edit.name(), version, content));
       }
     }
-    TopologyChange step = new TopologyChange(version, false, List.of(), List.of(), List.of(), List.of(),
+    TopologyChange step = new TopologyChange(version, 0, false, List.of(), List.of(), List.of(), List.of(),
         List.of(new AttachmentsChange(table, kind, version, puts, removed)));
     nodes.forEach(node -> node.apply(step));
     return new Outcome.Done();
