@@ -189,6 +189,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       StreamObserver<ChangeAttachmentsReply> out) {
     answer(out, () -> {
       Term term = term();
+      refuseWhoKnowsMore(term, request.getClusterId(), request.getNodeId(), request.getSeen());
       check(term, request.getClusterId(), request.getNodeId(), "");
       Optional<AttachmentKind> kind = AttachmentKind.of(request.getKind());
       if (kind.isEmpty()) {

@@ -58,7 +58,7 @@ public final class ControlPlane implements AutoCloseable {
     this.slotSweeper = new SlotSweeper(topology, keeper::durableVersion, () -> identity.identity().nodeId(),
         promises, data);
     this.membership = new Membership(manager, address, identity, lease, new Facts(), startedAtMs, nanoTime);
-    this.attachments = new ManagerAttachments(manager, identity, topology, nanoTime);
+    this.attachments = new ManagerAttachments(manager, identity, topology, keeper::seen, nanoTime);
     this.orders = new OrderLine(manager, membership, identity, positions, backing, startedAtMs);
     this.follower = new TopologyFollower(manager, membership, identity, topology, keeper, () -> {
       sweeper.dropUnknown();

@@ -7,6 +7,7 @@ import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.AttachmentSet;
 import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
+import io.pika.core.rpc.Seen;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyCodec;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Asks the manager for changes, each made for the set that this node knows and compared with the manager's. When somebody
@@ -29,16 +31,18 @@ final class ManagerAttachments implements Attachments {
   private final ManagerClient manager;
   private final IdentityKeeper identity;
   private final Topology topology;
+  private final Supplier<Seen> seen;
   private final LongSupplier nanoTime;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
   /** @param nanoTime monotonic */
-  ManagerAttachments(ManagerClient manager, IdentityKeeper identity, Topology topology,
+  ManagerAttachments(ManagerClient manager, IdentityKeeper identity, Topology topology, Supplier<Seen> seen,
       LongSupplier nanoTime) {
     this.manager = manager;
     this.identity = identity;
     this.topology = topology;
+    this.seen = seen;
     this.nanoTime = nanoTime;
     topology.listen(change -> {
       if (change.snapshot() || !change.attachments().isEmpty()) {
@@ -93,7 +97,7 @@ final class ManagerAttachments implements Attachments {
 
   private ChangeAttachmentsRequest request(int table, AttachmentKind kind, long expected,
       List<AttachmentEdit> edits) {
-    ChangeAttachmentsRequest.Builder request = ChangeAttachmentsRequest.newBuilder()
+    ChangeAttachmentsRequest.Builder request = ChangeAttachmentsRequest.newBuilder().setSeen(seen.get())
         .setClusterId(identity.identity().clusterId()).setNodeId(identity.identity().nodeId())
         .setTable(table).setKind(kind.word()).setExpectedVersion(expected);
     for (AttachmentEdit edit : edits) {

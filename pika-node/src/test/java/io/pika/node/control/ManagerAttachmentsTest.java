@@ -12,6 +12,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.ChangeAttachmentsReply;
+import io.pika.core.rpc.Seen;
 import io.pika.core.topology.AttachmentsChange;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
@@ -53,7 +54,7 @@ class ManagerAttachmentsTest {
       public void keep(String clusterId, int nodeId) {
         throw new IllegalStateException("nobody asked for this");
       }
-    }, topology, nanos::get);
+    }, topology, Seen::getDefaultInstance, nanos::get);
     topology.apply(new TopologyChange(1, true, List.of(), List.of(new Table(SHOP, "shop", 1, TableState.READY,
         false, "", List.of(new SlotRange(0, 0, 1, 3, List.of(3))))), List.of(), List.of()));
   }
