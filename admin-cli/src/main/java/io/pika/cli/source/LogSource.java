@@ -106,10 +106,10 @@ final class LogSource {
     return switch (request.command()) {
       case FLUSHDB -> choice.database().isEmpty();
       case SWAPDB -> isChosen(request, 1) || isChosen(request, 2);
-      case MOVE -> isChosen(request, 2);
+      case MOVE -> isChosen(request, 2) && choice.takesKey(request.arg(1));
       case COPY -> IntStream.range(3, request.size() - 1)
           .anyMatch(at -> request.text(at).equalsIgnoreCase("db") && isChosen(request, at + 1))
-          && !choice.takesDatabase(database);
+          && !choice.takesDatabase(database) && choice.takesKey(request.arg(2));
       case null, default -> false;
     };
   }

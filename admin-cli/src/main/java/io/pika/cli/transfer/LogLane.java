@@ -25,7 +25,7 @@ final class LogLane {
   private static final byte[] GET = ascii("GET");
 
   private final Tally tally;
-  /** A command by itself that is to be tried again, though its mark may have been set. */
+  /** A command by itself that is to be tried again, though its mark may have been set: that is taken back first. */
   private @Nullable Step putOff;
 
   LogLane(Tally tally) {
@@ -48,8 +48,10 @@ final class LogLane {
 
   boolean isDone(RedisConnection open, Step step) throws IOException {
     if (step.equals(putOff)) {
+      if (open.call(SET, step.key().name(), Marks.before(step)) instanceof Err(String text)) {
+        throw new RedisTrouble(text);
+      }
       putOff = null;
-      return false;
     }
     return Marks.isDone(open.call(GET, step.key().name()), step);
   }

@@ -85,8 +85,17 @@ public final class Marks {
 
   /** Whether what a mark says reaches so far. */
   static boolean isDone(RedisReply mark, Step step) {
+    return offset(mark, run(step)) >= step.before();
+  }
+
+  /** A mark that says that all is done up to a step, and not that one. */
+  static byte[] before(Step step) {
+    return ascii(run(step) + " " + (step.before() - 1));
+  }
+
+  private static String run(Step step) {
     String value = new String(step.key().writtenTo(), StandardCharsets.US_ASCII);
-    return offset(mark, value.substring(0, value.indexOf(' '))) >= step.before();
+    return value.substring(0, value.indexOf(' '));
   }
 
   private static long offset(RedisReply mark, String run) {
