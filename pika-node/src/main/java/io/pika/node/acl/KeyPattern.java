@@ -31,7 +31,8 @@ record KeyPattern(Bytes text, Glob glob, boolean reads, boolean writes) {
   }
 
   boolean admits(byte[] key, KeyAccess access) {
-    return (reads || !READING.contains(access)) && (writes || !WRITING.contains(access)) && glob.matches(key);
+    return (reads || !READING.contains(access)) && (writes || !WRITING.contains(access))
+        && glob.surelyMatches(key);
   }
 
   boolean readsAll() {

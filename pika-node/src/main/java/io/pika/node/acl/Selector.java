@@ -230,6 +230,6 @@ final class Selector {
     }
     Bytes text = Bytes.of(name);
     return channels.stream()
-        .anyMatch(each -> pattern ? each.text.equals(text) : each.glob.matches(name));
+        .anyMatch(each -> pattern ? each.text.equals(text) : each.glob.surelyMatches(name));
   }
 }

@@ -30,7 +30,7 @@ final class Execution {
   private static final Logger LOG = LoggerFactory.getLogger(Execution.class);
 
   /**
-   * Of the effects of one command: they are held in memory several times over until they are written. One value alone may be
+   * Of the effects of one command or transaction: they are held in memory several times over until they are written. One value alone may be
    * longer.
    */
   private static final long EFFECT_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 64L << 20,
@@ -292,7 +292,7 @@ final class Execution {
   /** @param refusal what is answered if it would change anything; null: it may */
   private Reply runOne(SlotTask task, Batch batch, Parking.Turn turn, Reply.@Nullable Err refusal) {
     KeySpace keys = batch.begin(task.table(), task.slot(), task.epoch());
-    batch.limit(task.job() instanceof Transaction ? Transaction.MAX_EFFECT_BYTES : EFFECT_BYTES);
+    batch.limit(EFFECT_BYTES);
     boolean kept = false;
     try {
       Reply reply = runJob(task, batch, turn, keys);

@@ -34,16 +34,12 @@ import java.util.List;
 public final class Transaction implements SlotJob {
   /** Of all replies of one transaction. */
   private static final long MAX_REPLY_BYTES = 64L << 20;
-  /** Of all effects of one transaction: they are held in memory until they are written. */
-  static final long MAX_EFFECT_BYTES = 512L << 20;
   private static final String NO_CODE = "ERR ";
   private static final RequestLimits LIMITS = RequestLimits.of(1 << 30);
 
   private static final Reply.Err REPLY_TOO_LONG = Reply
       .error("ERR the replies of this transaction are longer than " + MAX_REPLY_BYTES
           + " bytes together; nothing was changed");
-  private static final Reply.Err CHANGES_TOO_MUCH = Reply.error("ERR this transaction changes more than "
-      + MAX_EFFECT_BYTES + " bytes; nothing was changed");
 
   private final List<Watched> watched;
   private final List<Step> steps;
@@ -125,16 +121,12 @@ public final class Transaction implements SlotJob {
     }
     List<Reply> replies = new ArrayList<>(steps.size());
     long replyBytes = 0;
-    long recordsBefore = batch.recordBytes();
     for (Step step : steps) {
       Reply reply = run(step, batch, keys);
       replies.add(reply);
       replyBytes += ReplySize.of(reply);
       if (replyBytes > MAX_REPLY_BYTES) {
         throw new RefusalException(REPLY_TOO_LONG);
-      }
-      if (batch.recordBytes() - recordsBefore > MAX_EFFECT_BYTES) {
-        throw new RefusalException(CHANGES_TOO_MUCH);
       }
     }
     return Reply.array(replies);

@@ -346,11 +346,12 @@ final class LuaPattern {
     return LuaString.of(source, from, to);
   }
 
-  /** All captures of the last match, or the whole. */
+  /** All captures of the last match, or the whole. They are held: each may be a copy of all the source. */
   Object[] captures(int from, int to) {
     Object[] values = new Object[Math.max(level, 1)];
     for (int i = 0; i < values.length; i++) {
       values[i] = capture(i, from, to);
+      state.hold(values[i]);
     }
     return values;
   }

@@ -71,7 +71,9 @@ final class StringSubstitution {
         return Operations.index(frame, frame.line(), table, matcher.capture(0, from, to), "");
       }
       case LuaFunction function -> {
+        int holds = state.holds();
         Object[] values = state.callBack(function, matcher.captures(from, to));
+        state.letGoTo(holds);
         return values.length == 0 ? Nil.NIL : values[0];
       }
       default -> {

@@ -90,7 +90,7 @@ public final class Subscriptions {
     int receivers = deliver(of.channels.get(channel),
         () -> Message.onChannel(table, ChannelKind.CHANNEL, channel, content));
     for (Map.Entry<Bytes, Listeners> pattern : of.patterns.entrySet()) {
-      if (pattern.getValue().glob.matches(channel.array())) {
+      if (pattern.getValue().glob.surelyMatches(channel.array())) {
         receivers += deliver(pattern.getValue(),
             () -> Message.onPattern(table, pattern.getKey(), channel, content));
       }

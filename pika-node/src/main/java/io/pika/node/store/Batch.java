@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * the whole batch, can be taken back until then. One thread.
  */
 public final class Batch {
+  /** An effect counts as so much, however short: to be able to take it back takes memory too. */
+  private static final int LEAST_EFFECT_BYTES = 64;
+
   /** See {@link #bound}. */
   public static final long UNBOUNDED = WorkMeter.UNBOUNDED;
   /** Leaves 44 bits for the index of the record: a million records a second for half a year, in one slot. */
@@ -400,7 +403,8 @@ public final class Batch {
   }
 
   private void checkLimit() {
-    if (records.size() - recordBefore + messageBytes > effectLimit) {
+    long least = (long) LEAST_EFFECT_BYTES * (undos.size() - undosBefore);
+    if (Math.max(records.size() - recordBefore + messageBytes, least) > effectLimit) {
       throw new TooManyEffectsException(effectLimit);
     }
   }
@@ -420,11 +424,6 @@ public final class Batch {
   /** What is to be told when the batch is safe. */
   public List<Announcement> announcements() {
     return announcements.isEmpty() ? List.of() : List.copyOf(announcements);
-  }
-
-  /** Bytes of the records so far. */
-  public int recordBytes() {
-    return records.size();
   }
 
   /**

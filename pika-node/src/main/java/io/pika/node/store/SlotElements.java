@@ -12,6 +12,8 @@ final class SlotElements implements Elements {
    * its memory on every read, so ranges are for what would be many deletes.
    */
   private static final int FEW = 128;
+  /** Their names are in memory, and go to the log. */
+  private static final int FEW_BYTES = 64 << 10;
 
   private final Batch batch;
   private final Base base;
@@ -66,13 +68,15 @@ final class SlotElements implements Elements {
   /** Goes with its key, whose going is what others see. */
   void clear() {
     List<byte[]> keys = new ArrayList<>();
+    long bytes = 0;
     try (SlotCursor cursor = cursor(FROM_START, null)) {
       cursor.seek(key(FROM_START));
-      while (keys.size() <= FEW && cursor.next()) {
+      while (keys.size() <= FEW && bytes <= FEW_BYTES && cursor.next()) {
         keys.add(cursor.key());
+        bytes += keys.getLast().length;
       }
     }
-    if (keys.size() > FEW) {
+    if (keys.size() > FEW || bytes > FEW_BYTES) {
       batch.deleteRange(slot, key(FROM_START), bound(null));
     } else {
       keys.forEach(key -> batch.delete(slot, key));

@@ -395,12 +395,13 @@ final class SlotView implements KeySpace {
     try (
         SlotCursor cursor = new SlotCursor(batch.meter(), slot, base, Layout.EXPIRY_FROM, Layout.EXPIRY_TO)) {
       cursor.seek(Layout.EXPIRY_FROM);
-      while (next == SlotState.NEVER && cursor.next()) {
+      for (long bytes = 0; next == SlotState.NEVER && cursor.next();) {
         long at = Layout.dueOf(cursor.key());
-        if (at > nowMs() || due.size() == limit) {
+        if (at > nowMs() || due.size() == limit || bytes >= BYTES_AT_ONCE) {
           next = at;
         } else {
           due.add(Layout.userKeyOfExpiry(cursor.key()));
+          bytes += due.getLast().length;
         }
       }
     }

@@ -67,13 +67,13 @@ public final class Dumps {
     }
     long bytesMax = UNPACKED * valueBytesMax.getAsLong();
     try {
-      RdbReader in = Payload.read(payload, bytesMax);
+      RdbReader in = Payload.read(payload, bytesMax, bytesMax / UNPACKED);
       read(keys, key, in.takeType(), in);
     } catch (DamagedException e) {
       throw Refusals.BAD_DUMP;
     } catch (TooLongException e) {
       throw new RefusalException("ERR the value would take more than " + bytesMax
-          + " bytes of memory (see proto-max-bulk-len)");
+          + " bytes of memory, or one string half of that (see proto-max-bulk-len)");
     }
     if (expireAtMs != 0) {
       keys.expireAt(key, expireAtMs);

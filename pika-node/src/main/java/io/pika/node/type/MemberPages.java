@@ -2,6 +2,7 @@ package io.pika.node.type;
 
 import io.pika.proxy.algebra.Member;
 import io.pika.proxy.algebra.Operand;
+import io.pika.proxy.algebra.PageMemory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +15,14 @@ final class MemberPages implements Operand {
 
   private final @Nullable OrderedMembers members;
   private final int pageSize;
+  private final PageMemory memory;
+  private long pageBytes;
   private @Nullable Member last;
   private boolean ended;
 
   /** @param members null: there are none */
-  MemberPages(@Nullable OrderedMembers members, int pageSize) {
+  MemberPages(@Nullable OrderedMembers members, int pageSize, PageMemory memory) {
+    this.memory = memory;
     this.members = members;
     this.pageSize = pageSize;
   }
@@ -39,7 +43,8 @@ final class MemberPages implements Operand {
       return List.of();
     }
     List<Member> page = members.after(last, pageSize);
-    ended = page.size() < pageSize;
+    pageBytes = memory.replace(pageBytes, page);
+    ended = page.size() < pageSize && pageBytes < OrderedMembers.ENOUGH_BYTES;
     last = page.isEmpty() ? last : page.getLast();
     return page;
   }

@@ -5,6 +5,7 @@ import io.pika.node.store.KeySpace;
 import io.pika.proxy.algebra.Algebra;
 import io.pika.proxy.algebra.Member;
 import io.pika.proxy.algebra.Operand;
+import io.pika.proxy.algebra.PageMemory;
 import io.pika.proxy.algebra.Weighing;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +27,10 @@ public final class ScoredOperands {
   /** The operands of these keys; keys of other types are refused. */
   public static ScoredOperands open(KeySpace keys, List<byte[]> sources) {
     int pageSize = MemberPages.size(sources.size());
+    PageMemory memory = new PageMemory();
     List<Operand> operands = new ArrayList<>(sources.size());
     for (byte[] key : sources) {
-      operands.add(new MemberPages(members(keys, key), pageSize));
+      operands.add(new MemberPages(members(keys, key), pageSize, memory));
     }
     return new ScoredOperands(operands);
   }

@@ -19,9 +19,10 @@ record SetMembers(CollectionKey set) implements OrderedMembers {
   public List<Member> after(@Nullable Member last, int most) {
     List<Member> members = new ArrayList<>();
     try (ElementWalk walk = set.elements().walk(last == null ? Elements.FROM_START : behind(last), null)) {
-      while (members.size() < most && walk.next()) {
+      for (long bytes = 0; members.size() < most && bytes < ENOUGH_BYTES && walk.next();) {
         byte[] name = walk.name();
         members.add(new Member((int) MemberHash.hash(name), MemberHash.member(name), 1));
+        bytes += members.getLast().bytes().length;
       }
     }
     return members;

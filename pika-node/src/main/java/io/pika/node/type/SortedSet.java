@@ -254,12 +254,13 @@ final class SortedSet implements OrderedMembers {
     List<Member> members = new ArrayList<>();
     byte[] from = last == null ? MEMBERS_FROM : after(memberName(last.bytes()));
     try (ElementWalk walk = elements.walk(from, MEMBERS_TO)) {
-      while (members.size() < most && walk.next()) {
+      for (long bytes = 0; members.size() < most && bytes < ENOUGH_BYTES && walk.next();) {
         ByteBuffer name = ByteBuffer.wrap(walk.name(), 1, walk.name().length - 1);
         int hash = name.getInt();
         byte[] member = new byte[name.remaining()];
         name.get(member);
         members.add(new Member(hash, member, ByteBuffer.wrap(walk.value()).getDouble()));
+        bytes += members.getLast().bytes().length;
       }
     }
     return members;

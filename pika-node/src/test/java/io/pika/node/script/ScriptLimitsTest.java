@@ -44,11 +44,12 @@ class ScriptLimitsTest {
     }
   }
 
-  /** Each wants twice the heap or more, in a way that no value of the script shows. */
+  /** Each wants many times the limit, in a way that no value of the script shows. */
   @ParameterizedTest
   @ValueSource(strings = {"return #table.concat(t)", "return #cjson.encode(t)", "return #cmsgpack.pack(t)",
       "return #string.format(('%s'):rep(#t), unpack(t))", "return #struct.pack(('s'):rep(#t), unpack(t))",
       "return t", "for i = 1, #t do t[i] = {err = s} end return t", "redis.call(unpack(t))",
+      "return #s:rep(4):match('.' .. ('('):rep(32) .. '.*' .. (')'):rep(32))",
       "redis.acl_check_cmd(unpack(t))", "return #cjson.decode('[' .. ('[1],'):rep(1e6) .. '1]')",
       "return #cmsgpack.unpack('\\221\\0\\80\\0\\0' .. ('\\144'):rep(80 * 65536))",
       "s = 'return function() ' .. ('a=a '):rep(5e4) .. ' end' for i = 1, #t do t[i] = loadstring(s)() end"})

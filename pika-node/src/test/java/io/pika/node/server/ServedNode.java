@@ -144,6 +144,10 @@ final class ServedNode implements AutoCloseable {
     store.flush();
   }
 
+  long logEnd() {
+    return store.log().stats().endPosition();
+  }
+
   SlotExecutor executor() {
     return executor;
   }

@@ -93,7 +93,7 @@ class DumpsTest {
     assertRefused(() -> dumps.dump(keys, hash(5_000)),
         "ERR the dump would be longer than 65536 bytes (proto-max-bulk-len)");
     assertRefused(() -> dumps.restore(keys, OTHER, payload, 0),
-        "ERR the value would take more than 131072 bytes of memory (see proto-max-bulk-len)");
+        "ERR the value would take more than 131072 bytes of memory, or one string half of that (see proto-max-bulk-len)");
   }
 
   @Test

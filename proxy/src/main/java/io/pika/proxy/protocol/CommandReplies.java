@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * arguments and no history.
  */
 public final class CommandReplies {
+  /** More than there are commands. Each name is answered with kilobytes. */
+  private static final int MAX_NAMES = 1_024;
+
   private static final Reply.Err INVALID_COMMAND = Reply.error("ERR Invalid command specified");
   private static final Reply.Err NO_KEY_ARGUMENTS = Reply.error("ERR The command has no key arguments");
   private static final Reply.Err INVALID_COUNT = Reply
@@ -42,6 +45,7 @@ public final class CommandReplies {
     if (!names.hasNext()) {
       return all();
     }
+    checkCount(names);
     List<Reply> replies = new ArrayList<>();
     while (names.hasNext()) {
       CommandSpec spec = find(names.takeBytes());
@@ -50,8 +54,15 @@ public final class CommandReplies {
     return Reply.array(replies);
   }
 
+  private static void checkCount(Args names) {
+    if (names.remaining() > MAX_NAMES) {
+      throw new RefusalException("ERR more than " + MAX_NAMES + " names of commands");
+    }
+  }
+
   /** COMMAND DOCS [name ...]; unknown names are left out. */
   public static Reply docs(Args names) {
+    checkCount(names);
     List<Reply> replies = new ArrayList<>();
     if (!names.hasNext()) {
       commands().forEach(spec -> addDocs(spec, replies));

@@ -3,10 +3,15 @@ package io.pika.proxy.protocol;
 /**
  * Redis' patterns for keys: {@code *}, {@code ?}, {@code [abc]}, {@code [^a]}, {@code [a-z]} and backslash,
  * with the same results as {@code stringmatchlen} also for broken patterns, and for bytes beyond 127 (which
- * are below the others in ranges, as C's char is signed). Takes time of at most pattern times key and no stack:
- * no pattern is dangerous.
+ * are below the others in ranges, as C's char is signed). Takes no stack. Its time may be pattern times key, so it
+ * gives up after some tens of milliseconds.
  */
 public final class Glob {
+  private static final long STEPS = 1 << 24;
+  private static final long STEPS_OF_A_BYTE = 4;
+  private static final RefusalException TOO_SLOW = new RefusalException(
+      "ERR the pattern takes too long to match a name of this length");
+
   private final byte[] pattern;
   /** The pattern is one star: Redis asks for it first, so that it alone finds the empty key. */
   private final boolean everything;
@@ -16,6 +21,16 @@ public final class Glob {
     this.everything = pattern.length == 1 && pattern[0] == '*';
   }
 
+  /** False also where that takes too long to find out: for who has nobody to tell. */
+  public boolean surelyMatches(byte[] key) {
+    try {
+      return matches(key);
+    } catch (RefusalException tooSlow) {
+      return false;
+    }
+  }
+
+  /** @throws RefusalException it takes too long; never where pattern times key is below sixteen million */
   public boolean matches(byte[] key) {
     if (everything) {
       return true;
@@ -25,6 +40,7 @@ public final class Glob {
     // Where to go on when what follows the last star does not fit here: the star takes one byte more.
     int afterStar = -1;
     int starEnd = 0;
+    long steps = STEPS + STEPS_OF_A_BYTE * key.length;
     while (at < pattern.length && place < key.length) {
       if (pattern[at] == '*') {
         at = skipStars(at);
@@ -35,8 +51,13 @@ public final class Glob {
         starEnd = place;
         continue;
       }
+      int next = next(at);
+      steps -= next - at;
+      if (steps < 0) {
+        throw TOO_SLOW;
+      }
       if (fits(at, key[place])) {
-        at = next(at);
+        at = next;
         place++;
         if (at < pattern.length || place == key.length) {
           continue;

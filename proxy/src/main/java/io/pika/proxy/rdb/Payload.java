@@ -47,6 +47,11 @@ public final class Payload {
    * @param bytesMax see {@link RdbReader}
    */
   public static RdbReader read(byte[] payload, long bytesMax) {
-    return RdbReader.of(payload, 0, payload.length - FOOTER_BYTES, bytesMax);
+    return read(payload, bytesMax, bytesMax);
+  }
+
+  /** The same, where one string may be no longer than so. */
+  public static RdbReader read(byte[] payload, long bytesMax, long stringBytesMax) {
+    return RdbReader.of(payload, 0, payload.length - FOOTER_BYTES, bytesMax, stringBytesMax);
   }
 }

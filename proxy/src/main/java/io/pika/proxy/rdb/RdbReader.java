@@ -53,8 +53,9 @@ public final class RdbReader {
     return new RdbReader(in, Long.MAX_VALUE, Long.MAX_VALUE, stringBytesMax);
   }
 
-  static RdbReader of(byte[] bytes, int from, int to, long bytesMax) {
-    return new RdbReader(new ByteArrayInputStream(bytes, from, to - from), to - from, bytesMax);
+  static RdbReader of(byte[] bytes, int from, int to, long bytesMax, long stringBytesMax) {
+    return new RdbReader(new ByteArrayInputStream(bytes, from, to - from), to - from, bytesMax,
+        stringBytesMax);
   }
 
   public boolean hasNext() {

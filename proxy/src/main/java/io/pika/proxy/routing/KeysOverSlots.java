@@ -18,7 +18,7 @@ final class KeysOverSlots {
 
   private KeysOverSlots() {}
 
-  /** The member is put into the one set before it is taken out of the other: it may be seen in both, never in none. */
+  /** The member is put into the one set before it is taken out of the other: it may be seen in both, and is lost only to a move the other way at the same time. */
   static Reply move(SlotCaller.Calls calls, Request request) {
     byte[] from = request.arg(1);
     byte[] to = request.arg(2);

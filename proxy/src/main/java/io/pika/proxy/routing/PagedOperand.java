@@ -2,6 +2,7 @@ package io.pika.proxy.routing;
 
 import io.pika.proxy.algebra.Member;
 import io.pika.proxy.algebra.Operand;
+import io.pika.proxy.algebra.PageMemory;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
@@ -32,30 +33,13 @@ final class PagedOperand implements Operand {
   private final Type type;
   private final long size;
   private final byte[] pageSize;
-  private final Memory memory;
+  private final PageMemory memory;
   private byte @Nullable [] cursor = BEGIN;
   private long pageBytes;
   private @Nullable Member last;
 
-  /** What the pages of one command take. */
-  static final class Memory {
-    private static final long MAX_BYTES = 64L << 20;
-    private static final RefusalException TOO_MUCH = new RefusalException(
-        "ERR reading the operands of this command side by side would take more than " + MAX_BYTES
-            + " bytes; give it fewer keys");
-
-    private long bytes;
-
-    void take(long more) {
-      bytes += more;
-      if (bytes > MAX_BYTES) {
-        throw TOO_MUCH;
-      }
-    }
-  }
-
   private PagedOperand(SlotCaller.Calls calls, byte[] key, Type type, long size, int operands,
-      Memory memory) {
+      PageMemory memory) {
     this.calls = calls;
     this.key = key;
     this.type = type;
@@ -66,7 +50,7 @@ final class PagedOperand implements Operand {
 
   /** The sets of these keys; keys of other types are refused. */
   static List<PagedOperand> sets(SlotCaller.Calls calls, List<byte[]> keys) {
-    Memory memory = new Memory();
+    PageMemory memory = new PageMemory();
     List<PagedOperand> operands = new ArrayList<>();
     for (byte[] key : keys) {
       long size = Answers.number(calls.call(key, request("SCARD", key)));
@@ -77,7 +61,7 @@ final class PagedOperand implements Operand {
 
   /** The sets and sorted sets of these keys; keys of other types are refused. */
   static List<PagedOperand> sortedSets(SlotCaller.Calls calls, List<byte[]> keys) {
-    Memory memory = new Memory();
+    PageMemory memory = new PageMemory();
     List<PagedOperand> operands = new ArrayList<>();
     for (byte[] key : keys) {
       Reply scored = calls.ask(key, request("ZCARD", key), 2);
@@ -121,8 +105,6 @@ final class PagedOperand implements Operand {
   }
 
   private List<Member> members(List<Reply> items) {
-    memory.take(-pageBytes);
-    pageBytes = 0;
     int width = type == Type.SET ? 1 : 2;
     List<Member> members = new ArrayList<>(items.size() / width);
     for (int i = 0; i + width <= items.size(); i += width) {
@@ -133,10 +115,9 @@ final class PagedOperand implements Operand {
         throw new RefusalException(ReplyReader.NONSENSE);
       }
       last = member;
-      pageBytes += bytes.length + 64;
       members.add(member);
     }
-    memory.take(pageBytes);
+    pageBytes = memory.replace(pageBytes, members);
     return members;
   }
 
