@@ -169,7 +169,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   @Override
   public void drained() {
     if (!messages.isEmpty()) {
-      takeMessages();
+      Turns.guarded(this, ClientConnection::takeMessages);
     }
     resume();
   }
@@ -393,7 +393,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   public void deliver(Message message) {
     if (messages.add(message)) {
       try {
-        channel.eventLoop().execute(this::takeMessages);
+        channel.eventLoop().execute(() -> Turns.guarded(this, ClientConnection::takeMessages));
       } catch (RejectedExecutionException stopping) {
         messages.close();
       }

@@ -243,9 +243,17 @@ final class ClientStreaks implements Streak.Waiter {
     }
 
     private void gather() {
-      streak.gather(connection.channel().alloc(), this);
-      if (first.reply() == null) {
-        first.complete(new Reply.Raw(Unpooled.EMPTY_BUFFER));
+      try {
+        streak.gather(connection.channel().alloc(), this);
+      } catch (OutOfMemoryError full) {
+        // Before the place is filled, or later replies would be taken for these.
+        connection.cut();
+        throw full;
+      } finally {
+        // Nothing behind a place without a reply is ever let go.
+        if (first.reply() == null) {
+          first.complete(new Reply.Raw(Unpooled.EMPTY_BUFFER));
+        }
       }
       isAway = false;
     }

@@ -181,6 +181,12 @@ final class Dispatcher {
     } catch (RuntimeException bug) {
       LOG.error("{} failed", command.redisName(), bug);
       reply.complete(FAILED);
+    } catch (OutOfMemoryError full) {
+      connection.cut();
+      if (reply.reply() == null) {
+        reply.complete(FAILED);
+      }
+      throw full;
     }
   }
 

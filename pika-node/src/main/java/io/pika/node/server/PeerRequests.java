@@ -387,7 +387,9 @@ final class PeerRequests implements PeerService {
       } catch (OutOfMemoryError full) {
         // Netty's own bound of memory outside the heap, not the machine's.
         LOG.warn("no memory for the reply to another node's request: {}", full.getMessage());
-        if (bytes != null) {
+        if (bytes == null) {
+          reply.release();
+        } else {
           bytes.release();
         }
         return null;

@@ -332,8 +332,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     } else if (size < CHUNK_BYTES) {
       if (out == null) {
         // As it looks, for all that is there.
-        out = channel.alloc()
-            .directBuffer((int) Math.clamp(heldBytes() + size, FIRST_BYTES, 2 * CHUNK_BYTES));
+        out = bufferFor(reply, Math.clamp(heldBytes() + size, FIRST_BYTES, 2 * CHUNK_BYTES));
       }
       ReplyEncoder.write(reply, session.protocol(), out);
       if (out.readableBytes() >= CHUNK_BYTES) {
@@ -341,9 +340,18 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
       }
     } else {
       writeOut();
-      out = channel.alloc().directBuffer((int) Math.min(size + FIRST_BYTES, Integer.MAX_VALUE - 8));
+      out = bufferFor(reply, Math.min(size + FIRST_BYTES, Integer.MAX_VALUE - 8));
       ReplyEncoder.write(reply, session.protocol(), out);
       writeOut();
+    }
+  }
+
+  private ByteBuf bufferFor(Reply reply, long bytes) {
+    try {
+      return channel.alloc().directBuffer((int) bytes);
+    } catch (OutOfMemoryError full) {
+      reply.release();
+      throw full;
     }
   }
 

@@ -23,8 +23,16 @@ public final class ReplyEncoder {
 
   private ReplyEncoder() {}
 
-  /** Appends a reply and lets go of the buffers in it. @param protocol 2 or 3 */
+  /** Appends a reply and lets go of the buffers in it, also when there is no memory for it. @param protocol 2 or 3 */
   public static void write(Reply reply, int protocol, ByteBuf out) {
+    try {
+      encode(reply, protocol, out);
+    } finally {
+      reply.release();
+    }
+  }
+
+  private static void encode(Reply reply, int protocol, ByteBuf out) {
     boolean resp3 = protocol == 3;
     switch (reply) {
       case Reply.Bulk(byte[] bytes) -> writeBulk(bytes, out);
@@ -46,10 +54,7 @@ public final class ReplyEncoder {
           ? ascii(value ? "#t\r\n" : "#f\r\n")
           : ascii(value ? ":1\r\n" : ":0\r\n"));
       case Reply.Verbatim(String format, String text) -> writeVerbatim(resp3, format, text, out);
-      case Reply.Raw(ByteBuf bytes) -> {
-        out.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
-        bytes.release();
-      }
+      case Reply.Raw(ByteBuf bytes) -> out.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
       case Reply.InPieces _ -> throw new IllegalArgumentException("a reply in pieces is not written at once");
     }
   }
@@ -65,12 +70,12 @@ public final class ReplyEncoder {
     }
   }
 
-  /** One item of such a reply. @param index of the item, from 0 */
+  /** One item of such a reply; buffers in it stay the caller's. @param index of the item, from 0 */
   public static void writeItem(ReplyShape shape, Reply item, long index, int protocol, ByteBuf out) {
     if (shape == ReplyShape.PAIRS && protocol == 3 && index % 2 == 0) {
       writeNumber('*', 2, out);
     }
-    write(item, protocol, out);
+    encode(item, protocol, out);
   }
 
   /** How many bytes a header or a number takes at most: for those who reserve space. */
@@ -181,7 +186,7 @@ public final class ReplyEncoder {
   private static void writePush(List<Reply> items, int protocol, ByteBuf out) {
     writeNumber(protocol == 3 ? '>' : '*', items.size(), out);
     for (Reply item : items) {
-      write(item, protocol, out);
+      encode(item, protocol, out);
     }
   }
 
@@ -192,7 +197,7 @@ public final class ReplyEncoder {
       if (!resp3 && i % 2 == 0) {
         writeNumber('*', 2, out);
       }
-      write(keysAndValues.get(i), protocol, out);
+      encode(keysAndValues.get(i), protocol, out);
     }
   }
 

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 final class Answers {
   private Answers() {}
 
+  /** The items are opened too: who gives up half-way leaves no buffers behind. */
   static List<Reply> array(Reply reply) {
     return switch (ReplyReader.open(reply)) {
-      case Reply.Array(List<Reply> items) -> items;
+      case Reply.Array(List<Reply> items) -> items.stream().map(ReplyReader::open).toList();
       case Reply.Pairs(List<Reply> items) -> items;
       case Reply.Set(List<Reply> items) -> items;
       default -> throw nonsense();
@@ -33,6 +34,7 @@ final class Answers {
     return switch (ReplyReader.open(reply)) {
       case Reply.Bulk(byte[] bytes) -> bytes;
       case Reply.Nil _ -> null;
+      case Reply.Err error -> throw new RefusalException(error);
       default -> throw nonsense();
     };
   }

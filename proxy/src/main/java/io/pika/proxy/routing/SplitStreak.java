@@ -165,10 +165,15 @@ public final class SplitStreak {
     }
     ByteBuf out = allocator.directBuffer(first == 0 ? bytes : 0);
     int end = first;
-    for (; end < commands.length && partOf.get(end).hasSucceeded(); end++) {
-      Part part = partOf.get(end);
-      out.writeBytes(part.replies, part.from(), part.length());
-      part.next++;
+    try {
+      for (; end < commands.length && partOf.get(end).hasSucceeded(); end++) {
+        Part part = partOf.get(end);
+        out.writeBytes(part.replies, part.from(), part.length());
+        part.next++;
+      }
+    } catch (OutOfMemoryError full) {
+      out.release();
+      throw full;
     }
     gathering.ran(from(first), from(end), Arrays.copyOfRange(commands, first, end), out);
     return end;

@@ -97,10 +97,15 @@ public final class StreakRouter {
   private SplitStreak encode(List<SplitStreak.Part> parts, List<SplitStreak.Part> partOf,
       ByteBufAllocator allocator) {
     int count = partOf.size();
-    for (SplitStreak.Part part : parts) {
-      part.frame = allocator.buffer(StreakFrame.routeBytes(part.rows) + part.requestBytes);
-      StreakFrame.begin(part.frame, part.rows);
-      part.rows = 0;
+    try {
+      for (SplitStreak.Part part : parts) {
+        part.frame = allocator.buffer(StreakFrame.routeBytes(part.rows) + part.requestBytes);
+        StreakFrame.begin(part.frame, part.rows);
+        part.rows = 0;
+      }
+    } catch (OutOfMemoryError full) {
+      parts.forEach(part -> part.frame.release());
+      throw full;
     }
     Command[] commands = new Command[count];
     int[] ends = new int[count];

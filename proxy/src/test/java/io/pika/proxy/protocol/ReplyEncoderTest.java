@@ -2,6 +2,7 @@ package io.pika.proxy.protocol;
 
 import static io.pika.proxy.protocol.Model.encode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -92,5 +93,17 @@ class ReplyEncoderTest {
   private static void assertForms(Reply reply, String second, String third) {
     assertThat(encode(reply, 2)).isEqualTo(second);
     assertThat(encode(reply, 3)).isEqualTo(third);
+  }
+
+  @Test
+  void buffersAreLetGoOnceThoughThereIsNoRoomForThem() {
+    List<ByteBuf> parts = List.of(Unpooled.buffer().writeLong(1), Unpooled.buffer().writeLong(2),
+        Unpooled.buffer().writeLong(3));
+    Reply reply = Reply.array(parts.stream().<Reply>map(Reply.Raw::new).toList());
+
+    assertThatThrownBy(() -> ReplyEncoder.write(reply, 2, Unpooled.buffer(16, 16)))
+        .isInstanceOf(IndexOutOfBoundsException.class);
+
+    assertThat(parts).allMatch(part -> part.refCnt() == 0);
   }
 }
