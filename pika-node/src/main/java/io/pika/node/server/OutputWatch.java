@@ -67,6 +67,8 @@ final class OutputWatch implements OutputBudget.Holder {
     isEvicted = true;
     server.statistics().connectionsCut.increment();
     client.cut();
+    // The connection ends behind all that its loop has to do, and hundreds of others may fill the heap until then.
+    client.onLoop(client.replies()::close);
   }
 
   /** Called when the channel is full, and each second. */

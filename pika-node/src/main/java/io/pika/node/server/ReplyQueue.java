@@ -269,6 +269,9 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
         first.request().release();
       }
     }
+    if (closed) {
+      dropBehindFirst();
+    }
     owner.left();
     writeOut();
     if (closeAfterLast && pending.isEmpty() && !closed) {
@@ -322,6 +325,25 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   @Override
   public void broken(String why) {
     owner.broken(why);
+  }
+
+  /** Nobody counts them any more, and the first one may be long in coming: a client that is cut for its memory must give that up at once. */
+  private void dropBehindFirst() {
+    PendingReply first = pending.peek();
+    pending.removeIf(place -> {
+      Reply reply = place.reply();
+      if (place == first || reply == null) {
+        return false;
+      }
+      ownBytes -= ReplySize.of(reply);
+      try {
+        owner.leaving(place, reply);
+      } finally {
+        reply.release();
+        place.request().release();
+      }
+      return true;
+    });
   }
 
   /** Small replies share a buffer; a big one gets its own, and one that came encoded goes out as it is. */

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.Request;
 import org.junit.jupiter.api.Test;
 
 class ReplyQueueTest {
@@ -56,5 +57,32 @@ class ReplyQueueTest {
     ByteBuf small = Unpooled.buffer(100);
 
     assertThat(sent(small)).isSameAs(small);
+  }
+
+  @Test
+  void repliesOfAClientThatIsGoneDoNotWaitForAnEarlierOne() {
+    PendingReply first = expect();
+    PendingReply second = expect();
+    PendingReply third = expect();
+    ByteBuf there = Unpooled.copiedBuffer(NIL, US_ASCII);
+    second.complete(new Reply.Raw(there));
+
+    replies.close();
+
+    assertThat(there.refCnt()).isZero();
+    third.complete(Reply.OK);
+    channel.runPendingTasks();
+    assertThat(replies.size()).isEqualTo(1);
+    first.complete(Reply.OK);
+    channel.runPendingTasks();
+    assertThat(replies.isEmpty()).isTrue();
+    assertThat(replies.heldBytes()).isZero();
+    assertThat(channel.outboundMessages()).isEmpty();
+  }
+
+  private PendingReply expect() {
+    PendingReply place = new PendingReply(replies, Request.of("GET", "key"), 0, 0, false);
+    replies.add(place);
+    return place;
   }
 }
