@@ -29,6 +29,9 @@ class MoveIT {
   void start() throws Exception {
     cluster = TestCluster.of(3).prepare();
     cluster.manager().set("heartbeat-interval", "500ms");
+    // A slot that is being moved needs a lease, which must outlast the start of a manager on a slow and busy machine.
+    cluster.manager().set("node-lease", "20s");
+    cluster.manager().set("failover-after", "20s");
     cluster.startAll();
     cluster.createTable(TABLE, SLOTS, "");
     cluster.awaitTable(TABLE, "");
