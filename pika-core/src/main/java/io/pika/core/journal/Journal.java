@@ -112,6 +112,8 @@ public final class Journal implements Closeable {
     try {
       output.force();
     } catch (IOException failure) {
+      // The operating system goes on showing what it could not write: the next process would append behind a hole.
+      takeBack(failure);
       throw broken("the disk did not take an append", failure);
     }
     end += FRAME_HEADER_BYTES + frame.getInt(8);

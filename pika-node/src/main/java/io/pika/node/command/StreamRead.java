@@ -1,5 +1,7 @@
 package io.pika.node.command;
 
+import io.pika.node.type.StreamEntry;
+import java.util.function.Consumer;
 import io.pika.node.store.KeySpace;
 import io.pika.node.type.OpenGroup;
 import io.pika.node.type.OpenGroup.Delivery;
@@ -148,9 +150,15 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
   @Nullable
   Reply serve(KeySpace keys, long replyBytes) {
     ReplyItems items = new ReplyItems(replyBytes);
+    ReplyItems delivered = new ReplyItems(Long.MAX_VALUE);
     for (Start start : starts) {
       OpenStream stream = OpenStream.find(keys, start.key);
-      List<Reply> entries = stream == null ? null : read(stream, start, items);
+      if (stream == null) {
+        continue;
+      }
+      List<Reply> entries = reader != null && start.after.equals(StreamId.MAX)
+          ? readNew(group(stream, start.key, reader), reader, delivered, replyBytes / 2)
+          : read(stream, start, items);
       if (entries != null) {
         items.add(start.key);
         items.add(Reply.array(entries));
@@ -169,24 +177,33 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
         .allMatch(stream -> stream == null || OpenGroup.find(stream, group) != null);
   }
 
+  /**
+   * What does not fit comes with the next read: a refusal would come again and again, and the group would never get past it. Null: there is nothing, or no
+   * room.
+   *
+   * @param enoughBytes of all streams together; the entry that goes beyond it is the last one
+   */
+  private @Nullable List<Reply> readNew(OpenGroup group, Reader by, ReplyItems counted, long enoughBytes) {
+    List<Reply> entries = new ArrayList<>();
+    boolean any = counted.bytes() < enoughBytes && group.readNew(by.consumer, count, by.delivery, entry -> {
+      entries.add(StreamReplies.entry(entry, counted));
+      return counted.bytes() < enoughBytes;
+    });
+    return any ? entries : null;
+  }
+
   /** Null: the stream has nothing to say. What is pending is said even if it is nothing. */
   private @Nullable List<Reply> read(OpenStream stream, Start start, ReplyItems counted) {
     List<Reply> entries = new ArrayList<>();
+    Consumer<StreamEntry> each = entry -> entries.add(StreamReplies.entry(entry, counted));
     StreamId from = start.after.next();
-    if (reader == null) {
-      if (from != null && !from.isAfter(stream.lastId())) {
-        stream.range(from, StreamId.MAX, count, entry -> entries.add(StreamReplies.entry(entry, counted)));
-      }
-      return entries.isEmpty() ? null : entries;
+    if (from != null && reader != null) {
+      group(stream, start.key, reader).readPending(reader.consumer, from, count, each);
+      return entries;
     }
-    OpenGroup group = group(stream, start.key, reader);
-    if (from == null) {
-      boolean any = group.readNew(reader.consumer, count, reader.delivery,
-          entry -> entries.add(StreamReplies.entry(entry, counted)));
-      return any ? entries : null;
+    if (from != null && !from.isAfter(stream.lastId())) {
+      stream.range(from, StreamId.MAX, count, each);
     }
-    group.readPending(reader.consumer, from, count,
-        entry -> entries.add(StreamReplies.entry(entry, counted)));
-    return entries;
+    return entries.isEmpty() ? null : entries;
   }
 }

@@ -126,10 +126,14 @@ final class Parking {
       }
     }
 
-    /** The key that has been unfinished for longest. */
-    Map.@Nullable Entry<Bytes, Rest> next() {
+    void keepReady() {
       ready.forEach(key -> unfinished.merge(key, Rest.ALL, (rest, _) -> rest.writtenAgain()));
       ready.clear();
+    }
+
+    /** The key that has been unfinished for longest. */
+    Map.@Nullable Entry<Bytes, Rest> next() {
+      keepReady();
       return unfinished.firstEntry();
     }
 
@@ -249,6 +253,8 @@ final class Parking {
         own.unfinished.remove(key);
         if (rest != null) {
           own.unfinished.put(key, rest);
+          // What those who were served have written must not be forgotten with a command that is refused later.
+          own.keepReady();
           unfinished.put(place, epoch);
           return;
         }

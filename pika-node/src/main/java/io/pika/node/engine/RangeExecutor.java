@@ -1,5 +1,8 @@
 package io.pika.node.engine;
 
+import java.util.function.LongFunction;
+import java.util.function.LongConsumer;
+import io.pika.proxy.routing.PartlyDone;
 import io.pika.node.store.KeyFilter;
 import io.pika.node.store.KeyRange;
 import io.pika.node.store.ScanPage;
@@ -131,25 +134,16 @@ public final class RangeExecutor {
     return next[0];
   }
 
-  /** Deletes the live keys that the filter accepts, page by page; replies with their count. */
+  /** Deletes the live keys that the filter accepts, page by page; replies with their count, or {@link PartlyDone}. */
   public void delete(RangeTask task, KeyFilter filter) {
-    answer(task, () -> {
-      long deleted = 0;
-      try (SlotWalk walk = walk(task, task.from())) {
-        for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
-          byte[] after = null;
-          do {
-            Reply.Err noWrites = executor.whyNoWrites();
-            if (noWrites != null) {
-              return noWrites;
-            }
-            ScanPage page = deletePage(task, slot, after, filter);
-            deleted += page.keys().size();
-            after = page.last();
-          } while (after != null);
-        }
-      }
-      return Reply.of(deleted);
+    change(task, Reply::of, (slot, deleted) -> {
+      byte[] after = null;
+      do {
+        requireWrites();
+        ScanPage page = deletePage(task, slot, after, filter);
+        deleted.accept(page.keys().size());
+        after = page.last();
+      } while (after != null);
     });
   }
 
@@ -164,23 +158,63 @@ public final class RangeExecutor {
     });
   }
 
-  /** Deletes all keys. */
+  /** Deletes all keys; replies OK, or {@link PartlyDone}. */
   public void flush(RangeTask task) {
-    answer(task, () -> {
-      Reply.Err noWrites = executor.whyNoWrites();
-      if (noWrites != null) {
-        return noWrites;
-      }
-      try (SlotWalk walk = walk(task, task.from())) {
-        for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
-          executor.oneSlot().run(task.table(), slot, task.epoch(), (batch, keys) -> {
-            keys.clear();
-            return true;
-          });
+    change(task, slots -> Reply.OK, (slot, cleared) -> {
+      requireWrites();
+      executor.oneSlot().run(task.table(), slot, task.epoch(), (batch, keys) -> {
+        keys.clear();
+        return true;
+      });
+      cleared.accept(1);
+    });
+  }
+
+  private interface SlotChange {
+    /** @param changes told of how many it has made, as soon as it has */
+    void change(int slot, LongConsumer changes);
+  }
+
+  /**
+   * Once something is changed, whatever stands in the way is met by whoever is asked for the rest.
+   *
+   * @param reply for a count of changes
+   */
+  private void change(RangeTask task, LongFunction<Reply> reply, SlotChange work) {
+    long lease = executor.leadership().lease();
+    long[] changes = {0};
+    int next = task.from();
+    int begun = next;
+    try (SlotWalk walk = walk(task, next)) {
+      requireLed(task);
+      for (int withKeys = -1; next <= task.to(); next++) {
+        if (withKeys < next) {
+          withKeys = walk.next();
+          withKeys = withKeys < 0 ? Integer.MAX_VALUE : withKeys;
+        }
+        requireLed(task, next);
+        begun = next;
+        if (next == withKeys) {
+          work.change(next, count -> changes[0] += count);
         }
       }
-      return Reply.OK;
-    });
+    } catch (RuntimeException e) {
+      if (changes[0] == 0) {
+        fail(task, e, lease);
+      } else {
+        RangeTask done = new RangeTask(task.table(), task.from(), begun, task.epoch(), task.reply());
+        executor.answers().tell(done, new PartlyDone(next, reply.apply(changes[0])).reply(), lease);
+      }
+      return;
+    }
+    executor.answers().tell(task, reply.apply(changes[0]), lease);
+  }
+
+  private void requireWrites() {
+    Reply.Err noWrites = executor.whyNoWrites();
+    if (noWrites != null) {
+      throw new RefusalException(noWrites);
+    }
   }
 
   /** Replies with some live key, or nil. */
@@ -275,22 +309,27 @@ public final class RangeExecutor {
     try {
       requireLed(task);
       reply = work.get();
-    } catch (NotLedException e) {
-      task.reply().refused(e.verdict());
-      return;
-    } catch (RefusalException e) {
-      task.reply().done(e.reply());
-      return;
-    } catch (TooMuchWorkException e) {
-      throw e;
-    } catch (StoreException e) {
-      LOG.error("A command over a whole table could not read the disk", e);
-      reply = SlotExecutor.UNREADABLE;
     } catch (RuntimeException e) {
-      LOG.error("A command over a whole table failed: a bug", e);
-      reply = SlotExecutor.INTERNAL;
+      fail(task, e, lease);
+      return;
     }
     executor.answers().tell(task, reply, lease);
+  }
+
+  private void fail(RangeTask task, RuntimeException failure, long lease) {
+    switch (failure) {
+      case NotLedException notLed -> task.reply().refused(notLed.verdict());
+      case RefusalException refused -> task.reply().done(refused.reply());
+      case TooMuchWorkException later -> throw later;
+      case StoreException _ -> {
+        LOG.error("A command over a whole table could not read the disk", failure);
+        executor.answers().tell(task, SlotExecutor.UNREADABLE, lease);
+      }
+      default -> {
+        LOG.error("A command over a whole table failed: a bug", failure);
+        executor.answers().tell(task, SlotExecutor.INTERNAL, lease);
+      }
+    }
   }
 
   private void requireLed(RangeTask task) {

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Puts together what nodes answer about messages; the first answer is this node's own. What another node answers
- * that fits in no place (an error, as from a node that does not serve messages yet) counts as nothing.
+ * that fits in no place counts as nothing.
  */
 final class MergedAnswers {
   private MergedAnswers() {}

@@ -109,6 +109,11 @@ public final class PubSub {
     if (subCommand == null) {
       return MergedAnswers.sum(replies);
     }
+    Reply refusal = replies.stream().filter(Reply.Err.class::isInstance).findFirst().orElse(null);
+    if (refusal != null) {
+      replies.forEach(Reply::release);
+      return refusal;
+    }
     return switch (subCommand) {
       case PUBSUB_NUMSUB, PUBSUB_SHARDNUMSUB -> MergedAnswers.sums(replies);
       case PUBSUB_NUMPAT -> Reply.of(MergedAnswers.union(replies).size());

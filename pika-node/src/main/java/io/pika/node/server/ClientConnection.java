@@ -358,7 +358,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
   }
 
+  /** A client is not idle for the time that it has waited. */
   void waiting(@Nullable WaitingClient client) {
+    progressed();
     waiting = client;
   }
 
@@ -448,7 +450,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   /** Closes now; nothing more is sent. Any thread. */
   void cut() {
     messages.close();
-    channel.close();
+    ClientTls.closeNow(channel);
   }
 
   /** Answers what is under way, then closes. Any thread. */
@@ -525,12 +527,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (ClientTls.isOfTheClient(cause)) {
-      LOG.debug("client {} is gone: {}", address(), cause.getMessage());
-    } else {
-      LOG.error("closing client {} after a failure", address(), cause);
-    }
-    context.close();
+    ClientFailures.log(address(), cause);
+    cut();
   }
 
   /** A command is about to run: what CLIENT LIST shows as the last one. */

@@ -58,7 +58,7 @@ final class ClientServer {
             keepAlive(channel, keepAliveSeconds.getAsInt());
             reads.serve(channel);
             if (tls != null) {
-              tls.add(channel);
+              tls.add(channel, context.inputBudget());
             }
             channel.pipeline().addLast(connections.apply(channel));
           }

@@ -57,8 +57,11 @@ final class WaitingClient implements ReplySink {
     if (timeout != null) {
       timeout.cancel(false);
     }
-    Reply opened = insteadOfNothing == null ? reply : ReplyReader.open(reply);
-    boolean nothing = opened instanceof Reply.Nil || opened instanceof Reply.NullArray;
-    pending.complete(insteadOfNothing != null && nothing ? insteadOfNothing : opened);
+    if (insteadOfNothing != null && ReplyReader.isNothing(reply)) {
+      reply.release();
+      pending.complete(insteadOfNothing);
+    } else {
+      pending.complete(reply);
+    }
   }
 }

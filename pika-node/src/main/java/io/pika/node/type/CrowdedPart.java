@@ -18,16 +18,20 @@ import java.util.List;
  */
 record CrowdedPart(List<Long> places, List<byte[]> values, long before, long gap, boolean hasFirst,
     boolean hasLast) {
+  /** To either side, so that it is long until the next time; fewer, if they have so many bytes. */
   private static final int LEAST = 32;
+  private static final long ENOUGH_BYTES = 1 << 20;
 
   /** The least part that has room enough: twice as many to either side until there is. */
   static CrowdedPart around(Elements elements, ListSpacing spacing, long before, long behind, byte[] value) {
-    for (int reach = LEAST;; reach *= 2) {
+    for (int reach = 1;; reach *= 2) {
       Gathering gathering = new Gathering(elements, reach);
       gathering.take(before, value, behind);
       CrowdedPart part = gathering.spread(spacing);
       boolean whole = part.hasFirst && part.hasLast;
-      if (part.gap >= (whole ? 1 : spacing.gap(part.values.size()))) {
+      boolean areEnough = reach >= LEAST
+          || part.values.stream().mapToLong(each -> each.length).sum() >= ENOUGH_BYTES;
+      if (whole ? part.gap >= 1 : areEnough && part.gap >= spacing.gap(part.values.size())) {
         return part;
       }
       if (whole) {

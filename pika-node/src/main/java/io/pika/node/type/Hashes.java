@@ -237,7 +237,8 @@ public final class Hashes {
   private static byte @Nullable [] page(ElementWalk walk, PageBudget budget,
       BiConsumer<byte[], byte[]> sink) {
     while (walk.next()) {
-      if (budget.isSpent()) {
+      // To the client, the empty field as the next one says that there is none.
+      if (budget.isSpent() && walk.name().length > 0) {
         return walk.name();
       }
       budget.take(walk.name().length + walk.value().length);

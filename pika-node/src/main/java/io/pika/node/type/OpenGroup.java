@@ -1,5 +1,6 @@
 package io.pika.node.type;
 
+import java.util.function.Predicate;
 import io.pika.node.store.ElementWalk;
 import io.pika.node.store.Elements;
 import java.nio.ByteBuffer;
@@ -251,8 +252,9 @@ public final class OpenGroup {
    * not even made.
    *
    * @param count at most; 0: all
+   * @param each false: this one is the last
    */
-  public boolean readNew(byte[] consumer, long count, Delivery delivery, Consumer<StreamEntry> each) {
+  public boolean readNew(byte[] consumer, long count, Delivery delivery, Predicate<StreamEntry> each) {
     StreamId from = lastId.next();
     if (from == null || from.isAfter(stream.lastId())) {
       return false;
@@ -264,17 +266,18 @@ public final class OpenGroup {
       long receiver = seen(consumer).number;
       StreamId lastPending = delivery == Delivery.ACKNOWLEDGED ? lastPending() : null;
       long read = 0;
+      boolean goesOn;
       do {
         StreamEntry entry = OpenStream.entry(walk);
         advance(entry.id());
-        each.accept(entry);
+        goesOn = each.test(entry);
         if (delivery == Delivery.ACKNOWLEDGED) {
           boolean perhapsPending = lastPending != null && !entry.id().isAfter(lastPending);
           Pending before = perhapsPending ? pending(entry.id()) : null;
           assign(entry.id(), new Pending(receiver, stream.nowMs(), 1), before);
         }
         read++;
-      } while (read != count && walk.next());
+      } while (goesOn && read != count && walk.next());
     }
     save();
     return true;

@@ -43,6 +43,8 @@ class HashCommandsTest {
     assertThat(run("PKHRSCANRANGE", "h", "", "", "LIMIT", "2"))
         .isEqualTo(page("f002", "f004", "4", "f003", "3"));
     assertThat(run("PKHRSCANRANGE", "h", "f002", "f001")).isEqualTo(page("", "f002", "2", "f001", "1"));
+    run("HSET", "e", "", "1", "a", "2");
+    assertThat(run("PKHRSCANRANGE", "e", "", "", "LIMIT", "1")).isEqualTo(page("", "a", "2", "", "1"));
     assertThat(run("PKHRSCANRANGE", "h", "f0025", "", "LIMIT", "1")).isEqualTo(page("f001", "f002", "2"));
   }
 

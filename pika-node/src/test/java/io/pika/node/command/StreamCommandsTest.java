@@ -1,5 +1,6 @@
 package io.pika.node.command;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.node.type.InMemoryKeySpace;
@@ -60,11 +61,33 @@ class StreamCommandsTest {
       run("XADD s " + i + " field value");
     }
     for (String command : new String[]{"XRANGE s - +", "XREVRANGE s + -", "XREAD STREAMS s 0",
-        "XREADGROUP GROUP g c STREAMS s >", "XINFO STREAM s FULL COUNT 0"}) {
+        "XINFO STREAM s FULL COUNT 0"}) {
       assertThat(Objects.toString(run(command))).as(command)
           .contains("the reply would be longer than 2000 bytes");
     }
     assertThat(run("XRANGE s - + COUNT 3")).isInstanceOf(Reply.Array.class);
+  }
+
+  @Test
+  void aGroupGetsInSeveralRepliesWhatIsTooMuchForOne() {
+    handlers = new HandlersTarget(Handlers.create(new Limits(() -> 1 << 20, 2000), new Random(1)));
+    run("XGROUP CREATE s g 0 MKSTREAM");
+    run("XGROUP CREATE t g 0 MKSTREAM");
+    for (int i = 1; i <= 40; i++) {
+      run("XADD s " + i + " field " + "v".repeat(i == 7 ? 3000 : 5));
+      run("XADD t " + i + " field value");
+    }
+    int reads = 0;
+    while (run("XREADGROUP GROUP g c STREAMS s t > >") instanceof Reply reply
+        && !reply.equals(Reply.NULL_ARRAY)) {
+      assertThat(reply).isNotInstanceOf(Reply.Err.class);
+      assertThat(++reads).isLessThan(80);
+    }
+    assertThat(reads).isGreaterThan(4);
+    for (String key : List.of("s", "t")) {
+      assertThat(((Reply.Array) run("XPENDING " + key + " g")).items()).startsWith(Reply.of(40),
+          Reply.bulk("1-0"), Reply.bulk("40-0"));
+    }
   }
 
   @Test

@@ -93,7 +93,7 @@ class ParkingTest {
     return park(number, new Reader(() -> Reply.OK, true));
   }
 
-  private SlotTask park(int number, Reader reader) {
+  private SlotTask park(int number, Waiting reader) {
     Request request = Request.of("BLPOP", "k", "0");
     Park park = new Park(Bytes.of(StoreBench.bytes("ticket" + number)), request,
         (args, keys) -> reader);
@@ -246,6 +246,47 @@ class ParkingTest {
     assertThat(told).isEmpty();
     write();
     assertThat(told).hasSize(1);
+  }
+
+  @Test
+  void whatThoseWhoWereServedWroteOutlastsACommandThatIsRefused() {
+    byte[] target = StoreBench.bytes("target");
+    executor.run(List.of(park(0, new Mover(target, StoreBench.bytes("elsewhere")))));
+    for (int i = 1; i <= MORE_TAKERS; i++) {
+      executor.run(List.of(park(i, new Mover(StoreBench.bytes("k"), target))));
+    }
+    EngineBench.Told nobody = new EngineBench.Told(0, (number, text) -> {});
+    executor.run(List.of(engine.set(SLOT, "k", "v").make(nobody), engine.task(SLOT, (args, keys) -> {
+      throw new RefusalException("ERR no");
+    }, nobody, "SET", "k", "v")));
+    await().until(() -> told.size() == MORE_TAKERS + 1);
+  }
+
+  /** Waits for one key, and makes another one unless that is there. */
+  private record Mover(byte[] from, byte[] to) implements Waiting {
+    @Override
+    public List<byte[]> keys() {
+      return List.of(from);
+    }
+
+    @Override
+    public byte type() {
+      return Entry.STRING;
+    }
+
+    @Override
+    public @Nullable Reply attempt(KeySpace keySpace, List<byte[]> among) {
+      Entry found = keySpace.find(from);
+      if (found != null && keySpace.find(to) == null) {
+        keySpace.put(to, found);
+      }
+      return found == null ? null : Reply.OK;
+    }
+
+    @Override
+    public Reply nothing() {
+      return Reply.NIL;
+    }
   }
 
   @Test

@@ -209,4 +209,17 @@ class RangeExecutorTest {
     assertThat(run(task -> ranges.keys(task, KeyFilter.ALL))).isEqualTo("WRONG_EPOCH");
     assertThat(engine.scan(ranges, 0, SLOTS - 1, 0, 10)).isEqualTo("WRONG_EPOCH");
   }
+
+  /** A refusal would be tried again from the first slot, and take what was written there since. */
+  @Test
+  void whoHasDeletedSomethingSaysWhereToGoOn() {
+    engine.movedSlot = 3;
+    engine.run(engine.set(1, "a", "v"), engine.set(2, "b", "v"), engine.set(5, "c", "v"));
+    assertThat(run(task -> ranges.delete(task, KeyFilter.ALL))).isEqualTo("+PARTLY 3 2");
+    assertThat(run(task -> ranges.delete(task, KeyFilter.ALL))).as("nothing was done, so it is asked later")
+        .isEqualTo("WRONG_EPOCH");
+    engine.run(engine.set(1, "a", "v"));
+    assertThat(run(ranges::flush)).isEqualTo("+PARTLY 3");
+    assertThat(engine.bench.store().keys(1, 0, SLOTS - 1)).isEqualTo(1);
+  }
 }

@@ -1,5 +1,11 @@
 package io.pika.node.server;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import static org.awaitility.Awaitility.await;
+import java.util.Arrays;
+import java.net.Socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -29,6 +35,7 @@ class ClientTlsTest {
 
   private ServedNode node;
   private SSLContext trust;
+  private ClientTls tls;
   private int port;
 
   @BeforeEach
@@ -38,8 +45,8 @@ class ClientTlsTest {
     Path key = Files.writeString(directory.resolve("key.pem"), certificate.key());
     trust = PemFiles.trusting(file);
     node = new ServedNode(directory.resolve("data"), FsyncMode.NO);
-    port = node.server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-        new ClientTls(ServerIdentity.of(file, key, System::nanoTime))).getPort();
+    tls = new ClientTls(ServerIdentity.of(file, key, System::nanoTime));
+    port = node.server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), tls).getPort();
   }
 
   @AfterEach
@@ -81,5 +88,30 @@ class ClientTlsTest {
     try (RespConnection client = RespConnection.open("127.0.0.1", port, PATIENCE, trust)) {
       assertThat(client.call("PING")).hasToString("PONG");
     }
+  }
+
+  @Test
+  void aRecordThatHasNotComeWholeIsCountedUntilItsClientGoes() throws Exception {
+    try (Socket client = new Socket("127.0.0.1", port)) {
+      // The head of a handshake's record of 16,000 bytes, and half of them.
+      client.getOutputStream().write(Arrays.copyOf(new byte[]{22, 3, 3, 0x3e, (byte) 0x80}, 8_000));
+      await().until(() -> node.server.bufferedRequestBytes() >= 8_000);
+    }
+    await().until(() -> node.server.bufferedRequestBytes() == 0);
+  }
+
+  @Test
+  void aClientThatIsCutIsNotWaitedForToTakeItsGoodbye() throws Exception {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    channel.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+      @Override
+      public void flush(ChannelHandlerContext context) {
+        // Its socket is full.
+      }
+    });
+    tls.add(channel, new InputBudget(1 << 20, 1 << 20));
+    ClientTls.closeNow(channel);
+    assertThat(channel.isOpen()).isFalse();
+    channel.finishAndReleaseAll();
   }
 }

@@ -232,6 +232,20 @@ class WaitingTest {
   }
 
   @Test
+  void aClientIsNotIdleForTheTimeThatItHasWaited() throws Exception {
+    RespConnection waiter = on(leader);
+    waiter.call("CLIENT", "SETNAME", "waiter");
+    assertThat(waiter.call("BLPOP", "q", "2").toString()).doesNotContain("q");
+    String line = on(leader).call("CLIENT", "LIST").text().lines()
+        .filter(each -> each.contains("name=waiter")).findFirst().orElseThrow();
+    assertThat(number("age", line) - number("idle", line)).isGreaterThanOrEqualTo(2);
+  }
+
+  private static int number(String field, String line) {
+    return Integer.parseInt(line.replaceFirst(".* " + field + "=(\\d+) .*", "$1"));
+  }
+
+  @Test
   void aClientThatGoesIsNoticedHoweverMuchItHasSent() throws Exception {
     RespConnection gone = waiting(leader, "BLPOP", "q", "0");
     gone.send("SET", "k", "x".repeat(100_000));

@@ -124,9 +124,9 @@ class DumpsTest {
     OpenStream stream = Objects.requireNonNull(OpenStream.find(keys, key));
     OpenGroup.create(stream, bytes("group"), StreamId.ZERO, 0);
     OpenGroup group = Objects.requireNonNull(OpenGroup.find(stream, bytes("group")));
-    group.readNew(bytes("one"), 20, OpenGroup.Delivery.ACKNOWLEDGED, entry -> {});
+    group.readNew(bytes("one"), 20, OpenGroup.Delivery.ACKNOWLEDGED, entry -> true);
     group = Objects.requireNonNull(OpenGroup.find(stream, bytes("group")));
-    group.readNew(bytes("two"), 10, OpenGroup.Delivery.ACKNOWLEDGED, entry -> {});
+    group.readNew(bytes("two"), 10, OpenGroup.Delivery.ACKNOWLEDGED, entry -> true);
     dumps.restore(keys, OTHER, dump(key), 0);
     keys.delete(key);
     OpenStream restored = Objects.requireNonNull(OpenStream.find(keys, OTHER));

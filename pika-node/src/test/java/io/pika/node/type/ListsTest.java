@@ -1,5 +1,6 @@
 package io.pika.node.type;
 
+import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -134,6 +135,15 @@ class ListsTest {
     lists.trim(keys, KEY, 3, 5);
     assertThat(keys.find(KEY)).isNull();
     keys.assertNoOrphans();
+  }
+
+  @Test
+  void fewNeighboursGetNewPlacesWhereTheyAreLong() {
+    push(ListEnd.RIGHT, Collections.nCopies(100, "v".repeat(300_000)).toArray(String[]::new));
+    Elements elements = keys.elements(Objects.requireNonNull(keys.find(KEY)).head().id());
+    long before = ListSpacing.WIDE.middle() + 50 * ListSpacing.WIDE.step();
+    assertThat(CrowdedPart.around(elements, ListSpacing.WIDE, before, before + 1, bytes("new")).places())
+        .hasSize(4);
   }
 
   private void push(ListEnd end, String... values) {

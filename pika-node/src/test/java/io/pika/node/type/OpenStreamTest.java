@@ -123,7 +123,7 @@ class OpenStreamTest {
     byte[] copy = {'c'};
     assertThat(AnyKey.copy(keys, KEY, copy, Presence.ABSENT)).isTrue();
     OpenGroup original = Objects.requireNonNull(OpenGroup.find(open(), KEY));
-    original.readNew(KEY, 0, OpenGroup.Delivery.ACKNOWLEDGED, entry -> {});
+    original.readNew(KEY, 0, OpenGroup.Delivery.ACKNOWLEDGED, entry -> true);
     OpenStream copied = Objects.requireNonNull(OpenStream.find(keys, copy));
     assertThat(Objects.requireNonNull(OpenGroup.find(copied, KEY)).pending()).isZero();
     keys.delete(KEY);

@@ -66,8 +66,8 @@ class StreamPropertyTest {
   private void step(OpenStream stream, OpenGroup group) {
     byte[] consumer = CONSUMERS[random.nextInt(CONSUMERS.length)];
     switch (random.nextInt(12)) {
-      case 0, 1, 2 -> group.readNew(consumer, random.nextInt(4), Delivery.ACKNOWLEDGED, entry -> {});
-      case 3 -> group.readNew(consumer, 1, Delivery.FORGOTTEN, entry -> {});
+      case 0, 1, 2 -> group.readNew(consumer, random.nextInt(4), Delivery.ACKNOWLEDGED, entry -> true);
+      case 3 -> group.readNew(consumer, 1, Delivery.FORGOTTEN, entry -> true);
       case 4 -> group.readPending(consumer, StreamId.ZERO, random.nextInt(3), entry -> {});
       case 5, 6 -> group.acknowledge(ids(stream));
       case 7 -> group.claim(consumer, ids(stream),

@@ -1,5 +1,6 @@
 package io.pika.proxy.peer;
 
+import io.netty.channel.ChannelFuture;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * socket are {@link PeerOutcome.Unknown}, the others {@link PeerOutcome.NotSent}: none is carried over, so that
  * the router can put them back in order; the {@link SlotFence} holds back what it had sent meanwhile.
  *
- * <p>State belongs to the event loop; only {@link #send} and {@link #close} come from elsewhere.
+ * <p>State belongs to the event loop; only {@link #send}, {@link #moveTo} and {@link #close} come from elsewhere.
  */
 final class PeerClient {
   private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
@@ -52,7 +53,6 @@ final class PeerClient {
   /** Numbers in a row would lie in a row in {@link #sent}, which goes through the whole row for each that it takes out. */
   private static final int BETWEEN_IDS = 3;
 
-  private final NodeInfo node;
   private final PeerPool.Shared shared;
   private final EventLoop loop;
 
@@ -64,7 +64,11 @@ final class PeerClient {
   private final ArrayDeque<Pending> unsent = new ArrayDeque<>();
   private final IntObjectHashMap<Pending> sent = new IntObjectHashMap<>();
   private final SlotFence fence = new SlotFence();
+  private NodeInfo node;
+  /** Where it was when the last attempt to connect began. */
+  private @Nullable NodeInfo tried;
   private State state = State.IDLE;
+  /** Also one that is being opened. */
   private @Nullable Channel channel;
   private @Nullable FrameWriter writer;
   private int nextId;
@@ -128,6 +132,22 @@ final class PeerClient {
     loop.execute(() -> {
       if (state == State.IDLE && shared.timer().nowMs() >= connectNotBeforeMs) {
         connect();
+      }
+    });
+  }
+
+  /** The node has another address. A new client would have no fence, and let requests overtake those that were lost at the old one. */
+  void moveTo(NodeInfo moved) {
+    loop.execute(() -> {
+      node = moved;
+      backOffMs = shared.options().firstBackOff().toMillis();
+      connectNotBeforeMs = shared.timer().nowMs();
+      Channel old = channel;
+      if (state == State.OPEN) {
+        lost();
+      }
+      if (old != null) {
+        old.close();
       }
     });
   }
@@ -213,14 +233,20 @@ final class PeerClient {
   private void connect() {
     state = State.CONNECTING;
     // Name resolution may block for seconds: not on the event loop.
+    NodeInfo at = node;
+    tried = at;
     Thread.ofVirtual().start(() -> {
-      InetSocketAddress address = new InetSocketAddress(node.host(), node.peerPort());
+      InetSocketAddress address = new InetSocketAddress(at.host(), at.peerPort());
       loop.execute(() -> connect(address));
     });
   }
 
   private void connect(InetSocketAddress address) {
     if (state == State.CLOSED) {
+      return;
+    }
+    if (!node.equals(tried)) {
+      connect();
       return;
     }
     if (address.isUnresolved()) {
@@ -243,14 +269,12 @@ final class PeerClient {
                     connection::failed));
           }
         });
-    bootstrap.connect(address).addListener((ChannelFutureListener) connected -> {
+    ChannelFuture connecting = bootstrap.connect(address);
+    channel = connecting.channel();
+    connecting.addListener((ChannelFutureListener) connected -> {
       if (!connected.isSuccess()) {
         connectFailed(String.valueOf(connected.cause().getMessage()));
         return;
-      }
-      channel = connected.channel();
-      if (state == State.CLOSED) {
-        connected.channel().close();
       }
       shared.timer().after(timeoutMs, () -> loop.execute(() -> {
         if (state == State.CONNECTING && channel == connected.channel()) {
@@ -264,6 +288,8 @@ final class PeerClient {
     channel = null;
     if (state != State.CLOSED) {
       state = State.IDLE;
+    }
+    if (state != State.CLOSED && node.equals(tried)) {
       LOG.info("Node {} is not reached at {}:{}: {}; next attempt in {} ms", node.id(), node.host(),
           node.peerPort(), why, backOffMs);
       connectNotBeforeMs = shared.timer().nowMs() + backOffMs;

@@ -51,7 +51,7 @@ public final class PeerPool implements Upstream, AutoCloseable {
       PeerTimer timer, SecureRandom random) {
     this.topology = topology;
     this.shared = new Shared(self, secret, options, transport, timer, random, new PeerStats());
-    topology.listen(this::dropMoved);
+    topology.listen(this::follow);
     topology.listen(this::giveUpReplaced);
   }
 
@@ -91,13 +91,13 @@ public final class PeerPool implements Upstream, AutoCloseable {
       return known;
     }
     return closed || node == null ? null : peers.compute(id, (_, current) -> {
-      if (current != null && current.isAt(node)) {
-        return current;
+      if (current == null) {
+        return connect(node);
       }
-      if (current != null) {
-        current.close();
+      if (!current.isAt(node)) {
+        current.clients.forEach(client -> client.moveTo(node));
       }
-      return connect(node);
+      return new Peer(node, current.clients);
     });
   }
 
@@ -106,14 +106,11 @@ public final class PeerPool implements Upstream, AutoCloseable {
         Stream.generate(() -> new PeerClient(node, shared)).limit(shared.options().connections()).toList());
   }
 
-  private void dropMoved(TopologyChange change) {
-    peers.values().removeIf(peer -> {
-      NodeInfo node = topology.node(peer.node().id());
-      boolean moved = node == null || !peer.isAt(node);
-      if (moved) {
-        peer.close();
+  private void follow(TopologyChange change) {
+    peers.forEach((id, known) -> {
+      if (peer(id) == null && peers.remove(id, known)) {
+        known.close();
       }
-      return moved;
     });
   }
 

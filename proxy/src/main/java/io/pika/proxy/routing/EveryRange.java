@@ -1,5 +1,6 @@
 package io.pika.proxy.routing;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.proxy.protocol.Reply;
@@ -32,6 +33,7 @@ final class EveryRange implements RangeRouter.Answers {
   /** By the first slot of those that are asked for now: see {@link Slots}. */
   private final Map<Integer, Integer> tableSlots = new HashMap<>();
   private final List<Part> parts = new ArrayList<>();
+  private final AtomicInteger reasonsToGoOn = new AtomicInteger();
   private int asked;
   private long bytes;
   private boolean ended;
@@ -76,6 +78,14 @@ final class EveryRange implements RangeRouter.Answers {
 
   @Override
   public void answered(int from, int to, Reply reply) {
+    PartlyDone partly = PartlyDone.of(reply);
+    if (partly != null) {
+      synchronized (this) {
+        parts.add(new Part(from, partly.next() - 1, partly.soFar()));
+      }
+      askAgain(from, partly.next(), to);
+      return;
+    }
     synchronized (this) {
       asked--;
       collect(from, to, reply);
@@ -85,14 +95,28 @@ final class EveryRange implements RangeRouter.Answers {
 
   @Override
   public void turnedBack(int from, int to) {
+    askAgain(from, from, to);
+  }
+
+  /** @param first of the slots that were asked for */
+  private void askAgain(int first, int from, int to) {
     synchronized (this) {
       asked--;
-      open.addFirst(new Slots(from, to, tableSlots.getOrDefault(from, EXACT)));
+      open.addFirst(new Slots(from, to, tableSlots.getOrDefault(first, EXACT)));
     }
     goOn();
   }
 
+  /** An answer may come within the call that asks: whoever is here already goes on for it, or thousands of them would fill the stack. */
   private void goOn() {
+    if (reasonsToGoOn.getAndIncrement() == 0) {
+      do {
+        askWhatIsOpen();
+      } while (reasonsToGoOn.decrementAndGet() > 0);
+    }
+  }
+
+  private void askWhatIsOpen() {
     for (SlotRange next = next(); next != null; next = next()) {
       ranges.ask(call, next, this);
     }

@@ -52,6 +52,16 @@ public final class ReplyReader {
     }
   }
 
+  /** Whether it is nil or a null array, encoded or not; borrows it. */
+  public static boolean isNothing(Reply reply) {
+    if (!(reply instanceof Reply.Raw(ByteBuf bytes))) {
+      return reply instanceof Reply.Nil || reply instanceof Reply.NullArray;
+    }
+    String first = bytes.toString(bytes.readerIndex(), Math.min(2, bytes.readableBytes()),
+        StandardCharsets.ISO_8859_1);
+    return first.equals("_\r") || first.equals("*-") || first.equals("$-");
+  }
+
   /** A null array: its length is -1. */
   private boolean isNull() {
     return at < bytes.writerIndex() && bytes.getByte(at) == '-';

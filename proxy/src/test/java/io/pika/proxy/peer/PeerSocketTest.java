@@ -1,5 +1,8 @@
 package io.pika.proxy.peer;
 
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.ServerSocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -190,6 +193,24 @@ final class PeerSocketTest {
       assertThat(after.seen).hasSize(1);
       Awaitility.await().until(() -> before.connections.get() == 0);
       moved.close();
+    }
+  }
+
+  @Test
+  void whatGoesToANewAddressDoesNotOvertakeWhatWaitedForTheOldOne() throws Exception {
+    FakePeer after = new FakePeer();
+    try (PeerPair pair = new PeerPair(after);
+        ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      pair.place(2, mute.getLocalPort());
+      CompletableFuture<PeerOutcome> first = pair.send(1, "first");
+      try (Socket _ = mute.accept()) {
+        pair.place(2, pair.address.getPort());
+        assertThat(pair.sendBehind(1, "second").get()).isEqualTo(NOT_SENT);
+        assertThat(first.get()).isEqualTo(NOT_SENT);
+      }
+      assertThat(after.seen).isEmpty();
+      await().until(() -> pair.send(1, "again").get() instanceof PeerOutcome.Answered answered
+          && answered.reply().release());
     }
   }
 

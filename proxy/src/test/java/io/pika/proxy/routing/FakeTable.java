@@ -43,6 +43,10 @@ final class FakeTable implements LocalBatch, LocalExecutor, Upstream {
   final Set<Integer> failingSlots = new HashSet<>();
   /** How many requests over ranges are refused before one is not. */
   int refusals;
+  /** A FLUSHDB that has begun before it stops here; negative: nowhere. */
+  int stopsAt = -1;
+  /** Whether requests over ranges that are led here are answered within the call. */
+  boolean answersAtOnce;
   /** How much work is refused before some is taken. */
   int rejections;
   final List<String> asked = new ArrayList<>();
@@ -135,7 +139,11 @@ final class FakeTable implements LocalBatch, LocalExecutor, Upstream {
     }
     Reply reply = run(request, range.from(), range.to());
     request.release();
-    timer.after(1, () -> sink.reply(reply));
+    if (answersAtOnce) {
+      sink.reply(reply);
+    } else {
+      timer.after(1, () -> sink.reply(reply));
+    }
   }
 
   @Override
@@ -166,7 +174,9 @@ final class FakeTable implements LocalBatch, LocalExecutor, Upstream {
     Command command = request.command();
     return switch (command) {
       case DBSIZE -> Reply.of(own.size());
-      case FLUSHDB -> flush(own);
+      case FLUSHDB -> from < stopsAt && stopsAt <= to
+          ? new PartlyDone(stopsAt, flush(own.stream().filter(key -> slot(key) < stopsAt).toList())).reply()
+          : flush(own);
       case KEYS -> Reply.array(all);
       case RANDOMKEY -> all.isEmpty() ? Reply.NIL : all.getLast();
       case SCAN -> scan(request, to, all);

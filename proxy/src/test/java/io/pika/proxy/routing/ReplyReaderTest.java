@@ -65,4 +65,13 @@ final class ReplyReaderTest {
       assertThat(raw.refCnt()).isZero();
     }
   }
+
+  @Test
+  void nothingIsToldFromAllElseWithoutOpening() {
+    for (String reply : List.of("_\r\n", "*-1\r\n", "$-1\r\n", "%1\r\n:1\r\n:2\r\n", "*0\r\n", ":-1\r\n")) {
+      assertThat(ReplyReader.isNothing(Reply.raw(Unpooled.copiedBuffer(reply, StandardCharsets.US_ASCII))))
+          .as(reply)
+          .isEqualTo(reply.matches("(_|[*$]-1)\r\n"));
+    }
+  }
 }

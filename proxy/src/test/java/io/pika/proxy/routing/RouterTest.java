@@ -1,5 +1,9 @@
 package io.pika.proxy.routing;
 
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.Table;
+import io.pika.core.topology.TopologyChange;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.TableState;
@@ -86,6 +90,32 @@ final class RouterTest {
         "DBSIZE 12-15");
     assertThat(table.ask("FLUSHDB")).isEqualTo(Reply.OK);
     assertThat(table.keys).isEmpty();
+  }
+
+  @Test
+  void aFlushThatStopsHalfWayGoesOnThereAndNowhereTwice() {
+    FakeTable.spreadKeys(16).forEach(key -> table.keys.put(key, "x"));
+    table.stopsAt = 6;
+    assertThat(table.ask("FLUSHDB")).isEqualTo(Reply.OK);
+    assertThat(table.keys).isEmpty();
+    assertThat(table.asked).containsExactlyInAnyOrder("FLUSHDB 0-3", "FLUSHDB 4-7", "FLUSHDB 6-7",
+        "FLUSHDB 8-11", "FLUSHDB 12-15");
+    table.failingSlots.addAll(List.of(0, 6, 8, 12));
+    assertThat(table.ask("FLUSHDB"))
+        .isEqualTo(Reply.error("ERR slot 0 fails; other parts of this command may have been carried out"));
+    assertThat(PartlyDone.of(new PartlyDone(3, Reply.of(7)).reply()))
+        .isEqualTo(new PartlyDone(3, Reply.of(7)));
+  }
+
+  @Test
+  void thousandsOfAnswersWithinTheirCallsTakeNoStack() {
+    table.topology.apply(new TopologyChange(99, false, List.of(),
+        List.of(new Table(7, "shop", 16_384, TableState.READY, false, "",
+            List.of(new SlotRange(0, 16_383, 6, 1, List.of(1))))),
+        List.of(), List.of()));
+    table.answersAtOnce = true;
+    table.ask(words("SLOTSDEL", IntStream.range(0, 16_384).mapToObj(Integer::toString).toList()));
+    assertThat(table.asked).hasSize(16_384);
   }
 
   @Test

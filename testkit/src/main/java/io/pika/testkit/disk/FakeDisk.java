@@ -24,6 +24,7 @@ public final class FakeDisk implements Disk {
   private int operations;
   private int crashAt = Integer.MAX_VALUE;
   private long freeBytes = Long.MAX_VALUE;
+  private boolean failsNextForce;
   private @Nullable Runnable interrupted;
 
   private static final class FakeFile {
@@ -43,6 +44,11 @@ public final class FakeDisk implements Disk {
   /** How much more may be written before the disk is full. */
   public synchronized void freeBytes(long bytes) {
     freeBytes = bytes;
+  }
+
+  /** What it should have written is still shown to readers. */
+  public synchronized void failNextForce() {
+    failsNextForce = true;
   }
 
   public synchronized byte[] content(String file) {
@@ -177,8 +183,12 @@ public final class FakeDisk implements Disk {
     }
 
     @Override
-    public void force() {
+    public void force() throws IOException {
       synchronized (FakeDisk.this) {
+        if (failsNextForce) {
+          failsNextForce = false;
+          throw new IOException("Input/output error");
+        }
         operation(() -> file.forced = file.content.length);
         file.forced = file.content.length;
       }

@@ -59,6 +59,21 @@ final class EmbeddedMetadataStoreTest extends MetadataStoreContract {
         .withMessageContaining(directory.toString());
   }
 
+  /** A process that went on behind it would leave a hole in the journal, which shows when the power goes. */
+  @Test
+  void whatTheDiskFailedToSyncIsNotBuiltOn() throws IOException {
+    FakeDisk disk = new FakeDisk();
+    try (MetadataStore first = open(disk)) {
+      disk.failNextForce();
+      assertThatExceptionOfType(RuntimeException.class).isThrownBy(
+          () -> first
+              .commit(new Transaction(List.of(), List.of(new Write.Put(Bytes.of("k1"), Bytes.of("a"))))));
+    }
+    try (MetadataStore second = open(disk)) {
+      assertThat(second.range(ALL, 0).entries()).isEmpty();
+    }
+  }
+
   @Test
   void everythingIsThereAfterACleanStopButForLeasedEntries() throws IOException {
     FakeDisk disk = new FakeDisk();
