@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
  * needs no clock. Readers treat such keys as absent already; this frees their space and corrects the counts.
  *
  * <p>One thread sleeps until the first key of the node is due. In a turn every slot that is due gets a bounded
- * number of deletes, those that waited longest first; what has more goes behind the others. Turns are apart by
- * at least {@link #MIN_PAUSE}, and after a long turn by three times its length: it never takes more than about a
- * quarter of one core.
+ * number of deletes, those that waited longest first; what has more goes behind the others. It takes about a quarter of one
+ * core at most, and when it has done all it rests for {@link #MIN_PAUSE}. Only while clients make keys that expire faster than it deletes them, it takes up
+ * to four fifths: the disk would fill otherwise.
  */
 public final class Expirer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
@@ -40,6 +40,8 @@ public final class Expirer implements AutoCloseable {
   private final Condition earlier = lock.newCondition();
   private boolean stopped;
   private volatile long expired;
+  /** How many more keys were given an expiry than deleted, since nothing was due. */
+  private long owed;
   private final Thread thread;
 
   public Expirer(SlotExecutor executor, InstantSource clock) {
@@ -74,13 +76,22 @@ public final class Expirer implements AutoCloseable {
       while (awaitDue()) {
         long before = System.nanoTime();
         turn();
-        pause(Math.max(MIN_PAUSE.toNanos(), 3 * (System.nanoTime() - before)));
+        pause(pauseAfter(System.nanoTime() - before));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
       LOG.error("Keys are no longer deleted when they expire, until this node is restarted", e);
     }
+  }
+
+  /** In nanoseconds. */
+  long pauseAfter(long turnNanos) {
+    if (due.firstMs() > clock.millis()) {
+      owed = 0;
+      return Math.max(MIN_PAUSE.toNanos(), 3 * turnNanos);
+    }
+    return owed > 0 ? turnNanos / 4 : 3 * turnNanos;
   }
 
   /** False: stopped. */
@@ -126,6 +137,7 @@ public final class Expirer implements AutoCloseable {
       deleted += expire(slot);
     }
     expired += deleted;
+    owed = Math.max(0, owed + due.takeGivenExpiry() - deleted);
     return deleted;
   }
 

@@ -325,7 +325,7 @@ public final class Batch {
 
   /** Deletes keys of the slot of the running command that are due. See {@link DueSlots}. */
   public int expireDue(int limit) {
-    return running().expireDue(limit);
+    return running().expireDue(limit, epoch);
   }
 
   void put(SlotState slot, HashedKey key, byte[] value) {
@@ -369,6 +369,10 @@ public final class Batch {
   /** May turn out too early if the effect is taken back; that is allowed. */
   void due(SlotState slot, long atMs) {
     store.due(slot, atMs);
+  }
+
+  void oneMoreWillExpire() {
+    store.due().oneMoreWillExpire();
   }
 
   /** The running command may have effects of so many bytes, and one more whatever its length. */

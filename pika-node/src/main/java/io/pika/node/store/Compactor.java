@@ -1,5 +1,7 @@
 package io.pika.node.store;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,6 +19,9 @@ import org.slf4j.LoggerFactory;
  * that they lie in, which it may not do for days where little is written. So every deleted range that has gone to
  * RocksDB is offered here, and what is offered is compacted as soon as it holds enough together to be worth it.
  *
+ * <p>So are ranges that were {@linkplain Thinning thinned}. What lives there is written anew, so each must have had deletes enough to pay for that, and they get a
+ * twentieth of the time: where much is written, RocksDB comes to them by itself.
+ *
  * <p>One thread, one range at a time: compacting takes disk and processor from the clients. What is not yet compacted
  * when the node ends is left to RocksDB. Files are compacted and not just removed, although that would be faster: a
  * removed file could be the one that says that the rest of its range is deleted.
@@ -28,6 +33,9 @@ final class Compactor {
   private static final int MOST_OFFERED = 100_000;
   /** Neighbours with no more than this between them are one range: a compaction rewrites the files at its ends. */
   private static final long BETWEEN_BYTES = 1 << 20;
+  /** What may be written anew for one key that was deleted. */
+  private static final long BYTES_FOR_A_DELETE = 1 << 10;
+  private static final int REST_PER_WORK = 19;
   private static final long SNAPSHOT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long SNAPSHOT_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -36,6 +44,9 @@ final class Compactor {
     static final Comparator<Range> BY_START = Comparator.comparing(Range::from, Layout.ORDER);
   }
 
+  /** A range in which so many keys were deleted, one by one. */
+  record Thinned(Range range, long deletes) {}
+
   private record Sized(Range range, long bytes) {}
 
   private final Base base;
@@ -43,16 +54,19 @@ final class Compactor {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition work = lock.newCondition();
-  /** Guarded by the lock, as the three below. */
+  /** Guarded by the lock, as the four below. */
   private List<Range> offered = new ArrayList<>();
+  private List<Thinned> offeredThinned = new ArrayList<>();
   private List<Range> wanted = new ArrayList<>();
   private @Nullable CompactRangeOptions running;
   /** The thread is at what was wanted. */
   private boolean isAsked;
   private volatile boolean stopped;
 
-  /** Those that are not worth it yet; of the thread. */
+  /** Those that are not worth it yet; of the thread, as the two below. */
   private List<Range> pending = new ArrayList<>();
+  private final List<Thinned> pendingThinned = new ArrayList<>();
+  private long restsUntilNanos = System.nanoTime();
   private @Nullable Thread thread;
 
   /** @param worthBytes what is dead must be so much, as it lies in files, before anything is compacted */
@@ -74,6 +88,18 @@ final class Compactor {
     lock.lock();
     try {
       offered.addAll(deleted.stream().limit(MOST_OFFERED - offered.size()).toList());
+      work.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The deletes are in RocksDB. Does nothing but take note. */
+  void offerThinned(List<Thinned> thinned) {
+    lock.lock();
+    try {
+      offeredThinned
+          .addAll(thinned.subList(0, Math.min(thinned.size(), MOST_OFFERED - offeredThinned.size())));
       work.signal();
     } finally {
       lock.unlock();
@@ -112,6 +138,7 @@ final class Compactor {
           awaitOlderSnapshots();
         }
         next.forEach(this::compact);
+        compactThinned();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;
@@ -130,8 +157,8 @@ final class Compactor {
     lock.lock();
     try {
       isAsked = false;
-      while (!stopped && offered.isEmpty() && wanted.isEmpty()) {
-        work.await();
+      while (!stopped && offered.isEmpty() && wanted.isEmpty() && nanosUntilThinned() > 0) {
+        work.awaitNanos(nanosUntilThinned());
       }
       asked = wanted;
       wanted = new ArrayList<>();
@@ -144,7 +171,7 @@ final class Compactor {
       lock.unlock();
     }
     if (asked.isEmpty()) {
-      return worthIt(deleted);
+      return deleted.isEmpty() ? deleted : worthIt(deleted);
     }
     try {
       if (!stopped) {
@@ -154,6 +181,39 @@ final class Compactor {
       LOG.warn("What was deleted lately is left out of this compaction: {}", e.getMessage());
     }
     return asked;
+  }
+
+  /** Under the lock. */
+  private long nanosUntilThinned() {
+    return offeredThinned.isEmpty() ? Long.MAX_VALUE : restsUntilNanos - System.nanoTime();
+  }
+
+  private void compactThinned() throws InterruptedException {
+    lock.lock();
+    try {
+      if (nanosUntilThinned() > 0) {
+        return;
+      }
+      pendingThinned.addAll(offeredThinned);
+      offeredThinned = new ArrayList<>();
+    } finally {
+      lock.unlock();
+    }
+    // The files at both ends of a range are written anew too.
+    Map<Boolean, List<Thinned>> byWorth = joined(pendingThinned).stream().collect(Collectors.partitioningBy(
+        each -> each.deletes() * BYTES_FOR_A_DELETE >= base.fileBytes(each.range()) + worthBytes));
+    pendingThinned.clear();
+    byWorth.getOrDefault(false, List.of()).stream()
+        .sorted(Comparator.comparingLong(Thinned::deletes).reversed()).limit(MOST_RANGES)
+        .forEach(pendingThinned::add);
+    long worked = 0;
+    for (Thinned each : byWorth.getOrDefault(true, List.of())) {
+      awaitOlderSnapshots();
+      long before = System.nanoTime();
+      compact(each.range());
+      worked += System.nanoTime() - before;
+    }
+    restsUntilNanos = System.nanoTime() + REST_PER_WORK * worked;
   }
 
   /** What a snapshot still sees would only be written anew: those from before now are waited for, within reason. */
@@ -179,7 +239,8 @@ final class Compactor {
   /** All that is pending with these, if it is worth it together. */
   private List<Range> worthIt(List<Range> deleted) {
     pending.addAll(deleted);
-    List<Sized> sized = joined(pending).stream().map(range -> new Sized(range, base.fileBytes(range)))
+    List<Sized> sized = joined(pending.stream().map(range -> new Thinned(range, 0)).toList()).stream()
+        .map(Thinned::range).map(range -> new Sized(range, base.fileBytes(range)))
         .filter(each -> each.bytes() > 0).sorted(Comparator.comparingLong(Sized::bytes).reversed())
         .limit(MOST_RANGES).toList();
     List<Range> known = sized.stream().map(Sized::range).toList();
@@ -188,16 +249,18 @@ final class Compactor {
     return worth ? known : List.of();
   }
 
-  private List<Range> joined(List<Range> ranges) {
-    List<Range> joined = new ArrayList<>();
-    Range last = null;
-    for (Range range : ranges.stream().sorted(Range.BY_START).toList()) {
-      if (last == null || !isNear(last, range)) {
-        joined.add(range);
-        last = range;
-      } else if (Layout.ORDER.compare(range.to(), last.to()) > 0) {
-        last = new Range(last.from(), range.to());
-        joined.set(joined.size() - 1, last);
+  private List<Thinned> joined(List<Thinned> ranges) {
+    List<Thinned> joined = new ArrayList<>();
+    for (Thinned next : ranges.stream().sorted(Comparator.comparing(Thinned::range, Range.BY_START))
+        .toList()) {
+      if (joined.isEmpty() || !isNear(joined.getLast().range(), next.range())) {
+        joined.add(next);
+      } else {
+        Thinned last = joined.removeLast();
+        byte[] to = Layout.ORDER.compare(next.range().to(), last.range().to()) > 0
+            ? next.range().to()
+            : last.range().to();
+        joined.add(new Thinned(new Range(last.range().from(), to), last.deletes() + next.deletes()));
       }
     }
     return joined;

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import java.util.concurrent.atomic.LongAdder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class DueSlots {
 
   private final TreeSet<Due> queue = new TreeSet<>();
   private final Map<Slot, Due> bySlot = new HashMap<>();
+  private final LongAdder givenExpiry = new LongAdder();
   private Runnable onEarlier = () -> {};
 
   /** Who is told, on the thread that offers, that the first instant has become earlier; must be short. */
@@ -53,6 +55,15 @@ public final class DueSlots {
       tell = onEarlier;
     }
     tell.run();
+  }
+
+  void oneMoreWillExpire() {
+    givenExpiry.increment();
+  }
+
+  /** How many keys without an expiry have been given one since this was last asked, about. */
+  public long takeGivenExpiry() {
+    return givenExpiry.sumThenReset();
   }
 
   /** Unix time in milliseconds; {@link Long#MAX_VALUE}: there is none. */

@@ -24,14 +24,15 @@ record FlushRound(List<Part> parts, long position, long bytes) {
    *
    * @param from the first one
    * @param enough bytes, with which it ends
+   * @param thinning told of each delete
    * @return where to go on
    */
-  int write(Base base, int from, long enough) {
+  int write(Base base, int from, long enough, Thinning thinning) {
     int to = from;
     try (WriteBatch batch = new WriteBatch(Math.clamp(bytes(from, from + 1), 0, MOST_RESERVED))) {
       while (to < parts.size() && batch.getDataSize() < enough) {
         if (!parts.get(to).slot().gone) {
-          add(parts.get(to), batch);
+          add(parts.get(to), batch, thinning);
         }
         to++;
       }
@@ -58,7 +59,7 @@ record FlushRound(List<Part> parts, long position, long bytes) {
     return parts.subList(from, to).stream().mapToLong(part -> part.layer().toldBytes()).sum();
   }
 
-  private static void add(Part part, WriteBatch batch) throws RocksDBException {
+  private static void add(Part part, WriteBatch batch, Thinning thinning) throws RocksDBException {
     byte[] prefix = part.slot().prefix;
     for (var range : part.layer().ranges().entrySet()) {
       batch.deleteRange(Layout.key(prefix, range.getKey()), Layout.key(prefix, range.getValue()));
@@ -66,6 +67,7 @@ record FlushRound(List<Part> parts, long position, long bytes) {
     part.layer().forEach((key, value) -> {
       if (value == Layer.DELETED) {
         batch.delete(Layout.key(prefix, key));
+        thinning.deleted(prefix, key);
       } else {
         batch.put(Layout.key(prefix, key), value);
       }

@@ -406,16 +406,18 @@ final class Flusher {
   }
 
   private void write(FlushRound round, BooleanSupplier canWait) {
+    Thinning thinning = new Thinning();
     int at = 0;
     while (at < round.parts().size()) {
       int from = at;
       at = canWait.getAsBoolean()
-          ? inBackground(() -> round.write(base, from, SMALL_BATCH_BYTES))
-          : round.write(base, from, BATCH_BYTES);
+          ? inBackground(() -> round.write(base, from, SMALL_BATCH_BYTES, thinning))
+          : round.write(base, from, BATCH_BYTES, thinning);
       room.handedOn(round.bytes(from, at));
     }
     round.end(base);
     compactor.offer(round.deletedRanges());
+    compactor.offerThinned(thinning.end());
     release(round);
   }
 

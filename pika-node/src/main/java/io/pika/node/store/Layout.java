@@ -155,6 +155,11 @@ final class Layout {
     return Arrays.copyOfRange(expiryKey, 9, expiryKey.length);
   }
 
+  /** Whether both are keys of users, or elements of one collection, or in the index of expiry. */
+  static boolean areOfOneRegion(byte[] one, byte[] other) {
+    return one[0] == other[0] && (one[0] != ELEMENT || (long) LONG.get(one, 1) == (long) LONG.get(other, 1));
+  }
+
   static byte[] element(long collection, byte[] name) {
     byte[] key = new byte[ELEMENT_HEADER_BYTES + name.length];
     key[0] = ELEMENT;

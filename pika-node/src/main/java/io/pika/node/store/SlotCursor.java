@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * nothing ahead of it, and no range.
  */
 final class SlotCursor implements AutoCloseable {
+  private static final int MANY_DELETED = 4096;
+
   private final WorkMeter meter;
   private final SlotState slot;
   private final LayerWalk active;
@@ -19,6 +21,8 @@ final class SlotCursor implements AutoCloseable {
   private byte @Nullable [] baseNext;
   /** The last move was downwards: RocksDB's iterator is at the last key before its bound, or there is none. */
   private boolean descending;
+  /** How many it has passed that the write tier says are deleted. */
+  private int deleted;
   private byte[] key = Layout.NO_VALUE;
   private byte[] value = Layout.NO_VALUE;
 
@@ -75,6 +79,14 @@ final class SlotCursor implements AutoCloseable {
       if (take(least)) {
         return true;
       }
+      passedDeleted();
+    }
+  }
+
+  /** They stand in the way of all who walk here, until they have gone to RocksDB and been compacted there. */
+  private void passedDeleted() {
+    if (++deleted == MANY_DELETED) {
+      slot.isAwaited = true;
     }
   }
 
@@ -161,6 +173,7 @@ final class SlotCursor implements AutoCloseable {
       if (found == null || found != Layer.DELETED) {
         return greatest;
       }
+      passedDeleted();
       byte[] coveredFrom = coveredFrom(greatest);
       high = coveredFrom == null ? greatest : coveredFrom;
     }

@@ -35,6 +35,12 @@ final class SlotState {
   long position;
   /** No key expires before; may be too early, never too late. {@link #NEVER}: nothing is known to be due. */
   long nextDueMs = NEVER;
+  /**
+   * The index of expiry has no entry before this one, but the marks of all that were deleted, to step over one by one until RocksDB has compacted them. Holds
+   * for the epoch at which the leader has looked: what a follower is sent does not move it.
+   */
+  private byte[] firstExpiry = Layout.EXPIRY_FROM;
+  private long firstExpiryEpoch;
 
   /** What the read tier has of what RocksDB has. */
   final SlotReads reads;
@@ -56,7 +62,7 @@ final class SlotState {
   boolean dirty;
   /** The flusher has been told that the slot alone has much. */
   boolean hurried;
-  /** Its active layer should go to RocksDB soon: it has a deleted range, which frees space, or is in the way of an image. Read without the lock. */
+  /** Its active layer should go to RocksDB soon: it has a deleted range, which frees space, or is in the way of an image or of walks. Read without the lock. */
   volatile boolean isAwaited;
   /** What {@link DirtySlots} knows of it, under its guard. */
   long dirtyFrom;
@@ -158,6 +164,21 @@ final class SlotState {
     WatchLog log = watchLog();
     if (log != null) {
       log.touched(WatchLog.hash(collection), index + 1);
+    }
+  }
+
+  byte[] firstExpiry(long atEpoch) {
+    return atEpoch == firstExpiryEpoch ? firstExpiry : Layout.EXPIRY_FROM;
+  }
+
+  void foundFirstExpiry(byte[] entry, long atEpoch) {
+    firstExpiry = entry;
+    firstExpiryEpoch = atEpoch;
+  }
+
+  void addedExpiry(byte[] entry) {
+    if (Layout.ORDER.compare(entry, firstExpiry) < 0) {
+      firstExpiry = entry;
     }
   }
 

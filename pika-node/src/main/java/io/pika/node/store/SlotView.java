@@ -164,8 +164,13 @@ final class SlotView implements KeySpace {
       batch.delete(slot, Layout.expiry(dueBefore, key));
     }
     if (dueAfter != 0 && dueBefore != dueAfter) {
-      batch.add(slot, HashedKey.of(Layout.expiry(dueAfter, key)), Layout.NO_VALUE);
+      byte[] entry = Layout.expiry(dueAfter, key);
+      batch.add(slot, HashedKey.of(entry), Layout.NO_VALUE);
+      slot.addedExpiry(entry);
       batch.due(slot, dueAfter);
+      if (dueBefore == 0) {
+        batch.oneMoreWillExpire();
+      }
     }
     if (before == null) {
       slot.keys++;
@@ -389,13 +394,17 @@ final class SlotView implements KeySpace {
   }
 
   /** Deletes up to so many keys that are due, and notes when the next one is. Returns how many. */
-  int expireDue(int limit) {
+  int expireDue(int limit, long epoch) {
     List<byte[]> due = new ArrayList<>();
     long next = SlotState.NEVER;
     try (
         SlotCursor cursor = new SlotCursor(batch.meter(), slot, base, Layout.EXPIRY_FROM, Layout.EXPIRY_TO)) {
-      cursor.seek(Layout.EXPIRY_FROM);
+      cursor.seek(slot.firstExpiry(epoch));
       for (long bytes = 0; next == SlotState.NEVER && cursor.next();) {
+        if (due.isEmpty()) {
+          // Not the one behind those that go now: their deletes may be taken back.
+          slot.foundFirstExpiry(cursor.key(), epoch);
+        }
         long at = Layout.dueOf(cursor.key());
         if (at > nowMs() || due.size() == limit || bytes >= BYTES_AT_ONCE) {
           next = at;

@@ -30,6 +30,8 @@ final class RankIndex {
   private static final byte[] FIRST = {};
   /** What is deleted one by one; more of them with a range. */
   private static final int FEW = 128;
+  /** A range with less than this part of a block's names is counted by walking: a rank walks over half a block. */
+  private static final int NARROW = 16;
 
   /**
    * How large the parts of the tree are.
@@ -138,7 +140,11 @@ final class RankIndex {
 
   /** How many names lie in a range. @param to exclusive */
   long count(byte[] from, byte[] to, long size) {
-    return root(size) == null ? walked(from, to) : rank(to, size) - rank(from, size);
+    if (root(size) == null) {
+      return walked(from, to);
+    }
+    long few = walked(from, to, shape.names / NARROW);
+    return few < shape.names / NARROW ? few : rank(to, size) - rank(from, size);
   }
 
   /** The name at a place. @param size count of all names, above the rank */
@@ -454,9 +460,13 @@ final class RankIndex {
   }
 
   private long walked(byte[] from, byte[] to) {
+    return walked(from, to, Long.MAX_VALUE);
+  }
+
+  private long walked(byte[] from, byte[] to, long most) {
     long count = 0;
     try (ElementWalk walk = elements.walk(from, to)) {
-      while (walk.next()) {
+      while (count < most && walk.next()) {
         count++;
       }
     }

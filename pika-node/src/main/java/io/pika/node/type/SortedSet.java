@@ -333,6 +333,10 @@ final class SortedSet implements OrderedMembers {
       case ByScore scores -> stretch(scores);
       case ByName names -> stretch(names);
     };
+    if (count <= ONE_BY_ONE) {
+      removeFirst(stretch, count);
+      return;
+    }
     ends.removedRange(stretch.from, stretch.to);
     ranks.removing(stretch.from, stretch.to, count, size());
     boolean each = count <= FEW;
@@ -349,6 +353,12 @@ final class SortedSet implements OrderedMembers {
       elements.deleteRange(stretch.from, stretch.to);
     }
     key.grow(-count);
+  }
+
+  private void removeFirst(Stretch stretch, long count) {
+    List<byte[]> names = new ArrayList<>();
+    run(stretch, Direction.UP, 0, count).each((name, value) -> names.add(name));
+    names.forEach(this::removeName);
   }
 
   private Stretch placed(long start, long count) {

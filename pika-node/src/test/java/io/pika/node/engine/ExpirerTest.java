@@ -94,6 +94,61 @@ class ExpirerTest {
   }
 
   @Test
+  void itSparesTheCoreUnlessKeysComeFasterThanTheyGo() throws Exception {
+    Expirer expirer = expirer();
+    fill("early", 4 * Expirer.KEYS_PER_SLOT, 1500);
+    assertThat(pauseAfterATurn(expirer)).as("nothing is due").isEqualTo(Expirer.MIN_PAUSE.toNanos());
+    engine.bench.nowMs = 2000;
+    assertThat(pauseAfterATurn(expirer)).as("more is due").isEqualTo(300);
+    fill("late", Expirer.KEYS_PER_SLOT + 1, 9000);
+    assertThat(pauseAfterATurn(expirer)).as("more have come than gone").isEqualTo(25);
+    assertThat(pauseAfterATurn(expirer)).as("it has made up for them").isEqualTo(300);
+  }
+
+  /** As if it had taken 100 ns. The write tier is tiny here. */
+  private long pauseAfterATurn(Expirer expirer) {
+    engine.bench.store().flush();
+    expirer.turn();
+    return expirer.pauseAfter(100);
+  }
+
+  private void fill(String prefix, int keys, long atMs) throws Exception {
+    for (int i = 0; i < keys; i++) {
+      put(1, prefix + i, atMs);
+    }
+  }
+
+  @Test
+  void aTurnDoesNotStepOverWhatEarlierOnesHaveDeleted() throws Exception {
+    fill("key", 20 * Expirer.KEYS_PER_SLOT, 1500);
+    engine.bench.store().flush();
+    engine.bench.nowMs = 2000;
+    for (int turn = 0; turn < 20; turn++) {
+      engine.executor().oneSlot().run(1, 1, engine.epoch, (batch, keys) -> {
+        batch.bound(6L * Expirer.KEYS_PER_SLOT);
+        return batch.expireDue(Expirer.KEYS_PER_SLOT);
+      });
+    }
+    assertThat(keys()).isZero();
+  }
+
+  @Test
+  void keyThatExpiresBeforeAllThatWereSeenIsFound() throws Exception {
+    put(1, "soon", 1500);
+    put(1, "late", 9000);
+    Expirer expirer = expirer();
+    engine.bench.nowMs = 2000;
+    assertThat(expirer.turn()).isEqualTo(1);
+    put(1, "put off", 2500);
+    put(1, "put off", 9500);
+    engine.bench.nowMs = 3000;
+    assertThat(expirer.turn()).isZero();
+    put(1, "between", 4000);
+    engine.bench.nowMs = 5000;
+    assertThat(expirer.turn()).isEqualTo(1);
+  }
+
+  @Test
   void keysOfAnEarlierProcessAreFoundAgain() throws Exception {
     put(1, "flushed", 2000);
     engine.bench.store().flush();

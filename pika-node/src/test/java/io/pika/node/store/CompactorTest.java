@@ -62,6 +62,24 @@ class CompactorTest {
   }
 
   @Test
+  void spaceOfElementsThatAreDeletedOneByOneComesBackToo() throws Exception {
+    fill(1, "big", ELEMENTS, VALUE_BYTES / 2);
+    store.flush();
+    long before = baseBytes();
+    in(1, slot -> {
+      Elements elements = slot.elements(number(slot, "big"));
+      for (int i = 500; i < ELEMENTS; i++) {
+        elements.delete(bytes("element" + i));
+      }
+      assertThat(count(slot, "big")).isEqualTo(500);
+      assertThat(store.state(0, 1).isAwaited).as("a walk has passed thousands that are deleted").isTrue();
+    });
+    store.flush();
+    await().untilAsserted(() -> assertThat(baseBytes()).isLessThan(before / 3));
+    in(1, slot -> assertThat(count(slot, "big")).isEqualTo(500));
+  }
+
+  @Test
   void compactionWaitsForAReaderOfWhatIsDeleted() throws Exception {
     fill(1, "big", ELEMENTS, VALUE_BYTES);
     store.flush();

@@ -69,7 +69,7 @@ class LargeEntriesTest {
     Strays begun = Strays.begun(1, new Position(1, COUNT));
     Replay.apply(bench.store(), slot(), new LogRecord.Put(Layout.STRAYS_KEY, begun.encode()));
 
-    bench.run(1, 0, keys -> ((SlotView) keys).expireDue(10));
+    bench.run(1, 0, keys -> ((SlotView) keys).expireDue(10, 1));
 
     assertThat(Strays.of(slot(), bench.store().base())).isNotNull()
         .satisfies(left -> assertThat(left.from()).isNotEqualTo(begun.from()));
