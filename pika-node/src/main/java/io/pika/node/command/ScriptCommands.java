@@ -1,5 +1,7 @@
 package io.pika.node.command;
 
+import io.pika.node.store.TooMuchWorkException;
+import org.jspecify.annotations.Nullable;
 import io.pika.node.acl.User;
 import io.pika.node.script.LibrarySet;
 import io.pika.node.script.Program;
@@ -21,6 +23,11 @@ import java.util.Map;
 /** EVAL, FCALL and their forms: a script or function in the slot of its keys. eval.c, functions.c of Redis 7.0. */
 final class ScriptCommands {
   private static final int SHA_DIGITS = 40;
+  /** See {@link KeySpace#work}. */
+  private static final int WORK_TO_BEGIN = 10;
+  private static final int LUA_STEPS_OF_WORK = 8;
+  /** As if it had to be parsed. */
+  private static final int TEXT_BYTES_OF_WORK = 16;
   private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
 
   private static final String READ_ONLY = "ERR Can not execute a script with write flag using *_ro command.";
@@ -77,14 +84,20 @@ final class ScriptCommands {
     if (user == null || body == null) {
       throw new RefusalException(UNKNOWN_USER);
     }
-    ScriptRights rights = new ScriptRights(user,
-        (call, denial) -> scripts.users().denied(keys.table(), script, call, denial));
+    ScriptRights rights = new ScriptRights(user, (call, denial) -> {
+      // A run that may be cut off and begun again would be logged again.
+      if (keys.isWorkBounded()) {
+        throw new TooMuchWorkException();
+      }
+      scripts.users().denied(keys.table(), script, call, denial);
+    });
     return body.run(new Args(script.request(), 1), keys, rights);
   }
 
   private Reply eval(Args args, Slot slot) {
     byte[] source = args.takeBytes();
     int keyCount = keyCount(args, args.takeLong());
+    slot.keys.work(source.length / TEXT_BYTES_OF_WORK);
     Script script = scripts.cache().findOrCompile(slot.table(), source);
     return run(script, keyCount, args, slot);
   }
@@ -103,7 +116,10 @@ final class ScriptCommands {
   }
 
   private Reply call(Args args, Slot slot) {
-    LibrarySet.Found found = scripts.libraries().apply(slot.table()).function(args.takeText());
+    LibrarySet libraries = slot.keys.isWorkBounded()
+        ? orOnAWorker(scripts.libraries().ifRead(slot.table()))
+        : scripts.libraries().of(slot.table());
+    LibrarySet.Found found = libraries.function(args.takeText());
     if (found == null) {
       throw new RefusalException("ERR Function not found");
     }
@@ -150,8 +166,21 @@ final class ScriptCommands {
     List<byte[]> command = program instanceof Program.FunctionCall ? words(args.request()) : List.of();
     SlotCommands commands = new SlotCommands(handlers, slot.keys, scripts.slots().applyAsInt(slot.table()),
         readOnly, slot.rights);
-    return scripts.runner().run(
-        new ScriptRunner.Call(program, slot.table(), names, rest, command), commands);
+    ScriptRunner.Call call = new ScriptRunner.Call(program, slot.table(), names, rest, command);
+    if (!slot.keys.isWorkBounded()) {
+      return scripts.runner().run(call, commands);
+    }
+    slot.keys.work(WORK_TO_BEGIN);
+    return orOnAWorker(
+        scripts.runner().runBriefly(call, commands,
+            steps -> slot.keys.work(Math.ceilDiv(steps, LUA_STEPS_OF_WORK))));
+  }
+
+  private static <T> T orOnAWorker(@Nullable T done) {
+    if (done == null) {
+      throw new TooMuchWorkException();
+    }
+    return done;
   }
 
   private static List<byte[]> words(Request request) {

@@ -1,21 +1,31 @@
 package io.pika.node.command;
 
+import org.jspecify.annotations.Nullable;
 import io.pika.node.script.LibrarySet;
 import io.pika.node.script.ScriptCache;
 import io.pika.node.script.ScriptRunner;
-import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 
 /**
  * What scripts need of their node.
  *
  * @param slots how many slots a table has
- * @param libraries those of a table; may block while one is read that this node has not run yet
  */
 public record Scripts(ScriptCache cache, ScriptRunner runner, IntUnaryOperator slots,
-    IntFunction<LibrarySet> libraries, ScriptUsers users) {
+    Libraries libraries, ScriptUsers users) {
   private static final long MS = 1000;
   private static final long MEMORY_BYTES = 64L << 20;
+
+  /** Those of each table. */
+  public interface Libraries {
+    /** May block while one is read that this node has not run yet. */
+    LibrarySet of(int table);
+
+    /** Does not block; null: one has to be read. */
+    default @Nullable LibrarySet ifRead(int table) {
+      return null;
+    }
+  }
 
   /** For a node of one slot, without a clock: no script is stopped for its time. */
   static Scripts ofDefaults() {

@@ -1,5 +1,6 @@
 package io.pika.node.command;
 
+import io.pika.node.store.TooMuchWorkException;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.UserReplies;
 import io.pika.node.engine.KeyHandler;
@@ -116,6 +117,9 @@ final class SlotCommands implements ScriptHost {
     KeyHandler handler = handlers.find(request);
     if (handler == null) {
       return onSession(request, row);
+    }
+    if (request.mayTakeLong() && keys.isWorkBounded()) {
+      throw new TooMuchWorkException();
     }
     KeySpace.Savepoint before = keys.savepoint();
     try {

@@ -1,5 +1,7 @@
 package io.pika.node.engine;
 
+import io.pika.proxy.protocol.KeyFinder;
+import io.pika.proxy.protocol.Group;
 import java.util.List;
 import io.pika.node.store.Prefetch;
 import io.pika.proxy.protocol.Command;
@@ -12,6 +14,8 @@ import java.util.Set;
 final class KeyLookup {
   /** Of one command; the others wait one by one. */
   private static final int MOST = 1024;
+  /** It need not look at any. */
+  private static final int MOST_OF_A_SCRIPT = 16;
   /** What value there was does not matter to them, but for some of their options. */
   private static final Set<Command> OVERWRITING = EnumSet.of(Command.SET, Command.SETEX, Command.PSETEX,
       Command.MSET, Command.DEL, Command.UNLINK);
@@ -33,6 +37,11 @@ final class KeyLookup {
     if (command.onlyKey() > 0) {
       keys.add(task.table(), task.slot(), request.arg(command.onlyKey()), isRead,
           ElementLookup.names(command, request));
+    } else if (command.spec().group() == Group.SCRIPTS) {
+      int[] positions = KeyFinder.keyPositions(request);
+      for (int i = 0; i < Math.min(positions.length, MOST_OF_A_SCRIPT); i++) {
+        keys.add(task.table(), task.slot(), request.arg(positions[i]), true, List.of());
+      }
     } else if (command.support() == Support.SPLIT) {
       int step = command == Command.MSET ? 2 : 1;
       for (int i = 1; i + step <= request.size() && i <= MOST * step; i += step) {

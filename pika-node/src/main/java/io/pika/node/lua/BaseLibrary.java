@@ -337,6 +337,7 @@ public final class BaseLibrary {
   }
 
   private static Object[] load(LuaState state, LuaString source, String chunk) {
+    state.mustNotBeBrief();
     state.charge(source.length() * 32L);
     state.ticks(source.length() * 64L);
     try {

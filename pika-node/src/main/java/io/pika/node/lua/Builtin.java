@@ -27,6 +27,10 @@ public final class Builtin extends LuaFunction {
 
   @Override
   public Object[] call(LuaState state, Object[] args) {
+    state.tick();
+    for (Object each : args) {
+      state.ticksFor(each);
+    }
     CallStack here = state.stack;
     long reserved = here.reserved;
     int holds = here.holds();

@@ -36,6 +36,7 @@ final class Coroutines {
 
   /** Resumes one that is suspended. */
   Object[] resume(LuaCoroutine coroutine, Object[] values) {
+    state.mustNotBeBrief();
     CallStack mine = state.stack;
     if (mine.nativeCalls >= LuaState.MAX_NATIVE) {
       throw state.raise(LuaString.of("C stack overflow"));

@@ -9,7 +9,9 @@ public final class LuaAborted extends RuntimeException {
 
   /** What was used up. */
   public enum Limit {
-    TIME, MEMORY, KILLED
+    TIME, MEMORY, KILLED,
+    /** The stack of a {@linkplain LuaState#keepBrief brief} run. */
+    STACK
   }
 
   LuaAborted(Limit limit, int line) {

@@ -15,6 +15,10 @@ public final class LuaChunk {
     return new LuaChunk(Parser.parse(source, chunk), source.length);
   }
 
+  public int sourceBytes() {
+    return sourceBytes;
+  }
+
   /** Memory that it takes, about. */
   public long bytes() {
     return 512 + sourceBytes * 32L;

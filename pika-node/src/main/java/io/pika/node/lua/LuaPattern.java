@@ -47,7 +47,8 @@ final class LuaPattern {
   }
 
   private int doMatch(int from, int fromPattern) {
-    if (++nesting > MAX_NESTING) {
+    state.nested(++nesting);
+    if (nesting > MAX_NESTING) {
       throw state.error("pattern too complex");
     }
     int s = from;

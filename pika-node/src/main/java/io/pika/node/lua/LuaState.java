@@ -19,6 +19,9 @@ public final class LuaState {
   private static final int MAX_CALLS = 19_990;
   /** Functions of Java that have called back, within each other, as LUAI_MAXCCALLS. */
   static final int MAX_NATIVE = 200;
+  /** Of a brief run: what any thread has room for, twice, and a parser beside it. */
+  private static final int BRIEF_DEPTH = 200;
+  private static final int LONG_STRING = 256;
   private static final int STACK_MIB = 128;
   /** Stack that a script's thread needs. */
   public static final long STACK_BYTES = (long) STACK_MIB << 20;
@@ -31,9 +34,12 @@ public final class LuaState {
   private final LongSupplier nanoClock;
   private final long startedNanos;
   private final long timeLimitNanos;
+  private int stepsBetweenLooks = STEPS_BETWEEN_LOOKS;
   private int steps = STEPS_BETWEEN_LOOKS;
   private long charged;
   private volatile boolean killed;
+  /** Null: the run is not brief. */
+  private @Nullable Runnable afterSomeSteps;
 
   CallStack stack = new CallStack(STACK_MIB * CallStack.DEPTH_OF_MIB);
   private final Coroutines coroutines;
@@ -60,6 +66,29 @@ public final class LuaState {
     this.stringMetatable = new LuaTable();
     stringMetatable.set(this, Operations.INDEX, globals.get("string"));
     stringMetatable.freeze();
+  }
+
+  /**
+   * It runs on a thread with a usual stack, which others wait for: it is aborted where it goes deep, loads more text or needs a coroutine.
+   *
+   * @param steps between two calls of the meter. A step may be a pass over the whole text, so the longer that is, the fewer
+   * @param meter what it throws ends the run
+   */
+  public void keepBrief(int steps, Runnable meter) {
+    this.steps = steps;
+    stepsBetweenLooks = steps;
+    afterSomeSteps = meter;
+  }
+
+  void mustNotBeBrief() {
+    nested(Integer.MAX_VALUE);
+  }
+
+  /** Whoever recurses in Java says how deep it is. */
+  public void nested(int depth) {
+    if (depth > BRIEF_DEPTH && afterSomeSteps != null) {
+      throw aborted(LuaAborted.Limit.STACK);
+    }
   }
 
   public LuaTable globals() {
@@ -97,7 +126,10 @@ public final class LuaState {
   }
 
   private void lookAtClock() {
-    steps = STEPS_BETWEEN_LOOKS;
+    steps = stepsBetweenLooks;
+    if (afterSomeSteps != null) {
+      afterSomeSteps.run();
+    }
     if (killed) {
       throw aborted(LuaAborted.Limit.KILLED);
     }
@@ -119,6 +151,13 @@ public final class LuaState {
   public void ticks(long bytes) {
     steps -= (int) Math.min(bytes >> 6, STEPS_BETWEEN_LOOKS);
     tick();
+  }
+
+  /** A value is compared or converted, which takes its time if it is a long string. */
+  void ticksFor(Object value) {
+    if (value instanceof LuaString string && string.length() >= LONG_STRING) {
+      ticks(string.length());
+    }
   }
 
   /** Counts memory that is about to be taken. */
@@ -226,6 +265,7 @@ public final class LuaState {
       here.depth -= cost;
       throw error("stack overflow");
     }
+    nested(here.depth);
     tick();
     here.frame = entered;
   }
@@ -277,6 +317,7 @@ public final class LuaState {
     if (stack.nativeCalls >= MAX_NATIVE) {
       throw error("C stack overflow");
     }
+    nested(stack.nativeCalls * NATIVE_DEPTH);
     stack.nativeCalls++;
   }
 

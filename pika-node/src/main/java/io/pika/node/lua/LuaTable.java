@@ -38,6 +38,18 @@ public final class LuaTable {
     setNodes(hashSize);
   }
 
+  /** One that is not frozen, with the same entries in the same order and the same metatable. Not charged to anybody. */
+  public LuaTable copy() {
+    LuaTable copy = new LuaTable();
+    copy.array = array.clone();
+    copy.keys = keys.clone();
+    copy.values = values.clone();
+    copy.links = links.clone();
+    copy.lastFree = lastFree;
+    copy.metatable = metatable;
+    return copy;
+  }
+
   private static Object[] nils(int size) {
     Object[] nils = new Object[size];
     Arrays.fill(nils, Nil.NIL);

@@ -56,6 +56,7 @@ final class Operations {
   static Object index(Frame frame, int line, Object object, Object key, String name) {
     Object at = object;
     for (int i = 0; i < MAX_LOOP; i++) {
+      frame.state.ticksFor(key);
       Object handler;
       if (at instanceof LuaTable table) {
         Object value = table.get(key);
@@ -85,6 +86,7 @@ final class Operations {
   static void setIndex(Frame frame, int line, Object object, Object key, Object value, String name) {
     Object at = object;
     for (int i = 0; i < MAX_LOOP; i++) {
+      frame.state.ticksFor(key);
       Object handler;
       if (at instanceof LuaTable table) {
         LuaTable metatable = table.metatable();
@@ -116,6 +118,7 @@ final class Operations {
     if (why != null) {
       throw frame.state.errorAt(line, why);
     }
+    frame.state.ticksFor(key);
     table.set(frame.state, key, value);
   }
 
@@ -131,6 +134,8 @@ final class Operations {
 
   static Object arithmetic(Frame frame, int line, Operator operator, Object a, Object b, String nameA,
       String nameB) {
+    frame.state.ticksFor(a);
+    frame.state.ticksFor(b);
     Double x = LuaNumbers.toNumber(a);
     Double y = LuaNumbers.toNumber(b);
     if (x != null && y != null) {
@@ -149,6 +154,7 @@ final class Operations {
   }
 
   static boolean equal(LuaState state, Object a, Object b) {
+    state.ticksFor(a);
     if (rawEqual(a, b)) {
       return true;
     }
@@ -174,6 +180,7 @@ final class Operations {
       return x < y;
     }
     if (a instanceof LuaString x && b instanceof LuaString y) {
+      frame.state.ticksFor(x);
       return x.compareTo(y) < 0;
     }
     Object handler = comparison(frame.state, a, b, LT);
@@ -188,6 +195,7 @@ final class Operations {
       return x <= y;
     }
     if (a instanceof LuaString x && b instanceof LuaString y) {
+      frame.state.ticksFor(x);
       return x.compareTo(y) <= 0;
     }
     Object handler = comparison(frame.state, a, b, LE);

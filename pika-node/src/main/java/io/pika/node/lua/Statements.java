@@ -239,6 +239,7 @@ final class Statements {
     }
 
     private double number(Frame frame, Object value, String what) {
+      frame.state.ticksFor(value);
       Double number = LuaNumbers.toNumber(value);
       if (number == null) {
         throw frame.state.errorAt(line, "'for' " + what + " must be a number");

@@ -7,7 +7,7 @@ import io.pika.node.lua.LuaState;
 import io.pika.node.lua.LuaString;
 import io.pika.node.lua.LuaTable;
 
-/** The globals of one run: tables that all scripts share and none can change, but for the redis library, which is each run's own. */
+/** The globals of one run: tables that all scripts share and none can change, and a script's keys and arguments. */
 final class Globals {
   private static final LuaTable SHARED = BaseLibrary.globals()
       .with("bit", BitLibrary.create())
@@ -23,14 +23,19 @@ final class Globals {
       }))
       .freeze();
 
+  private static final LuaString SELF = LuaString.of("_G");
+  private static final LuaString KEYS = LuaString.of("KEYS");
+  private static final LuaString ARGV = LuaString.of("ARGV");
+  /** Copied for each run: to build it takes longer than most scripts. */
+  private static final LuaTable OF_SCRIPTS = withRoomForArguments(all(RedisLibrary.forScripts())).freeze();
+  /** What a function finds when it runs. */
+  private static final LuaTable OF_FUNCTIONS = all(RedisLibrary.forFunctions()).freeze();
+
   /** What the text sees as its globals. */
   private final LuaTable table;
-  /** What a function finds when it runs. */
-  private final LuaTable all;
 
-  private Globals(LuaTable table, LuaTable all) {
+  private Globals(LuaTable table) {
     this.table = table;
-    this.all = all;
   }
 
   LuaTable table() {
@@ -38,20 +43,19 @@ final class Globals {
   }
 
   /** To be completed with what the script is given. */
-  static Globals ofScript(RedisLibrary redis) {
-    LuaTable all = all(redis.forScripts());
-    return new Globals(all, all);
+  static Globals ofScript() {
+    return new Globals(OF_SCRIPTS.copy());
   }
 
-  /** Empty; what is found beyond it is set while its library is read, and then for the call. */
-  static Globals ofFunction(RedisLibrary redis) {
-    return new Globals(new LuaTable().freeze(), all(redis.forFunctions()).freeze());
-  }
-
-  /** To read a library whose functions are not called. */
+  /** Empty; what is found beyond it is set while the library is read, and then for a call. */
   static Globals ofLibrary() {
-    LuaTable none = new LuaTable().freeze();
-    return new Globals(new LuaTable().freeze(), none);
+    return new Globals(new LuaTable().freeze());
+  }
+
+  private static LuaTable withRoomForArguments(LuaTable all) {
+    BaseLibrary.put(all, "KEYS", false);
+    BaseLibrary.put(all, "ARGV", false);
+    return all;
   }
 
   private static LuaTable all(LuaTable redis) {
@@ -63,8 +67,9 @@ final class Globals {
   }
 
   void complete(LuaState state, LuaTable keys, LuaTable args) {
-    table.set(state, "KEYS", keys);
-    table.set(state, "ARGV", args);
+    table.set(state, SELF, table);
+    table.set(state, KEYS, keys);
+    table.set(state, ARGV, args);
     table.freeze();
   }
 
@@ -78,7 +83,7 @@ final class Globals {
   }
 
   void endLibrary() {
-    lookIn(all);
+    lookIn(OF_FUNCTIONS);
   }
 
   private void lookIn(LuaTable further) {

@@ -57,7 +57,7 @@ final class JsonReader {
   }
 
   private void descend(int slots) {
-    depth++;
+    state.nested(++depth);
     if (depth > settings.decodeDepth || stack + slots > STACK) {
       throw state.error("Found too many nested data structures (" + depth + ") at character "
           + (tokens.start + 1));

@@ -65,6 +65,7 @@ final class JsonWriter {
   }
 
   private void table(LuaTable table, int depth, int stack) {
+    state.nested(depth);
     if (depth > settings.encodeDepth || stack + 3 > STACK) {
       throw state.error("Cannot serialise, excessive nesting (" + depth + ")");
     }

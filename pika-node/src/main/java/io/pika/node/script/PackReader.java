@@ -36,6 +36,7 @@ final class PackReader {
   }
 
   private void room(String otherwise) {
+    state.nested(stack);
     if (stack + 1 > STACK) {
       throw state.error(otherwise);
     }

@@ -11,13 +11,24 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.nio.charset.StandardCharsets;
 
-/** The redis table of one run of a script: script_lua.c of Redis 7.0.15, with its order of checks and its words. */
+/** The redis table, which all runs share, and what it keeps for one of them: script_lua.c of Redis 7.0.15, with its order of checks and its words. */
 final class RedisLibrary {
   private final ScriptHost host;
   private int resp = 2;
 
-  RedisLibrary(ScriptHost host) {
+  private RedisLibrary(ScriptHost host) {
     this.host = host;
+  }
+
+  /** Before a run that may call commands. */
+  static RedisLibrary begin(LuaState state, ScriptHost host) {
+    return state.own(RedisLibrary.class, () -> new RedisLibrary(host));
+  }
+
+  private static RedisLibrary of(LuaState state) {
+    return state.own(RedisLibrary.class, () -> {
+      throw new IllegalStateException("a library that is only read has called out");
+    });
   }
 
   int resp() {
@@ -25,7 +36,7 @@ final class RedisLibrary {
   }
 
   /** In the order in which Redis makes it, which scripts can see. */
-  LuaTable forScripts() {
+  static LuaTable forScripts() {
     return common()
         .on("breakpoint", (state, args) -> new Object[]{false})
         .on("debug", (state, args) -> new Object[0])
@@ -33,7 +44,7 @@ final class RedisLibrary {
         .freeze();
   }
 
-  LuaTable forFunctions() {
+  static LuaTable forFunctions() {
     return common().freeze();
   }
 
@@ -44,19 +55,19 @@ final class RedisLibrary {
     return version(log(library)).freeze();
   }
 
-  private BaseLibrary.Library common() {
+  private static BaseLibrary.Library common() {
     BaseLibrary.Library library = new BaseLibrary.Library()
-        .on("call", (state, args) -> call(state, args, true))
-        .on("pcall", (state, args) -> call(state, args, false));
+        .on("call", (state, args) -> of(state).call(state, args, true))
+        .on("pcall", (state, args) -> of(state).call(state, args, false));
     return version(log(library))
-        .on("setresp", this::setResp)
+        .on("setresp", (state, args) -> of(state).setResp(state, args))
         .on("sha1hex", RedisLibrary::sha1)
         .on("error_reply", RedisLibrary::errorReply)
         .on("status_reply", RedisLibrary::statusReply)
         .on("set_repl", RedisLibrary::setRepl)
         .with("REPL_NONE", 0.0).with("REPL_AOF", 1.0).with("REPL_SLAVE", 2.0).with("REPL_REPLICA", 2.0)
         .with("REPL_ALL", 3.0)
-        .on("acl_check_cmd", this::aclCheck);
+        .on("acl_check_cmd", (state, args) -> of(state).aclCheck(state, args));
   }
 
   private static BaseLibrary.Library log(BaseLibrary.Library library) {

@@ -47,7 +47,7 @@ final class ScriptErrors {
       case TIME ->
         Reply.error("ERR Error running " + kind + " " + program.name() + ": it took longer than " + limitMs
             + " ms (lua-time-limit) and was stopped; nothing was changed");
-      case MEMORY -> Reply.error("ERR Error running " + kind + " " + program.name()
+      case MEMORY, STACK -> Reply.error("ERR Error running " + kind + " " + program.name()
           + ": not enough memory (lua-memory-limit); it was stopped, nothing was changed");
     };
   }

@@ -1,5 +1,7 @@
 package io.pika.node.script;
 
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import io.pika.node.lua.LuaAborted;
 import io.pika.node.lua.LuaError;
 import io.pika.node.lua.LuaState;
@@ -12,6 +14,12 @@ import java.util.function.LongSupplier;
 /** Runs scripts and functions. Whoever asks waits, with his slot locked: their time is bounded, and so is their memory. */
 public final class ScriptRunner {
   private static final long NANOS_OF_MS = 1_000_000;
+  /** Which also bounds how long one step takes. */
+  private static final long BRIEF_BYTES = 256 << 10;
+  private static final int BRIEF_TEXT_BYTES = 64 << 10;
+  /** About so much text is carried out at most before the meter is told, in so many steps at most. */
+  private static final int TEXT_BETWEEN_LOOKS = 16 << 10;
+  private static final int STEPS_BETWEEN_LOOKS = 64;
 
   private final Bounds bounds;
   private final LongSupplier nanoClock;
@@ -54,22 +62,61 @@ public final class ScriptRunner {
     return threads.run(() -> runHere(call, host));
   }
 
-  private Reply runHere(Call call, ScriptHost host) throws Exception {
-    RedisLibrary redis = new RedisLibrary(host);
-    Globals globals = switch (call.program) {
-      case Program.Evaluation _ -> Globals.ofScript(redis);
-      case Program.FunctionCall _ -> Globals.ofFunction(redis);
+  /**
+   * The same on the calling thread, if it is soon done: to change threads takes ten times as long as a usual script. Nobody can kill it, or sees that it runs.
+   *
+   * @param meter told again and again how many steps were made; may throw
+   * @return null: it needs a thread of its own, and nothing of it is to be kept
+   */
+  public @Nullable Reply runBriefly(Call call, ScriptHost host, IntConsumer meter) {
+    int textBytes = switch (call.program) {
+      case Program.Evaluation(Script script) -> script.chunk().sourceBytes();
+      case Program.FunctionCall(LibrarySet.Found found) -> found.library().chunk().sourceBytes();
     };
+    if (textBytes > BRIEF_TEXT_BYTES) {
+      return null;
+    }
+    int steps = Math.clamp(TEXT_BETWEEN_LOOKS / (textBytes + 1), 1, STEPS_BETWEEN_LOOKS);
+    Globals globals = globals(call);
+    LuaState state = state(globals, bounds.timeMs.getAsLong(),
+        Math.min(BRIEF_BYTES, bounds.memoryBytes.getAsLong()));
+    state.keepBrief(steps, () -> meter.accept(steps));
+    try {
+      return reply(call, host, state, globals);
+    } catch (LuaAborted aborted) {
+      return null;
+    }
+  }
+
+  private Reply runHere(Call call, ScriptHost host) throws Exception {
+    Globals globals = globals(call);
     long ms = bounds.timeMs.getAsLong();
-    LuaState state = new LuaState(globals.table(),
-        new LuaState.Limits(ms * NANOS_OF_MS, bounds.memoryBytes.getAsLong()), nanoClock,
-        threads.coroutines());
+    LuaState state = state(globals, ms, bounds.memoryBytes.getAsLong());
     try (AutoCloseable run = running.begin(call, state)) {
+      return reply(call, host, state, globals);
+    } catch (LuaAborted aborted) {
+      throw new RefusalException(ScriptErrors.stopped(call.program, aborted, ms));
+    }
+  }
+
+  private static Globals globals(Call call) {
+    return switch (call.program) {
+      case Program.Evaluation _ -> Globals.ofScript();
+      case Program.FunctionCall _ -> Globals.ofLibrary();
+    };
+  }
+
+  private LuaState state(Globals globals, long ms, long memoryBytes) {
+    return new LuaState(globals.table(), new LuaState.Limits(ms * NANOS_OF_MS, memoryBytes), nanoClock,
+        threads.coroutines());
+  }
+
+  private static Reply reply(Call call, ScriptHost host, LuaState state, Globals globals) {
+    RedisLibrary redis = RedisLibrary.begin(state, host);
+    try {
       return ToRedis.reply(state, values(call, state, globals), redis.resp());
     } catch (LuaError raised) {
       return ScriptErrors.raised(call.program, raised);
-    } catch (LuaAborted aborted) {
-      throw new RefusalException(ScriptErrors.stopped(call.program, aborted, ms));
     } finally {
       state.close();
     }

@@ -53,6 +53,7 @@ final class ToRedis {
   }
 
   private Reply reply(LuaTable table, int depth) {
+    state.nested(depth);
     Reply special = special(table, depth);
     if (special != null) {
       return special;

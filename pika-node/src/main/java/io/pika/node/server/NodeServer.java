@@ -136,7 +136,7 @@ public final class NodeServer implements AutoCloseable {
             () -> settings.get(NodeSettings.LUA_MEMORY_LIMIT)),
         parts.nanoTime);
     this.libraries = new TableLibraries(parts.topology, runner.libraries());
-    Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries::of,
+    Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
         new UsersOfScripts(users, accessLog, statistics));
     this.scripting = new Scripting(new ScriptTable(scriptCache), scriptCache,
         new FunctionCommands(libraries, runner.libraries(), parts.attachments, runner.running()),

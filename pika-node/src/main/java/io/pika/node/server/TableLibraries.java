@@ -1,5 +1,7 @@
 package io.pika.node.server;
 
+import io.pika.node.command.Scripts;
+import org.jspecify.annotations.Nullable;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
@@ -17,8 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The libraries of each table, as the topology tells them, read when they are needed first. Any thread that may block. */
-final class TableLibraries {
+/** The libraries of each table, as the topology tells them, read when they are needed first. Any thread. */
+final class TableLibraries implements Scripts.Libraries {
   private static final Logger LOG = LoggerFactory.getLogger(TableLibraries.class);
 
   private final Topology topology;
@@ -27,29 +29,41 @@ final class TableLibraries {
 
   /** What was read of one table; guarded by itself, so that one table's libraries hold up no other's. */
   private static final class Known {
-    long version = -1;
-    LibrarySet set = LibrarySet.EMPTY;
+    /** Also read without the lock. */
+    volatile Version read = new Version(-1, LibrarySet.EMPTY);
     Map<Bytes, Library> byCode = Map.of();
   }
+
+  private record Version(long number, LibrarySet set) {}
 
   TableLibraries(Topology topology, LibraryReader reader) {
     this.topology = topology;
     this.reader = reader;
   }
 
-  LibrarySet of(int table) {
+  @Override
+  public @Nullable LibrarySet ifRead(int table) {
+    Known known = tables.get(table);
+    Version read = known == null ? null : known.read;
+    return read != null && read.number == topology.attachments(table, AttachmentKind.LIBRARY).version()
+        ? read.set
+        : null;
+  }
+
+  @Override
+  public LibrarySet of(int table) {
     AttachmentSet attached = topology.attachments(table, AttachmentKind.LIBRARY);
     return attached.version() == 0 ? LibrarySet.EMPTY : read(table, attached);
   }
 
-  /** The libraries of a set that is, or was, a table's. */
+  /** The libraries of a set that is, or was, a table's. May block. */
   LibrarySet read(int table, AttachmentSet attached) {
     Known known = tables.computeIfAbsent(table, _ -> new Known());
     synchronized (known) {
-      if (known.version != attached.version()) {
+      if (known.read.number != attached.version()) {
         refresh(known, attached);
       }
-      return known.set;
+      return known.read.set;
     }
   }
 
@@ -69,8 +83,7 @@ final class TableLibraries {
       }
     }
     known.byCode = byCode;
-    known.set = LibrarySet.of(all);
-    known.version = attached.version();
+    known.read = new Version(attached.version(), LibrarySet.of(all));
   }
 
   void forget(int table) {

@@ -30,6 +30,12 @@ public interface KeySpace {
   /** Unix time in milliseconds; stands still during a batch. */
   long nowMs();
 
+  /** Whether others wait for this thread: then a command that takes long gets {@link TooMuchWorkException}, or throws it, and runs again on a worker. */
+  boolean isWorkBounded();
+
+  /** Counts work that the store does not see, in its steps: about a microsecond each. */
+  void work(int steps);
+
   /** A live key's metadata; one that has expired is absent. */
   @Nullable
   Entry find(byte[] key);

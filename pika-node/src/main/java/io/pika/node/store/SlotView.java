@@ -106,6 +106,14 @@ final class SlotView implements KeySpace {
   }
 
   @Override
+  public boolean isWorkBounded() { return batch.meter().isBounded(); }
+
+  @Override
+  public void work(int steps) {
+    batch.meter().other(steps);
+  }
+
+  @Override
   public @Nullable Entry find(byte[] key) {
     byte[] found = read(key);
     return found == null || Layout.expired(found, nowMs()) ? null : Layout.entry(found);

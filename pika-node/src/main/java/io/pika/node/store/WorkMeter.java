@@ -36,6 +36,8 @@ final class WorkMeter {
     untilMs = steps == UNBOUNDED ? Long.MAX_VALUE : clock.millis() + MOST_MS;
   }
 
+  boolean isBounded() { return left != UNBOUNDED; }
+
   /** Runs something that is not counted. */
   void pause(Runnable work) {
     long steps = left;
@@ -71,6 +73,12 @@ final class WorkMeter {
   byte @Nullable [] read(byte @Nullable [] found) {
     spend(found == null ? 1 : 1 + found.length / BYTES_PER_STEP);
     return found;
+  }
+
+  /** What the store does not see, and may have taken longer than it says: the clock is looked at. */
+  void other(int steps) {
+    sinceLook = LOOK_EVERY;
+    spend(steps);
   }
 
   private void spend(int steps) {

@@ -32,6 +32,14 @@ public abstract class WrappedKeySpace implements KeySpace {
   }
 
   @Override
+  public boolean isWorkBounded() { return keys.isWorkBounded(); }
+
+  @Override
+  public void work(int steps) {
+    keys.work(steps);
+  }
+
+  @Override
   public @Nullable Entry find(byte[] key) {
     return keys.find(key);
   }

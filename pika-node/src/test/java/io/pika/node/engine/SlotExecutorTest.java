@@ -212,7 +212,7 @@ class SlotExecutorTest {
   void whatRunsTogetherMakesOneAppendAndEndsBeforeALongCommand() {
     List<String> told = new ArrayList<>();
     List<SlotTask> tasks = new ArrayList<>();
-    for (String[] words : new String[][]{{"SET", "a", "1"}, {"SET", "b", "2"}, {"EVAL", "return 1", "0"},
+    for (String[] words : new String[][]{{"SET", "a", "1"}, {"SET", "b", "2"}, {"LCS", "x", "y"},
         {"SET", "c", "3"}}) {
       int number = tasks.size();
       tasks.add(engine.task(number, EngineBench.SET,

@@ -1,5 +1,8 @@
 package io.pika.node.script;
 
+import io.pika.node.store.TooMuchWorkException;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.FutureTask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -92,13 +95,66 @@ class ScriptLimitsTest {
 
   private static Reply run(ScriptRunner runner, String script) {
     try {
-      return runner.run(new ScriptRunner.Call(
-          new Program.Evaluation(Script.compile(bytes(script), "sha")), 0,
-          List.of(),
-          List.of(), List.of()), new NoCommands());
+      return runner.run(call(script), new NoCommands());
     } catch (RefusalException stopped) {
       return stopped.reply();
     }
+  }
+
+  /** Half of the stack that a thread has as a rule is enough. */
+  @ParameterizedTest
+  @ValueSource(strings = {"local function f() return 1 + f() end return pcall(f)",
+      "return pcall(pcall, unpack(many(pcall, 190)))",
+      "return ('a'):rep(9000):find(('a?'):rep(9000))", "return pcall(cjson.decode, ('['):rep(990))",
+      "return cjson.encode(deep(990))",
+      "return pcall(cmsgpack.unpack, ('\\145'):rep(3900))",
+      "return pcall(cmsgpack.unpack, ('\\129'):rep(7900))", "return deep(990)",
+      "local t = setmetatable({}, {__index = function(t, k) return t[k + 1] end}) return t[1]",
+      "local function f() return (('a'):gsub('a', f)) end return pcall(f)",
+      "return coroutine.wrap(function() end)()",
+      "return #('x'):rep(2e6)"})
+  void aBriefRunGivesUpWhatIsDeepOrLarge(String script) throws Exception {
+    String helpers = "local function many(v, n) local t = {} for i = 1, n do t[i] = v end return t end "
+        + "local function deep(n) local t = {} for i = 1, n do t = {t} end return t end ";
+    FutureTask<@Nullable Reply> run = new FutureTask<>(
+        () -> unhurried.runBriefly(call(helpers + script), new NoCommands(), steps -> {}));
+    Thread.ofPlatform().stackSize(512 << 10).start(run);
+    assertThat(run.get()).isNull();
+  }
+
+  @Test
+  void aBriefRunIsEndedByItsMeterWhateverItCatches() {
+    assertThat(unhurried.runBriefly(call("return _G.KEYS == KEYS and 1"), new NoCommands(), steps -> {}))
+        .isEqualTo(Reply.ONE);
+    assertThatThrownBy(() -> unhurried.runBriefly(
+        call("while true do pcall(function() while true do end end) end"), new NoCommands(), steps -> {
+          throw new TooMuchWorkException();
+        })).isInstanceOf(TooMuchWorkException.class);
+  }
+
+  /** Else one line, without a loop or a call of its own, could hold an event loop for minutes. */
+  @ParameterizedTest
+  @ValueSource(strings = {"x=s+0 ", "x=s<z ", "x=s<=z ", "x=s==z ", "x=tonumber(s,16) ", "for i=s,0 do end ",
+      "x=t[s] ", "x={[s]=1} ", "x=rawget(t,s) "})
+  void eachUseOfALongStringIsToldToTheMeter(String use) {
+    int[] told = {0};
+    String script = "local s, z, t, x = ('1'):rep(4000), ('1'):rep(4000), setmetatable({}, {__index = {}}) "
+        + use.repeat(100);
+    assertThat(unhurried.runBriefly(call(script), new NoCommands(), steps -> told[0]++)).isEqualTo(Reply.NIL);
+    assertThat(told[0]).isGreaterThanOrEqualTo(100);
+  }
+
+  @Test
+  void eachTurnOfALongLoopIsToldToTheMeter() {
+    int[] told = {0};
+    unhurried.runBriefly(call("local a = 0 for i = 1, 50 do " + "a=a+1 ".repeat(5000) + " end"),
+        new NoCommands(), steps -> told[0]++);
+    assertThat(told[0]).isGreaterThanOrEqualTo(50);
+  }
+
+  private static ScriptRunner.Call call(String script) {
+    return new ScriptRunner.Call(new Program.Evaluation(Script.compile(bytes(script), "sha")), 0, List.of(),
+        List.of(), List.of());
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.pika.node.server;
 
+import io.pika.node.engine.Workers;
+import static org.awaitility.Awaitility.await;
+import io.pika.node.log.FsyncMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.SlotRange;
@@ -62,6 +65,30 @@ class ScriptClusterTest {
     int second = io.pika.proxy.routing.SlotHash.slot(SECOND.getBytes(StandardCharsets.US_ASCII), 16);
     assertThat(first / 8).isZero();
     assertThat(second / 8).isOne();
+  }
+
+  @Test
+  void aShortScriptNeedsNoWorkerAndOneThatTurnsOutLongCountsOnce() throws Exception {
+    try (ServedNode node = new ServedNode(directory.resolve("alone"), FsyncMode.NO);
+        RespConnection client = node.connect()) {
+      String counts = "local n = redis.call('incr', KEYS[1]) ";
+      Workers workers = node.executor().workers();
+      // The first ones may take long, while their classes are loaded.
+      await().until(() -> runsOnWorkers(workers, client, counts + "return n") == 0);
+      for (String rest : List.of("for i = 1, 1e6 do end", "coroutine.wrap(function() end)()",
+          "redis.call('lcs', '{k}a', '{k}b')")) {
+        assertThat(runsOnWorkers(workers, client, counts + rest + " return n")).as(rest).isOne();
+      }
+    }
+  }
+
+  private static long runsOnWorkers(Workers workers, RespConnection client, String counting)
+      throws IOException {
+    long before = workers.done();
+    client.call("DEL", "{k}");
+    assertThat(client.call("EVAL", counting, "1", "{k}").number()).isOne();
+    await().until(() -> workers.busy() == 0);
+    return workers.done() - before;
   }
 
   @Test

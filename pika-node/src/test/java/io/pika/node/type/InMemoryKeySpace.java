@@ -53,6 +53,12 @@ public final class InMemoryKeySpace implements KeySpace {
   }
 
   @Override
+  public boolean isWorkBounded() { return false; }
+
+  @Override
+  public void work(int steps) {}
+
+  @Override
   public @Nullable Entry find(byte[] key) {
     Entry entry = entries.get(Bytes.of(key));
     return entry == null || entry.expiredAt(nowMs) ? null : entry;

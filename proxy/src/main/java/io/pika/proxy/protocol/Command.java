@@ -104,7 +104,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Long commands.</b> Commands run on the thread that read their client's socket and serves others too. One that takes
  * many steps in the store is cut off there and runs again from the start on a worker, so most rows say nothing about it.
  * What the store does not notice is marked: {@link Flag#LONG} if a command may compute for more than some milliseconds
- * (a script), {@link Flag#LONG_IF_LARGE} if that takes a large request. Marked ones go to a worker at once, which costs each
+ * (LCS), {@link Flag#LONG_IF_LARGE} if that takes a large request. Marked ones go to a worker at once, which costs each
  * of them two changes of threads and holds up its own connection: mark nothing that is short as a rule.
  *
  * <p>To add a command add its row, and its line in commands.txt, which holds what is only told to people. Tests compare
@@ -362,17 +362,20 @@ public enum Command {
   MULTI(ON_SESSION, TRANSACTIONS, 1, is(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)),
   UNWATCH(ON_SESSION, TRANSACTIONS, 1, is(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)),
   WATCH(ON_SESSION, TRANSACTIONS, -2, is(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY), from(1, RO)),
-  EVAL(IN_SLOT, SCRIPTS, -3, is(MAY_REPLICATE, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG),
+  EVAL(IN_SLOT, SCRIPTS, -3,
+      is(MAY_REPLICATE, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG_IF_LARGE),
       counted(2, RW_ACCESS_UPDATE)),
-  EVAL_RO(IN_SLOT, SCRIPTS, -3, is(READS, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG),
+  EVAL_RO(IN_SLOT, SCRIPTS, -3, is(READS, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG_IF_LARGE),
       counted(2, RO_ACCESS)),
-  EVALSHA(IN_SLOT, SCRIPTS, -3, is(MAY_REPLICATE, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG),
+  EVALSHA(IN_SLOT, SCRIPTS, -3,
+      is(MAY_REPLICATE, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG_IF_LARGE),
       counted(2, RW_ACCESS_UPDATE)),
-  EVALSHA_RO(IN_SLOT, SCRIPTS, -3, is(READS, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG),
+  EVALSHA_RO(IN_SLOT, SCRIPTS, -3, is(READS, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG_IF_LARGE),
       counted(2, RO_ACCESS)),
-  FCALL(IN_SLOT, SCRIPTS, -3, is(MAY_REPLICATE, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG),
+  FCALL(IN_SLOT, SCRIPTS, -3,
+      is(MAY_REPLICATE, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG_IF_LARGE),
       counted(2, RW_ACCESS_UPDATE)),
-  FCALL_RO(IN_SLOT, SCRIPTS, -3, is(READS, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG),
+  FCALL_RO(IN_SLOT, SCRIPTS, -3, is(READS, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, LONG_IF_LARGE),
       counted(2, RO_ACCESS)),
   FUNCTION(ON_SESSION, SCRIPTS, -2, is(LEADS)),
   SCRIPT(ON_SESSION, SCRIPTS, -2, is(LEADS)),
@@ -393,7 +396,7 @@ public enum Command {
   PKHSCANRANGE(IN_SLOT, PIKA, -4, is(READS), at(1, RO_ACCESS)),
   PKHRSCANRANGE(IN_SLOT, PIKA, -4, is(READS), at(1, RO_ACCESS)),
   PKPART(BETWEEN_NODES, PIKA, -3, is(WRITES, DENYOOM, NOSCRIPT, LONG_IF_LARGE)),
-  PKRUNAS(BETWEEN_NODES, PIKA, 4, is(MAY_REPLICATE, NOSCRIPT, LONG)),
+  PKRUNAS(BETWEEN_NODES, PIKA, 4, is(MAY_REPLICATE, NOSCRIPT, LONG_IF_LARGE)),
   SCANX(OVER_TABLE, PIKA, -3, is(READS)),
   PKSCANRANGE(OVER_TABLE, PIKA, -4, is(READS)),
   PKRSCANRANGE(OVER_TABLE, PIKA, -4, is(READS)),

@@ -22,7 +22,9 @@ public enum Workload {
   /** Ten members from some score on. */
   ZRANGEBYSCORE(Data.SORTED_SETS, "ZRANGEBYSCORE z:{key} {any} +inf LIMIT 0 10"),
   /** Ten keys at a cursor that the server gave before. */
-  SCAN(Data.STRINGS, "");
+  SCAN(Data.STRINGS, ""),
+  /** A script that counts. */
+  EVAL(Data.COUNTERS, "EVAL return(redis.call('incr',KEYS[1])) 1 c:{key}");
 
   private final Data data;
   private final String words;
