@@ -158,7 +158,7 @@ class ConsoleIT {
 
   @Test
   void slotsAreMovedAfterALookAtThePlanAndAMoveIsCancelled(TestCluster cluster) {
-    cluster.createTable("moved", 64, "");
+    cluster.createTable("moved", 4096, "");
     int before = cluster.table("moved").get("ranges").get(0).get("leader").asInt();
     String target = Integer.toString(before == 1 ? 2 : 1);
     Page opened = openAs(cluster, cluster.adminToken());
@@ -172,7 +172,7 @@ class ConsoleIT {
     opened.getByRole(AriaRole.APPLICATION).focus();
     assertThat(opened.locator(".slot-says")).containsText("Slot 0 · leader node " + target);
 
-    // Copying takes longer than saying so: the job is held before there is anything to hand over.
+    // A paused job finishes the 512 slots that are under way. With more than these it has some left, however long the browser takes.
     long job = cluster.api().post("/moves", Map.of("table", "moved", "to", Integer.parseInt(target))).good()
         .get("id")
         .asLong();
