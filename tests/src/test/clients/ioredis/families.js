@@ -364,12 +364,14 @@ async function keys(way) {
 async function expiry(way) {
   const r = way.redis;
   const key = way.key("e");
+  const begun = performance.now();
   same(await r.set(key, "v", "EX", 100), "OK");
-  same([99, 100].includes(await r.ttl(key)), true);
+  const ttl = await r.ttl(key);
+  same(ttl <= 100 && ttl >= 99 - (performance.now() - begun) / 1000, true);
   same(await r.persist(key), 1);
   same(await r.ttl(key), -1);
   same(await r.pexpire(key, 50_000), 1);
-  same((await r.pttl(key)) > 49_000, true);
+  same((await r.pttl(key)) > 49_900 - (performance.now() - begun), true);
   same(await r.expireat(key, 4_000_000_000), 1);
   same(await r.expiretime(key), 4_000_000_000);
   same(await r.getex(key, "PX", 1), "v");

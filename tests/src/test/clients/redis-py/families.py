@@ -356,12 +356,15 @@ def keys(way):
 
 def expiry(way):
     r, key = way.redis, way.key("e")
+    begun = time.monotonic()
     r.set(key, "v", ex=100)
-    same(99 <= r.ttl(key) <= 100, True)
+    ttl = r.ttl(key)
+    same(99 - (time.monotonic() - begun) <= ttl <= 100, True)
     same(r.persist(key), True)
     same(r.ttl(key), -1)
     same(r.pexpire(key, 50_000), True)
-    same(49_000 < r.pttl(key) <= 50_000, True)
+    pttl = r.pttl(key)
+    same(49_900 - 1000 * (time.monotonic() - begun) < pttl <= 50_000, True)
     same(r.expireat(key, 4_000_000_000), True)
     same(r.execute_command("EXPIRETIME", key), 4_000_000_000)
     same(r.getex(key, px=1), "v")

@@ -1,5 +1,6 @@
 package io.pika.tests.cluster;
 
+import io.pika.testkit.wire.RespValue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -42,6 +43,7 @@ class ImportIT {
   private static final JsonMapper JSON = JsonMapper.builder().build();
   private static final int MANY = Sizes.of(10_000, 400_000);
   private static final int KILLS = Sizes.of(2, 8);
+  private static final int TRIES = 3;
   private static final int LOGGED = 3_000;
   private static final int WRITES = Sizes.of(3_000, 150_000);
   private static final int PROGRAMS = Sizes.of(200, 10_000);
@@ -134,7 +136,7 @@ class ImportIT {
       }
       Path file = saved(redis);
       Path state = directory.resolve("state");
-      runKilled(cluster, "killed", state, file.toString());
+      runKilled(cluster, "killed", state, file.toString(), TRIES);
       assertSame(redis, cluster, "killed");
     }
   }
@@ -193,7 +195,7 @@ class ImportIT {
     try (RedisServer redis = RedisServer.start(home, "appendonly", "yes")) {
       RedisWorld.change(redis, seed, MANY);
       Path state = directory.resolve("state");
-      runKilled(cluster, "log-killed", state, home.resolve("appendonlydir").toString());
+      runKilled(cluster, "log-killed", state, home.resolve("appendonlydir").toString(), TRIES);
       assertSame(redis, cluster, "log-killed");
     }
   }
@@ -313,7 +315,8 @@ class ImportIT {
   }
 
   /** Kills it as soon as it has begun, then whenever it has come a little further, some times, and then lets it end. */
-  private void runKilled(TestCluster cluster, String table, Path state, String source) {
+  private void runKilled(TestCluster cluster, String table, Path state, String source, int tries)
+      throws IOException {
     long reached = -1;
     for (int kills = 0;; kills++) {
       JavaProcess process = start(cluster, table, source, "--state", state.toString());
@@ -322,6 +325,15 @@ class ImportIT {
           .until(() -> !process.isAlive() || offset(state) > before);
       if (kills == KILLS || !process.isAlive()) {
         assertThat(process.awaitExit(PATIENCE)).as(process.log()).isZero();
+        if (reached <= 0) {
+          // It was over before it had written down any progress: nothing has been shown.
+          assertThat(tries).as("tries that are left").isPositive();
+          try (RespConnection client = TestCluster.connect(cluster.node(1), table, "")) {
+            assertThat(client.call("FLUSHDB")).isEqualTo(RespValue.OK);
+          }
+          runKilled(cluster, table, state, source, tries - 1);
+          return;
+        }
         assertThat(process.log()).contains("this went on from byte");
         assertThat(state).doesNotExist();
         return;

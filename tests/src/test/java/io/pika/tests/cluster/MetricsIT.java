@@ -51,8 +51,10 @@ class MetricsIT {
       client.call("LPUSH", "a", "1");
     }
     TestCluster.await("the table is among the metrics", Duration.ofSeconds(30),
-        () -> node.says("/metrics").contains("pika_table_keys{table=\"" + TABLE + "\"}"));
-    ofNode = node.says("/metrics");
+        () -> {
+          ofNode = node.says("/metrics");
+          return ofNode.contains("pika_table_keys{table=\"" + TABLE + "\"}");
+        });
     managerSays(cluster);
     ofManager = managerSays(cluster);
   }

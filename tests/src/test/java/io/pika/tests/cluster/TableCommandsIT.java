@@ -136,17 +136,30 @@ class TableCommandsIT {
   }
 
   private static Duration timeOfDraws(RespConnection client) throws IOException {
-    long start = System.nanoTime();
-    for (int i = 0; i < 100; i++) {
-      client.call("RANDOMKEY");
-    }
-    return Duration.ofNanos(System.nanoTime() - start);
+    return shortest(() -> {
+      for (int i = 0; i < 100; i++) {
+        client.call("RANDOMKEY");
+      }
+    });
   }
 
   private static Duration timeOfScan(RespConnection client, Set<String> keys) throws IOException {
-    long start = System.nanoTime();
-    assertThat(new TreeSet<>(scan(List.of(client), "COUNT", "10"))).isEqualTo(keys);
-    return Duration.ofNanos(System.nanoTime() - start);
+    return shortest(() -> assertThat(new TreeSet<>(scan(List.of(client), "COUNT", "10"))).isEqualTo(keys));
+  }
+
+  private interface Calls {
+    void make() throws IOException;
+  }
+
+  /** Of three: a machine that stands still for a moment does not count. */
+  private static Duration shortest(Calls calls) throws IOException {
+    long shortest = Long.MAX_VALUE;
+    for (int i = 0; i < 3; i++) {
+      long start = System.nanoTime();
+      calls.make();
+      shortest = Math.min(shortest, System.nanoTime() - start);
+    }
+    return Duration.ofNanos(shortest);
   }
 
   @Test

@@ -37,7 +37,6 @@ class CopyIT {
   void start() throws IOException {
     cluster = TestCluster.of(2).nodeSetting("repl-log-size", "1mb").prepare();
     cluster.manager().set("heartbeat-interval", "500ms");
-    cluster.manager().set("node-lease", "2s");
     cluster.startAll();
     cluster.api().post("/tables", Map.of("name", TABLE, "slots", SLOTS, "replicas", 2, "acks", "0")).good();
     cluster.awaitTable(TABLE, "");

@@ -43,7 +43,6 @@ class DoublingIT {
   void start() {
     cluster = TestCluster.of(3).prepare();
     cluster.manager().set("heartbeat-interval", "500ms");
-    cluster.manager().set("node-lease", "2s");
     cluster.startAll();
     cluster.api().post("/tables", Map.of("name", TABLE, "slots", SLOTS, "replicas", 3, "acks", "majority"))
         .good();

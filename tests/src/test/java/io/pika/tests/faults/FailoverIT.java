@@ -63,10 +63,9 @@ class FailoverIT {
         stamps.awaitCalls();
         long reportedMs = cluster.table(TABLE).path("aloneMs").asLong();
         cluster.node(victim).kill();
-        long killedAt = System.nanoTime();
         await("nobody waits for node " + id, () -> !leaders().contains(id));
         allServed(other);
-        long lostMs = TimeUnit.NANOSECONDS.toMillis(killedAt - stamps.firstLost(other, killedAt));
+        long lostMs = TimeUnit.NANOSECONDS.toMillis(stamps.lostNanos(other));
         LOG.info(
             "killed leader: slots were away for {} ms at most; {} ms of writes are lost, {} were reported",
             gap.longestMs(), lostMs, reportedMs);
@@ -231,6 +230,10 @@ class FailoverIT {
               acknowledged.get(key).add(stamp);
             }
           }
+          if (rounds.get() == 0) {
+            // Followers that have not even connected yet would have none of these keys.
+            client.call("WAIT", "2", "5000");
+          }
         }
       } catch (IOException | IllegalStateException gone) {
         LOG.debug("node {} is gone: {}", node.name(), gone.toString());
@@ -241,16 +244,17 @@ class FailoverIT {
       await("times are written", () -> rounds.get() > 1);
     }
 
-    /** When the first of those was written that a node does not have. */
-    long firstLost(Member at, long ifNone) throws IOException {
-      long first = ifNone;
+    /** From the first of those that a node does not have to the last that was acknowledged. */
+    long lostNanos(Member at) throws IOException {
+      long last = acknowledged.stream().mapToLong(ConcurrentSkipListSet::last).max().orElseThrow();
+      long first = last;
       try (RespConnection client = TestCluster.connect(at, TABLE, "")) {
         for (int key = 0; key < 4 * SLOTS; key++) {
           Long lost = acknowledged.get(key).higher(Long.parseLong(client.call("GET", "stamp" + key).text()));
           first = lost == null ? first : Math.min(first, lost);
         }
       }
-      return first;
+      return last - first;
     }
 
     @Override

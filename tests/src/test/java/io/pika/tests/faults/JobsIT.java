@@ -111,6 +111,7 @@ class JobsIT {
       listed.add(table.get("name").asString());
     }
     assertThat(listed).isEqualTo(expected);
+    wanted.forEach(name -> cluster.awaitTable(name, ""));
     for (Member node : cluster.nodes()) {
       for (String name : wanted) {
         try (RespConnection client = TestCluster.connect(node, name, "")) {

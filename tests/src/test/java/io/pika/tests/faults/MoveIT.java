@@ -1,5 +1,6 @@
 package io.pika.tests.faults;
 
+import io.pika.testkit.process.FaultProxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.testkit.process.Member;
@@ -23,6 +24,8 @@ class MoveIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private TestCluster cluster;
+  /** Between node 2 and the manager. */
+  private FaultProxy wire;
   private final List<SteadyWriter> writers = new ArrayList<>();
 
   @BeforeEach
@@ -32,6 +35,8 @@ class MoveIT {
     // A slot that is being moved needs a lease, which must outlast the start of a manager on a slow and busy machine.
     cluster.manager().set("node-lease", "20s");
     cluster.manager().set("failover-after", "20s");
+    wire = FaultProxy.to(Integer.parseInt(cluster.manager().setting("rpc-port")));
+    cluster.node(2).set("manager", "127.0.0.1:" + wire.port());
     cluster.startAll();
     cluster.createTable(TABLE, SLOTS, "");
     cluster.awaitTable(TABLE, "");
@@ -49,6 +54,7 @@ class MoveIT {
       writer.close();
     }
     cluster.close();
+    wire.close();
   }
 
   @Test
@@ -73,16 +79,13 @@ class MoveIT {
     int from = cluster.id(cluster.node(1));
     int to = cluster.id(cluster.node(2));
     long before = slots(from);
-    // Copies are made at 1 MB in ten seconds, so there is time to say something.
-    for (Member node : cluster.nodes()) {
-      try (RespConnection client = TestCluster.connect(node, TABLE, "")) {
-        client.call("CONFIG", "SET", "repl-copy-rate", "1kb");
-      }
-    }
+    // The target does not hear of the move, so it cannot be over before it is cancelled.
+    wire.hold();
     long job = order("/moves", Map.of("table", TABLE, "from", from, "to", to));
     cluster.api().post("/jobs/" + job + "/pause", Map.of()).good();
     assertThat(cluster.api().get("/jobs/" + job).good().get("status").asString()).isEqualTo("paused");
     cluster.api().post("/jobs/" + job + "/cancel", Map.of()).good();
+    wire.release();
     await(job, "cancelled");
     long after = slots(from);
     assertThat(after).as("slots that node 1 leads").isLessThanOrEqualTo(before);

@@ -33,7 +33,6 @@ class MutualTlsIT {
         member.set("cluster-ca-file", directory.resolve("cluster.pem").toString());
       });
       cluster.manager().set("heartbeat-interval", "500ms");
-      cluster.manager().set("node-lease", "2s");
       cluster.startAll();
       cluster.api().post("/tables", Map.of("name", TABLE, "slots", 16, "replicas", 3, "acks", "1")).good();
       cluster.awaitTable(TABLE, "");

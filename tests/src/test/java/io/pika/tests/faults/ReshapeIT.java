@@ -30,7 +30,6 @@ class ReshapeIT {
   void start() {
     cluster = TestCluster.of(3).prepare();
     cluster.manager().set("heartbeat-interval", "500ms");
-    cluster.manager().set("node-lease", "2s");
     cluster.startAll();
     cluster.createTable(TABLE, SLOTS, "");
     cluster.awaitTable(TABLE, "");
@@ -84,6 +83,8 @@ class ReshapeIT {
       for (int key = 0; key < KEYS; key++) {
         assertThat(client.call("SET", "key" + key, "v" + key)).isEqualTo(RespValue.OK);
       }
+      // Who is in step has what there was a report ago; this is about the newest.
+      assertThat(client.call("WAIT", "1", "30000")).isEqualTo(new RespValue.Int(1));
     }
     awaitInStep();
     int lost = cluster.id(cluster.node(2));

@@ -1,5 +1,7 @@
 package io.pika.tests.faults;
 
+import java.util.concurrent.TimeoutException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.testkit.process.FaultProxy;
@@ -40,7 +42,8 @@ class StaleTopologyIT {
             () -> cluster.table("stale").toString().contains("\"epoch\":2"));
 
         Future<Integer> written = pool.submit(() -> write(client));
-        TestCluster.await("requests wait", Duration.ofSeconds(1), () -> !written.isDone());
+        assertThatThrownBy(() -> written.get(500, TimeUnit.MILLISECONDS)).as("requests wait")
+            .isInstanceOf(TimeoutException.class);
         wire.release();
 
         assertThat(written.get(20, TimeUnit.SECONDS)).isEqualTo(KEYS);

@@ -129,7 +129,7 @@ class TroubleIT {
       assertThat(second.process().awaitExit(SOON)).isNotZero();
       assertThat(second.process().log()).contains(node.dir().toString());
     }
-    assertThat(node.isReady()).isTrue();
+    node.awaitReady(SOON);
   }
 
   @Test
