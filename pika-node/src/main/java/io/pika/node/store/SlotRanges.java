@@ -152,7 +152,7 @@ final class SlotRanges {
     byte[] low = place == 0 ? region.from : later(ranges.get(place - 1).to(), region.from);
     byte[] high = place == ranges.size() ? region.to : earlier(ranges.get(place).from(), region.to);
     StoredRange range;
-    try (Base.Iteration rocks = base.iterate(slot.prefix, region.from, region.to)) {
+    try (Base.Iteration rocks = base.iterate(slot.prefix, low, high)) {
       range = readAround(key, new Region(low, high, region.mostOfValue), rocks);
     }
     // Its bounds stay when it has to make room.

@@ -36,14 +36,20 @@ final class FirstPending {
     removed |= gone.equals(id);
   }
 
-  /** Looks for the next one if the first was removed. @param range all that are pending, from the first */
-  void find(Elements elements, StreamNames.Range range) {
-    if (!removed) {
-      return;
+  /**
+   * Looks for the next one if the first was removed.
+   *
+   * @param range all that are pending, from the first
+   * @param count how many these are
+   */
+  void find(Elements elements, StreamNames.Range range, long count) {
+    if (count == 0) {
+      id = NONE;
+    } else if (removed) {
+      try (ElementWalk walk = elements.walk(range.from(), range.to())) {
+        id = walk.next() ? StreamNames.idOf(walk.name()) : NONE;
+      }
     }
     removed = false;
-    try (ElementWalk walk = elements.walk(range.from(), range.to())) {
-      id = walk.next() ? StreamNames.idOf(walk.name()) : NONE;
-    }
   }
 }

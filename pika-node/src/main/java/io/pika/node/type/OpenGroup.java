@@ -213,8 +213,7 @@ public final class OpenGroup {
       return false;
     }
     put(id, new Pending(owner.number, found.deliveredMs(), found.deliveries()));
-    elements().put(StreamNames.pendingOf(number, owner.number, id), NO_VALUE);
-    owner.add(id);
+    give(id, owner);
     return true;
   }
 
@@ -264,7 +263,8 @@ public final class OpenGroup {
         return false;
       }
       long receiver = seen(consumer).number;
-      StreamId lastPending = delivery == Delivery.ACKNOWLEDGED ? lastPending() : null;
+      // After XGROUP SETID, or XCLAIM with FORCE.
+      boolean perhapsPending = pending > 0;
       long read = 0;
       boolean goesOn;
       do {
@@ -272,7 +272,6 @@ public final class OpenGroup {
         advance(entry.id());
         goesOn = each.test(entry);
         if (delivery == Delivery.ACKNOWLEDGED) {
-          boolean perhapsPending = lastPending != null && !entry.id().isAfter(lastPending);
           Pending before = perhapsPending ? pending(entry.id()) : null;
           assign(entry.id(), new Pending(receiver, stream.nowMs(), 1), before);
         }
@@ -291,16 +290,6 @@ public final class OpenGroup {
       entriesRead = read == null ? UNKNOWN : read;
     }
     lastId = id;
-  }
-
-  private @Nullable StreamId lastPending() {
-    StreamNames.Range all = pendingFrom(StreamId.ZERO);
-    if (pending == 0) {
-      return null;
-    }
-    try (ElementWalk walk = elements().walkBack(all.from(), all.to())) {
-      return walk.next() ? StreamNames.idOf(walk.name()) : null;
-    }
   }
 
   /**
@@ -361,11 +350,13 @@ public final class OpenGroup {
 
   /** The first and the last pending entry's id; empty if nothing is pending. */
   public List<StreamId> pendingEdges() {
-    StreamId last = lastPending();
-    if (last == null) {
-      return List.of();
+    if (pending <= 1) {
+      return pending == 0 ? List.of() : List.of(first.id(), first.id());
     }
-    return List.of(first.id(), last);
+    StreamNames.Range all = pendingFrom(StreamId.ZERO);
+    try (ElementWalk walk = elements().walkBack(all.from(), all.to())) {
+      return walk.next() ? List.of(first.id(), StreamNames.idOf(walk.name())) : List.of();
+    }
   }
 
   /** Takes entries over for a consumer. What is pending and not in the stream any more is forgotten. */
@@ -455,14 +446,20 @@ public final class OpenGroup {
     if (before == null) {
       pending++;
       first.added(id);
-    } else if (before.consumer() != after.consumer()) {
-      take(id, before.consumer());
+      elements().add(StreamNames.pending(number, id), after.encode());
+      give(id, consumer(after.consumer()));
+      return;
     }
-    if (before == null || before.consumer() != after.consumer()) {
-      elements().put(StreamNames.pendingOf(number, after.consumer(), id), NO_VALUE);
-      consumer(after.consumer()).add(id);
+    if (before.consumer() != after.consumer()) {
+      take(id, before.consumer());
+      give(id, consumer(after.consumer()));
     }
     put(id, after);
+  }
+
+  private void give(StreamId id, OpenConsumer to) {
+    elements().add(StreamNames.pendingOf(number, to.number, id), NO_VALUE);
+    to.add(id);
   }
 
   private void take(StreamId id, long from) {
@@ -538,7 +535,7 @@ public final class OpenGroup {
   }
 
   private void save() {
-    first.find(elements(), pendingFrom(StreamId.ZERO));
+    first.find(elements(), pendingFrom(StreamId.ZERO), pending);
     ByteBuffer value = ByteBuffer.allocate(VALUE_BYTES).putLong(number);
     lastId.write(value);
     value.putLong(entriesRead).putLong(pending);
@@ -547,7 +544,7 @@ public final class OpenGroup {
     elements().put(StreamNames.group(name), value.array());
     for (OpenConsumer consumer : open.values()) {
       if (consumer.hasChanged()) {
-        consumer.first().find(elements(), pendingOf(consumer, StreamId.ZERO));
+        consumer.first().find(elements(), pendingOf(consumer, StreamId.ZERO), consumer.pending());
         elements().put(StreamNames.consumer(number, consumer.number), consumer.encode());
       }
     }

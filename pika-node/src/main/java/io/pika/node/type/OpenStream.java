@@ -106,7 +106,7 @@ public final class OpenStream {
     if (fields.stream().mapToLong(field -> field.length).sum() > ENTRY_BYTES_MAX) {
       throw Refusals.STREAM_ENTRY_TOO_LARGE;
     }
-    elements().put(StreamNames.entry(id), StreamEntry.encode(fields));
+    elements().add(StreamNames.entry(id), StreamEntry.encode(fields));
     collection.grow(1);
     entriesAdded++;
     lastId = id;
@@ -142,11 +142,16 @@ public final class OpenStream {
 
   /** Adds an entry that was dumped, behind the others. See {@link #endRestore}. */
   void restore(StreamEntry entry) {
+    lastId = entry.id().isAfter(lastId) ? entry.id() : lastId;
     elements().put(StreamNames.entry(entry.id()), StreamEntry.encode(Objects.requireNonNull(entry.fields())));
     collection.grow(1);
   }
 
   void restore(StreamId last, StreamId first, StreamId maxDeleted, long added) {
+    if (lastId.isAfter(last)) {
+      // XADD would give an id a second time.
+      throw Refusals.BAD_DUMP;
+    }
     lastId = last;
     firstId = first;
     maxDeletedId = maxDeleted;

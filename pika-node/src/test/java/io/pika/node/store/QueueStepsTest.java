@@ -1,5 +1,9 @@
 package io.pika.node.store;
 
+import io.pika.node.type.NewStreamId;
+import io.pika.node.type.StreamId;
+import io.pika.node.type.OpenStream;
+import io.pika.node.type.OpenGroup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.node.log.LogException;
@@ -28,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a sorted set's ends cost does not grow with what was taken from there: nothing that was deleted is stepped over. */
+/** What a sorted set's ends and a stream's groups cost does not grow with what was taken from there: nothing that was deleted is stepped over. */
 class QueueStepsTest {
   private static final byte[] KEY = {'q'};
   private static final int MOST_STEPS = 1_000;
@@ -88,6 +92,63 @@ class QueueStepsTest {
     add(0, 6_000);
     int[] steps = steps(200, _ -> keys -> SortedSets.pop(keys, KEY, Direction.UP, 25, (member, score) -> {}));
     assertThat(most(steps, 190, 200)).isLessThanOrEqualTo(most(steps, 0, 10));
+  }
+
+  @Test
+  void anEntryThatIsNeverAcknowledgedDoesNotMakeItsGroupSlow() throws LogException {
+    bench.run(1, 7, keys -> {
+      OpenGroup.create(OpenStream.findOrMake(keys, KEY), KEY, StreamId.ZERO, 0);
+      append(keys, 1);
+      deliver(keys);
+    });
+    int[] steps = steps(1_000, i -> keys -> {
+      append(keys, i + 2);
+      deliver(keys);
+      group(keys).pendingEdges();
+      group(keys).acknowledge(List.of(new StreamId(i + 2, 0)));
+      group(keys).claimIdle(KEY, new OpenGroup.AutoClaim(StreamId.ZERO, 1_000_000, 10, false), _ -> {},
+          _ -> {});
+      stream(keys).delete(List.of(new StreamId(i + 2, 0)));
+      stream(keys).last();
+    });
+    assertThat(most(steps, 950, 1_000)).isLessThanOrEqualTo(most(steps, 0, 50));
+  }
+
+  @Test
+  void norDoesWhatItHasAcknowledgedBeforeItWasSetBack() throws LogException {
+    bench.run(1, 7, keys -> OpenGroup.create(OpenStream.findOrMake(keys, KEY), KEY, StreamId.ZERO, 0));
+    for (int i = 1; i <= 200; i++) {
+      int id = i;
+      bench.run(1, 7, keys -> {
+        append(keys, id);
+        deliver(keys);
+      });
+    }
+    bench.store().flush();
+    bench.run(1, 7, keys -> {
+      group(keys).acknowledge(IntStream.rangeClosed(1, 200).mapToObj(id -> new StreamId(id, 0)).toList());
+      group(keys).setLastId(StreamId.ZERO, 0);
+    });
+    assertThat(stepsOf(keys -> {
+      deliver(keys);
+      group(keys).acknowledge(List.of(new StreamId(1, 0)));
+    })).isLessThan(50);
+  }
+
+  private static OpenStream stream(KeySpace keys) {
+    return Objects.requireNonNull(OpenStream.find(keys, KEY));
+  }
+
+  private static OpenGroup group(KeySpace keys) {
+    return Objects.requireNonNull(OpenGroup.find(stream(keys), KEY));
+  }
+
+  private static void append(KeySpace keys, int id) {
+    stream(keys).add(new NewStreamId.Exactly(new StreamId(id, 0)), List.of(KEY, KEY), null);
+  }
+
+  private static void deliver(KeySpace keys) {
+    group(keys).readNew(KEY, 1, OpenGroup.Delivery.ACKNOWLEDGED, _ -> true);
   }
 
   private static Consumer<KeySpace> pop(Direction direction) {

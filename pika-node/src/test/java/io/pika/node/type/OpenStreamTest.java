@@ -154,4 +154,13 @@ class OpenStreamTest {
   private OpenStream open() {
     return Objects.requireNonNull(OpenStream.find(keys, KEY));
   }
+
+  @Test
+  void aDumpWhoseLastIdIsBeforeAnEntryIsRefused() {
+    OpenStream stream = OpenStream.make(keys, KEY);
+    StreamId id = new StreamId(5, 0);
+    stream.restore(new StreamEntry(id, FIELDS));
+    assertThatThrownBy(() -> stream.restore(new StreamId(4, 0), id, StreamId.ZERO, 1))
+        .isSameAs(Refusals.BAD_DUMP);
+  }
 }
