@@ -42,6 +42,7 @@ public final class Expirer implements AutoCloseable {
   private volatile long expired;
   /** How many more keys were given an expiry than deleted, since nothing was due. */
   private long owed;
+  private boolean isAfterRest = true;
   private final Thread thread;
 
   public Expirer(SlotExecutor executor, InstantSource clock) {
@@ -88,7 +89,7 @@ public final class Expirer implements AutoCloseable {
   /** In nanoseconds. */
   long pauseAfter(long turnNanos) {
     if (due.firstMs() > clock.millis()) {
-      owed = 0;
+      isAfterRest = true;
       return Math.max(MIN_PAUSE.toNanos(), 3 * turnNanos);
     }
     return owed > 0 ? turnNanos / 4 : 3 * turnNanos;
@@ -137,7 +138,10 @@ public final class Expirer implements AutoCloseable {
       deleted += expire(slot);
     }
     expired += deleted;
-    owed = Math.max(0, owed + due.takeGivenExpiry() - deleted);
+    long given = due.takeGivenExpiry();
+    // What was given an expiry while nothing was due, perhaps hours ago, says nothing of what clients do now.
+    owed = isAfterRest ? 0 : Math.max(0, owed + given - deleted);
+    isAfterRest = false;
     return deleted;
   }
 

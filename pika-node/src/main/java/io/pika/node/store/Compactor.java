@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import java.util.stream.Stream;
 import java.util.stream.Collectors;
 import java.util.Map;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ final class Compactor {
   private static final int MOST_OFFERED = 100_000;
   /** Neighbours with no more than this between them are one range: a compaction rewrites the files at its ends. */
   private static final long BETWEEN_BYTES = 1 << 20;
+  /** Neighbours are not joined beyond this: nothing else is compacted here meanwhile. */
+  private static final long MOST_JOINED_BYTES = 256 << 20;
   /** What may be written anew for one key that was deleted. */
   private static final long BYTES_FOR_A_DELETE = 1 << 10;
   private static final int REST_PER_WORK = 19;
@@ -63,9 +66,11 @@ final class Compactor {
   private boolean isAsked;
   private volatile boolean stopped;
 
-  /** Those that are not worth it yet; of the thread, as the two below. */
+  /** Those that are not worth it yet; of the thread, as the three below. */
   private List<Range> pending = new ArrayList<>();
-  private final List<Thinned> pendingThinned = new ArrayList<>();
+  private List<Thinned> pendingThinned = List.of();
+  /** Some of these are worth it, and only wait for their turn. */
+  private boolean hasMoreThinned;
   private long restsUntilNanos = System.nanoTime();
   private @Nullable Thread thread;
 
@@ -185,35 +190,43 @@ final class Compactor {
 
   /** Under the lock. */
   private long nanosUntilThinned() {
-    return offeredThinned.isEmpty() ? Long.MAX_VALUE : restsUntilNanos - System.nanoTime();
+    return offeredThinned.isEmpty() && !hasMoreThinned ? Long.MAX_VALUE : restsUntilNanos - System.nanoTime();
   }
 
+  /** One range, if it is time: tables that are dropped, and who asks, do not wait for all of them. */
   private void compactThinned() throws InterruptedException {
+    List<Thinned> known = new ArrayList<>(pendingThinned);
     lock.lock();
     try {
       if (nanosUntilThinned() > 0) {
         return;
       }
-      pendingThinned.addAll(offeredThinned);
+      known.addAll(offeredThinned);
       offeredThinned = new ArrayList<>();
+      hasMoreThinned = false;
     } finally {
       lock.unlock();
     }
-    // The files at both ends of a range are written anew too.
-    Map<Boolean, List<Thinned>> byWorth = joined(pendingThinned).stream().collect(Collectors.partitioningBy(
-        each -> each.deletes() * BYTES_FOR_A_DELETE >= base.fileBytes(each.range()) + worthBytes));
-    pendingThinned.clear();
-    byWorth.getOrDefault(false, List.of()).stream()
-        .sorted(Comparator.comparingLong(Thinned::deletes).reversed()).limit(MOST_RANGES)
-        .forEach(pendingThinned::add);
-    long worked = 0;
-    for (Thinned each : byWorth.getOrDefault(true, List.of())) {
-      awaitOlderSnapshots();
-      long before = System.nanoTime();
-      compact(each.range());
-      worked += System.nanoTime() - before;
+    Map<Boolean, List<Thinned>> byWorth = joined(known).stream()
+        .sorted(Comparator.comparingLong(Thinned::deletes).reversed())
+        .collect(Collectors.partitioningBy(this::isWorthIt));
+    List<Thinned> worthy = byWorth.getOrDefault(true, List.of());
+    pendingThinned = Stream.concat(worthy.stream().skip(1), byWorth.getOrDefault(false, List.of()).stream())
+        .limit(MOST_RANGES).toList();
+    if (worthy.isEmpty()) {
+      return;
     }
-    restsUntilNanos = System.nanoTime() + REST_PER_WORK * worked;
+    awaitOlderSnapshots();
+    long before = System.nanoTime();
+    compact(worthy.getFirst().range());
+    restsUntilNanos = System.nanoTime() + REST_PER_WORK * (System.nanoTime() - before);
+    hasMoreThinned = worthy.size() > 1;
+  }
+
+  /** The files at both ends of a range are written anew too. */
+  private boolean isWorthIt(Thinned thinned) {
+    return thinned.deletes() > 0
+        && thinned.deletes() * BYTES_FOR_A_DELETE >= base.fileBytes(thinned.range()) + worthBytes;
   }
 
   /** What a snapshot still sees would only be written anew: those from before now are waited for, within reason. */
@@ -253,17 +266,30 @@ final class Compactor {
     List<Thinned> joined = new ArrayList<>();
     for (Thinned next : ranges.stream().sorted(Comparator.comparing(Thinned::range, Range.BY_START))
         .toList()) {
-      if (joined.isEmpty() || !isNear(joined.getLast().range(), next.range())) {
+      Thinned both = joined.isEmpty() ? null : joined(joined.getLast(), next);
+      if (both == null) {
         joined.add(next);
       } else {
-        Thinned last = joined.removeLast();
-        byte[] to = Layout.ORDER.compare(next.range().to(), last.range().to()) > 0
-            ? next.range().to()
-            : last.range().to();
-        joined.add(new Thinned(new Range(last.range().from(), to), last.deletes() + next.deletes()));
+        joined.set(joined.size() - 1, both);
       }
     }
     return joined;
+  }
+
+  /** Null: they stay apart, for instance since one is worth it and would be lost in the other. */
+  private @Nullable Thinned joined(Thinned last, Thinned next) {
+    if (!isNear(last.range(), next.range())) {
+      return null;
+    }
+    byte[] to = Layout.ORDER.compare(next.range().to(), last.range().to()) > 0
+        ? next.range().to()
+        : last.range().to();
+    Thinned both = new Thinned(new Range(last.range().from(), to), last.deletes() + next.deletes());
+    boolean overlap = Layout.ORDER.compare(next.range().from(), last.range().to()) < 0;
+    if (!overlap && base.fileBytes(both.range()) > MOST_JOINED_BYTES) {
+      return null;
+    }
+    return isWorthIt(both) || !isWorthIt(last) && !isWorthIt(next) ? both : null;
   }
 
   private boolean isNear(Range last, Range next) {

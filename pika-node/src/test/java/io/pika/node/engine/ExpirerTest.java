@@ -105,6 +105,15 @@ class ExpirerTest {
     assertThat(pauseAfterATurn(expirer)).as("it has made up for them").isEqualTo(300);
   }
 
+  @Test
+  void keysThatCameWhileNothingWasDueAreNoReasonToHurry() throws Exception {
+    Expirer expirer = expirer();
+    pauseAfterATurn(expirer);
+    fill("key", 4 * Expirer.KEYS_PER_SLOT, 1500);
+    engine.bench.nowMs = 2000;
+    assertThat(pauseAfterATurn(expirer)).isEqualTo(300);
+  }
+
   /** As if it had taken 100 ns. The write tier is tiny here. */
   private long pauseAfterATurn(Expirer expirer) {
     engine.bench.store().flush();

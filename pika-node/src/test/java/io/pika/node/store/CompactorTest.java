@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import java.util.Arrays;
 import org.rocksdb.WriteBatch;
 import static io.pika.node.store.StoreBench.bytes;
 import static java.util.Objects.requireNonNull;
@@ -123,6 +124,38 @@ class CompactorTest {
       try {
         compactor.want(new Compactor.Range(bytes("a"), bytes("z")));
         await().untilAsserted(() -> assertThat(base.fileBytes()).isZero());
+      } finally {
+        compactor.stop();
+      }
+    }
+  }
+
+  @Test
+  void aThinnedRangeIsCompactedThoughItsNeighbourIsNotWorthIt(@TempDir Path other) throws Exception {
+    try (Base base = new Base(other, SMALL, null);
+        WriteBatch puts = new WriteBatch();
+        WriteBatch deletes = new WriteBatch()) {
+      Random random = new Random(1);
+      for (int i = 0; i < ELEMENTS; i++) {
+        byte[] value = new byte[VALUE_BYTES];
+        random.nextBytes(value);
+        puts.put(bytes("a" + i), value);
+        puts.put(bytes("b" + i), Arrays.copyOf(value, VALUE_BYTES / 5));
+        deletes.delete(bytes("b" + i));
+      }
+      base.write(puts);
+      base.flush();
+      base.write(deletes);
+      base.flush();
+      Compactor.Range thinned = new Compactor.Range(bytes("b"), bytes("c"));
+      long before = base.fileBytes(thinned);
+      Compactor compactor = new Compactor(base, MEMTABLE);
+      compactor.start(() -> {});
+      try {
+        compactor
+            .offerThinned(List.of(new Compactor.Thinned(new Compactor.Range(bytes("a"), bytes("b")), 256),
+                new Compactor.Thinned(thinned, ELEMENTS)));
+        await().untilAsserted(() -> assertThat(base.fileBytes(thinned)).isLessThan(before / 10));
       } finally {
         compactor.stop();
       }
