@@ -1,5 +1,6 @@
 package io.pika.manager.plan;
 
+import java.util.Comparator;
 import io.pika.core.model.Acks;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Ballot.Answer;
@@ -261,6 +262,11 @@ public final class Failover {
   }
 
   private Verdict verdict(TableRecord table, SlotRange range, int slot) {
+    // One that has come back although it is being removed has the data.
+    if (Elections.isAbandoned(state, table, range.part(slot, slot))
+        && Earlier.counting(range).stream().noneMatch(node -> observations.of(node).isAlive())) {
+      return salvage(table, range, slot);
+    }
     List<Earlier> promises = promises(table, range, slot);
     List<Vote> votes = new ArrayList<>();
     List<String> missing = new ArrayList<>();
@@ -287,6 +293,33 @@ public final class Failover {
     return owed
         ? new Verdict.Waits("waiting a moment for the other replicas")
         : choose(table, votes, promises);
+  }
+
+  /** Of an abandoned slot: the learner that has most, or else a node on which it begins empty. */
+  private Verdict salvage(TableRecord table, SlotRange range, int slot) {
+    List<Vote> votes = new ArrayList<>();
+    for (int learner : range.learners()) {
+      NodeRecord node = state.node(learner);
+      if (node == null || node.leaving()) {
+        continue;
+      }
+      Answer answer = ballot.answer(learner, node.startedAtMs(), table.id(), slot, range.epoch() + 1);
+      if (answer == null || answer.refused() || observations.of(learner).leaseIsOver()) {
+        return new Verdict.Waits("waiting for node " + learner + ", which has all that is left of them");
+      }
+      if (answer.counts()) {
+        votes.add(new Vote(new Request.Voter(learner, node.startedAtMs()), answer));
+      }
+    }
+    if (!votes.isEmpty()) {
+      return new Verdict.Leads(highest(votes).node(), votes.stream().map(Vote::voter).toList());
+    }
+    // Not a learner: half of a copy is not empty.
+    return Placement.candidates(state, observations).stream()
+        .filter(candidate -> !range.replicas().contains(candidate.node()))
+        .min(Comparator.comparingLong(Placement.Candidate::load))
+        .<Verdict>map(candidate -> new Verdict.Leads(candidate.node(), List.of()))
+        .orElse(new Verdict.Waits("their nodes were removed; add one, on which they begin empty"));
   }
 
   /** Where one answer is enough, also one that is about to be connected: it may be the only one that has the newest writes. */

@@ -111,7 +111,8 @@ final class Reshape {
 
   private SlotRange leave(SlotRange range, int surplus) {
     if (!range.learners().isEmpty()) {
-      List<Integer> going = range.learners().subList(0, Math.min(surplus, range.learners().size()));
+      List<Integer> going = range.learners().stream().sorted(Comparator.comparing(node -> !stays(node)))
+          .limit(surplus).toList();
       return with(range, without(range.replicas(), going), without(range.learners(), going));
     }
     List<Integer> going = range.replicas().stream().filter(node -> node != range.leader())
@@ -126,17 +127,21 @@ final class Reshape {
   }
 
   private @Nullable SlotRange join(SlotRange range, int wanted) {
-    List<Integer> lost = range.learners().stream().filter(this::isLost).toList();
+    List<Integer> learning = range.learners().stream().filter(this::stays).toList();
+    // Those on nodes that are removed go last: until then the removal sees to it that there are enough others.
+    List<Integer> lost = wanted == 0 && learning.isEmpty()
+        ? range.learners()
+        : learning.stream().filter(this::isLost).toList();
     if (!lost.isEmpty()) {
       return with(range, without(range.replicas(), lost), without(range.learners(), lost));
     }
-    List<Integer> late = range.learners().stream().filter(node -> !settlement.isInStep(range, node)).toList();
-    if (late.size() < range.learners().size()) {
-      return with(range, range.replicas(), late);
+    List<Integer> ready = learning.stream().filter(node -> settlement.isInStep(range, node)).toList();
+    if (!ready.isEmpty()) {
+      return with(range, range.replicas(), without(range.learners(), ready));
     }
-    late.forEach(node -> waits.add("node " + node + " to have the data of " + Settlement.slots(range)));
+    learning.forEach(node -> waits.add("node " + node + " to have the data of " + Settlement.slots(range)));
     if (wanted == 0) {
-      return range.learners().isEmpty() ? leave(range) : null;
+      return learning.isEmpty() ? leave(range) : null;
     }
     List<Candidate> free = candidates.stream().filter(node -> !range.replicas().contains(node.node()))
         .toList();

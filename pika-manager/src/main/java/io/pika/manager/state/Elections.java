@@ -1,5 +1,7 @@
 package io.pika.manager.state;
 
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import io.pika.core.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,23 @@ public final class Elections {
   /** Whether the process that is the node now would lead these slots if it had a lease: it may not know yet. */
   public static boolean believesToLead(NodeRecord leader, SlotRange range) {
     return range.isReplicated() && range.since() > leader.registeredVersion();
+  }
+
+  /**
+   * Whether all nodes are being removed whose replicas of these slots count, or did lately. Nothing that was acknowledged is
+   * left to wait for then: a learner may lead with what it has, or another node with nothing.
+   */
+  public static boolean isAbandoned(StateView state, TableRecord table, SlotRange range) {
+    Stream<Integer> earlier = table.earlier().stream()
+        .filter(each -> each.from() <= range.to() && range.from() <= each.to())
+        .flatMap(each -> each.counting().stream());
+    return Stream.concat(Earlier.counting(range).stream(), earlier).filter(range.replicas()::contains)
+        .noneMatch(node -> isKept(state, node));
+  }
+
+  private static boolean isKept(StateView state, int node) {
+    NodeRecord known = state.node(node);
+    return known != null && !known.leaving();
   }
 
   /** Ends the leadership of a process whose lease is over, for all slots with several replicas. */
@@ -62,8 +81,24 @@ public final class Elections {
 
   /** A learner that was to go, and counted for the leader before, may be the only one that has all. */
   private static boolean mayLead(TableRecord table, SlotRange range, Request.Elected elected) {
-    return !range.learners().contains(elected.leader()) || table.earlier().stream()
-        .anyMatch(earlier -> earlier.isOf(elected.from()) && earlier.counting().contains(elected.leader()));
+    return range.replicas().contains(elected.leader()) && (!range.learners().contains(elected.leader())
+        || table.earlier().stream().anyMatch(
+            earlier -> earlier.isOf(elected.from()) && earlier.counting().contains(elected.leader())));
+  }
+
+  /** Null: it cannot lead them. Of abandoned slots only the new leader's replica counts. */
+  private static @Nullable SlotRange ledBy(StateView state, TableRecord table, SlotRange part,
+      Request.Elected elected, long version) {
+    int leader = elected.leader();
+    boolean isSalvage = isAbandoned(state, table, part) && isKept(state, leader);
+    if (part.epoch() + 1 != elected.epoch() || !isContested(state, part)
+        || !(isSalvage || mayLead(table, part, elected))) {
+      return null;
+    }
+    List<Integer> replicas = Stream.concat(part.replicas().stream(), Stream.of(leader)).distinct().toList();
+    List<Integer> learners = (isSalvage ? replicas : part.learners()).stream()
+        .filter(node -> node != leader).toList();
+    return new SlotRange(part.from(), part.to(), elected.epoch(), leader, replicas, learners, version);
   }
 
   private static List<SlotRange> elect(StateView state, TableRecord table, List<SlotRange> ranges,
@@ -72,18 +107,15 @@ public final class Elections {
     for (SlotRange range : ranges) {
       int from = Math.max(range.from(), elected.from());
       int to = Math.min(range.to(), elected.to());
-      boolean possible = from <= to && range.epoch() + 1 == elected.epoch() && isContested(state, range)
-          && range.replicas().contains(elected.leader()) && mayLead(table, range, elected);
-      if (!possible) {
+      SlotRange led = from <= to ? ledBy(state, table, range.part(from, to), elected, version) : null;
+      if (led == null) {
         after.add(range);
         continue;
       }
       if (range.from() < from) {
         after.add(range.part(range.from(), from - 1));
       }
-      List<Integer> learners = range.learners().stream().filter(node -> node != elected.leader()).toList();
-      after.add(
-          new SlotRange(from, to, elected.epoch(), elected.leader(), range.replicas(), learners, version));
+      after.add(led);
       if (to < range.to()) {
         after.add(range.part(to + 1, range.to()));
       }

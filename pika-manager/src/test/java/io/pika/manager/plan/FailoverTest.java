@@ -245,4 +245,50 @@ final class FailoverTest {
     silent.add(1);
     assertThat(after(plan())).as("it was stopped").extracting(SlotRange::leader).containsExactly(2);
   }
+
+  private void removed(int id) {
+    state.evolve(
+        new Change.NodePut(new NodeRecord(new NodeInfo(id, "host", id, 2, 3, ""), "store" + id, "1", 0,
+            true, false, id * 100L, 5, 11)));
+    silent.add(id);
+  }
+
+  /** As when the source of a move is lost. */
+  @Test
+  void whenAllThatCountAreRemovedALearnerLeadsWithWhatItHas() {
+    table(Acks.MAJORITY, List.of(3));
+    removed(1);
+    answers(3, 20, false);
+    silent.add(2);
+    assertThat(plan().steps()).as("node 2 may come back").isEmpty();
+    removed(2);
+    assertThat(after(plan())).containsExactly(
+        new SlotRange(0, 3, 2, 3, List.of(1, 2, 3), List.of(1, 2), state.nextVersion()));
+  }
+
+  @Test
+  void aSlotOfWhichNoWholeCopyIsLeftBeginsEmptyElsewhere() {
+    table(Acks.MAJORITY, List.of(3));
+    removed(1);
+    removed(2);
+    assertThat(plan().stuck()).extracting(Failover.Stuck::why)
+        .containsExactly("waiting for node 3, which has all that is left of them");
+    answers(3, 20, true);
+    assertThat(plan().stuck()).extracting(Failover.Stuck::why)
+        .containsExactly("their nodes were removed; add one, on which they begin empty");
+    node(4, 5);
+    assertThat(after(plan())).containsExactly(
+        new SlotRange(0, 3, 2, 4, List.of(1, 2, 3, 4), List.of(1, 2, 3), state.nextVersion()));
+  }
+
+  @Test
+  void whoComesBackAlthoughItIsBeingRemovedLeadsWithAllThatItHas() {
+    table(Acks.NONE, List.of(3));
+    removed(1);
+    removed(2);
+    silent.remove(2);
+    answers(2, 30, false);
+    answers(3, 20, false);
+    assertThat(after(plan())).extracting(SlotRange::leader).containsExactly(2);
+  }
 }
