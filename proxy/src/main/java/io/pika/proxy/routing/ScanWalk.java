@@ -1,5 +1,6 @@
 package io.pika.proxy.routing;
 
+import io.pika.core.model.Table;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.Reply;
 import java.nio.charset.StandardCharsets;
@@ -55,8 +56,12 @@ final class ScanWalk implements RangeRouter.Answers {
     long from = cursor(cursor);
     if (from < 0) {
       sink.reply(Reply.error("ERR invalid cursor"));
-    } else if (from >>> PLACE_BITS > ranges.lastSlot(call)) {
+    } else if (from >>> PLACE_BITS >= Table.MAX_SLOTS) {
       finish(0);
+    } else if (from >>> PLACE_BITS > ranges.lastSlot(call)) {
+      // From a node that knows of more slots. Their keys come from any of those that this one knows of.
+      call = call.with(withCursor(0));
+      ask(0);
     } else {
       ask((int) (from >>> PLACE_BITS));
     }
@@ -121,14 +126,19 @@ final class ScanWalk implements RangeRouter.Answers {
     } else if (found.size() >= count || asked >= MAX_LEADERS) {
       finish((long) (to + 1) << PLACE_BITS);
     } else {
-      byte[][] next = call.command().clone();
-      next[1] = ascii((long) (to + 1) << PLACE_BITS);
+      byte[][] next = withCursor((long) (to + 1) << PLACE_BITS);
       if (countAt > 0) {
         next[countAt] = ascii(count - found.size());
       }
       call = call.with(next);
       ask(to + 1);
     }
+  }
+
+  private byte[][] withCursor(long cursor) {
+    byte[][] command = call.command().clone();
+    command[1] = ascii(cursor);
+    return command;
   }
 
   private void finish(long cursor) {

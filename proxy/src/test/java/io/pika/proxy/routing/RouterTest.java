@@ -174,6 +174,13 @@ final class RouterTest {
   }
 
   @Test
+  void aCursorFromANodeThatKnowsOfMoreSlotsMissesNoKey() {
+    table.keys.put(FakeTable.spreadKeys(16).getFirst(), "x");
+    assertThat(keysOf(items(table.ask("SCAN", Long.toString(10_000L << 48))).get(1)))
+        .isEqualTo(table.keys.keySet());
+  }
+
+  @Test
   void requestsThatWaitHearThatTheirTableWentOrWasBlocked() {
     table.publish(TableState.READY, true);
     assertThat(table.ask("DBSIZE")).isEqualTo(Reply.error("ERR this table is blocked by its operator"));
