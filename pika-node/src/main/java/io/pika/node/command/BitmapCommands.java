@@ -1,5 +1,6 @@
 package io.pika.node.command;
 
+import io.pika.node.type.OpenString;
 import io.pika.node.store.KeySpace;
 import io.pika.node.type.BitField;
 import io.pika.node.type.Bitmaps;
@@ -28,11 +29,11 @@ final class BitmapCommands {
   }
 
   void bind(Handlers handlers) {
-    handlers.on(Command.BITCOUNT, this::bitCount);
+    handlers.on(Command.BITCOUNT, BitmapCommands::bitCount);
     handlers.on(Command.BITFIELD, this::bitField);
     handlers.on(Command.BITFIELD_RO, this::bitFieldReadOnly);
     handlers.on(Command.BITOP, BitmapCommands::bitOp);
-    handlers.on(Command.BITPOS, this::bitPos);
+    handlers.on(Command.BITPOS, BitmapCommands::bitPos);
     handlers.on(Command.GETBIT, this::getBit);
     handlers.on(Command.SETBIT, this::setBit);
   }
@@ -53,13 +54,13 @@ final class BitmapCommands {
     return BitFieldSteps.offset(args.takeBytes(), strings.valueBytesMax());
   }
 
-  private Reply bitCount(Args args, KeySpace keys) {
-    byte[] value = strings.get(keys, args.takeBytes());
+  private static Reply bitCount(Args args, KeySpace keys) {
+    OpenString value = OpenString.find(keys, args.takeBytes());
     if (value == null) {
       return Reply.ZERO;
     }
     if (!args.hasNext()) {
-      return Reply.of(Bitmaps.count(value, 0, 8L * value.length - 1));
+      return Reply.of(Bitmaps.count(value, 0, 8L * value.length() - 1));
     }
     if (args.remaining() != 2 && args.remaining() != 3) {
       throw new RefusalException(Reply.SYNTAX_ERROR);
@@ -69,17 +70,17 @@ final class BitmapCommands {
     if (start < 0 && end < 0 && start > end) {
       return Reply.ZERO;
     }
-    BitRange range = BitRange.of(start, end, BitRange.takeUnit(args), value.length);
+    BitRange range = BitRange.of(start, end, BitRange.takeUnit(args), value.length());
     return Reply.of(Bitmaps.count(value, range.first(), range.last()));
   }
 
-  private Reply bitPos(Args args, KeySpace keys) {
+  private static Reply bitPos(Args args, KeySpace keys) {
     byte[] key = args.takeBytes();
     long bit = args.takeLong();
     if (bit != 0 && bit != 1) {
       throw NEITHER_BIT;
     }
-    byte[] value = strings.get(keys, key);
+    OpenString value = OpenString.find(keys, key);
     if (value == null) {
       return bit == 1 ? Reply.MINUS_ONE : Reply.ZERO;
     }
@@ -89,12 +90,12 @@ final class BitmapCommands {
     long start = args.hasNext() ? args.takeLong() : 0;
     boolean ends = args.hasNext();
     BitRange range = ends
-        ? endingRange(args, start, value.length)
-        : BitRange.of(start, -1, BitRange.Unit.BYTE, value.length);
+        ? endingRange(args, start, value.length())
+        : BitRange.of(start, -1, BitRange.Unit.BYTE, value.length());
     long position = Bitmaps.position(value, (int) bit, range.first(), range.last());
     // Without an end, the string goes on with zeros for ever.
     boolean behind = position < 0 && bit == 0 && !ends && range.first() <= range.last();
-    return Reply.of(behind ? 8L * value.length : position);
+    return Reply.of(behind ? 8L * value.length() : position);
   }
 
   /** The unit is read before the end is: which of two errors shows. */

@@ -64,8 +64,8 @@ public final class BigKeys {
       executor.oneSlot().run(table, key.slot(), epoch, (batch, keys) -> {
         Entry entry = keys.find(name);
         if (entry != null && heavy.found(table, key.slot(), name, entry)) {
-          found[0] = new BigKey(key.slot(), key.name(), entry.type(),
-              entry.type() == Entry.STRING ? 0 : entry.head().size(), KeySize.bytes(keys, name, entry));
+          found[0] = new BigKey(key.slot(), key.name(), entry.shownType(),
+              entry.shownType() == Entry.STRING ? 0 : entry.head().size(), KeySize.bytes(keys, name, entry));
         }
         return true;
       });

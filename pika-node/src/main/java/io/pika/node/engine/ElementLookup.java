@@ -1,5 +1,6 @@
 package io.pika.node.engine;
 
+import io.pika.node.type.Bitmaps;
 import io.pika.node.type.Sets;
 import io.pika.node.type.SortedSets;
 import io.pika.proxy.protocol.Command;
@@ -35,6 +36,7 @@ record ElementLookup(int first, int step, UnaryOperator<byte[]> name) {
     of(new ElementLookup(2, 1, SortedSets::nameOf), Command.ZSCORE, Command.ZMSCORE, Command.ZREM,
         Command.ZRANK,
         Command.ZREVRANK);
+    of(new ElementLookup(2, 2, Bitmaps::nameOf), Command.GETBIT, Command.SETBIT);
     of(new ElementLookup(3, 2, SortedSets::nameOf), Command.ZADD, Command.ZINCRBY);
   }
 

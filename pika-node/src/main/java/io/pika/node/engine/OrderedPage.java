@@ -1,5 +1,7 @@
 package io.pika.node.engine;
 
+import io.pika.node.store.KeySpace;
+import io.pika.node.type.OpenString;
 import io.pika.node.store.Entry;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
@@ -38,14 +40,14 @@ final class OrderedPage {
   }
 
   /** False: neither this key nor any behind it is wanted. */
-  boolean take(byte[] key, Entry entry) {
+  boolean take(KeySpace keys, byte[] key, Entry entry) {
     if (isBeyond(key)) {
       return false;
     }
-    if (entry.type() != query.type()) {
+    if (entry.shownType() != query.type()) {
       return true;
     }
-    Found added = new Found(key, content(key, entry));
+    Found added = new Found(key, content(keys, key, entry));
     found.add(added);
     bytes += added.bytes();
     while (found.size() > query.limit() || bytes > BYTES_MAX && found.size() > 1) {
@@ -56,13 +58,13 @@ final class OrderedPage {
     return true;
   }
 
-  private Reply content(byte[] key, Entry entry) {
+  private Reply content(KeySpace keys, byte[] key, Entry entry) {
     if (!query.pattern().test(key)) {
       return Reply.NIL;
     }
     return switch (query.content()) {
       case KEYS -> Reply.ONE;
-      case KEYS_AND_VALUES -> Reply.bulk(entry.value());
+      case KEYS_AND_VALUES -> Reply.bulk(OpenString.valueOf(keys, entry));
     };
   }
 

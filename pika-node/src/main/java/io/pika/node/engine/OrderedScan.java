@@ -62,7 +62,7 @@ final class OrderedScan {
     executor.oneSlot().run(task.table(), slot, task.epoch(), (batch, keys) -> {
       next[0] = keys.walk(range, limit, (key, entry) -> {
         looks++;
-        return page.take(key, entry);
+        return page.take(keys, key, entry);
       });
       return true;
     });

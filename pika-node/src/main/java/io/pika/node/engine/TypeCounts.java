@@ -11,7 +11,7 @@ final class TypeCounts {
   private final long[] expiring = new long[Entry.STREAM];
 
   boolean take(byte[] key, Entry entry) {
-    int type = entry.type() - Entry.STRING;
+    int type = entry.shownType() - Entry.STRING;
     keys[type]++;
     expiring[type] += entry.expires() ? 1 : 0;
     return true;

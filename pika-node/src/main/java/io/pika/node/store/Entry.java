@@ -2,7 +2,7 @@ package io.pika.node.store;
 
 /**
  * The metadata of one Redis key: its type, when it goes, and its value: the string itself, or the
- * {@link CollectionHead} of any other type. The array is shared, not copied: nobody changes it after it was put here.
+ * {@link CollectionHead} of any other type, or of a string that is cut into pages. The array is shared, not copied: nobody changes it after it was put here.
  * Compare entries by their fields, not by {@code equals}.
  *
  * <pre>| type u8 | expireAtMs u64 | value |</pre>
@@ -18,6 +18,8 @@ public record Entry(byte type, long expireAtMs, byte[] value) {
   public static final byte SET = 4;
   public static final byte ZSET = 5;
   public static final byte STREAM = 6;
+  /** A string to clients, a collection to the store; the size in its head is in bytes. */
+  public static final byte PAGED_STRING = 7;
 
   public Entry {
     if (expireAtMs < 0) {
@@ -40,6 +42,11 @@ public record Entry(byte type, long expireAtMs, byte[] value) {
       throw new IllegalStateException("a string is no collection");
     }
     return CollectionHead.decode(value);
+  }
+
+  /** The type as clients see it: never PAGED_STRING. */
+  public byte shownType() {
+    return type == PAGED_STRING ? STRING : type;
   }
 
   public boolean expires() {

@@ -70,12 +70,18 @@ public final class HeavyKeys {
   }
 
   private static long weight(byte[] entry) {
-    return Layout.isCollection(entry) ? Layout.sizeOf(entry) * ELEMENT_BYTES : entry.length;
+    return Layout.isCollection(entry) ? weight(entry[0], Layout.sizeOf(entry)) : entry.length;
+  }
+
+  private static long weight(byte type, long size) {
+    return type == Entry.PAGED_STRING ? size : size * ELEMENT_BYTES;
   }
 
   /** A key as it is now. False: it is not heavy. */
   public boolean found(int table, int slot, byte[] key, Entry entry) {
-    long weight = entry.type() == Entry.STRING ? entry.value().length : entry.head().size() * ELEMENT_BYTES;
+    long weight = entry.type() == Entry.STRING
+        ? entry.value().length
+        : weight(entry.type(), entry.head().size());
     if (weight < LEAST_BYTES) {
       return false;
     }

@@ -80,6 +80,7 @@ public final class RecordText {
 
   private static String type(byte code) {
     return switch (code) {
+      case Entry.PAGED_STRING -> "pages of STRING";
       case Entry.HASH -> "HASH";
       case Entry.LIST -> "LIST";
       case Entry.SET -> "SET";

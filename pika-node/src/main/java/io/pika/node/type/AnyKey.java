@@ -42,7 +42,7 @@ public final class AnyKey {
 
   public static String typeName(byte type) {
     return switch (type) {
-      case Entry.STRING -> "string";
+      case Entry.STRING, Entry.PAGED_STRING -> "string";
       case Entry.HASH -> "hash";
       case Entry.LIST -> "list";
       case Entry.SET -> "set";
@@ -138,6 +138,7 @@ public final class AnyKey {
   private static String encoding(KeySpace keys, byte[] key, Entry entry) {
     return switch (entry.type()) {
       case Entry.STRING -> StringEncoding.of(entry.value()).redisName();
+      case Entry.PAGED_STRING -> StringEncoding.RAW.redisName();
       case Entry.HASH -> Hashes.isCompact(keys, key) ? "listpack" : "hashtable";
       case Entry.SET -> Sets.isOfNumbers(keys, key) ? "intset" : "hashtable";
       case Entry.LIST -> "quicklist";

@@ -42,19 +42,20 @@ public record BitField(boolean signed, int bits, long offset) {
     return offset + bits - 1;
   }
 
-  long read(byte[] string) {
+  /** @param bytes from that of the field's first bit to that of its last */
+  long read(byte[] bytes) {
     long value = 0;
-    for (long at = offset; at <= lastBit(); at++) {
-      value = value << 1 | Bitmaps.bit(string, at);
+    for (int i = 0; i < bits; i++) {
+      value = value << 1 | Bitmaps.bit(bytes, (offset & 7) + i);
     }
     int unused = Long.SIZE - bits;
     return signed ? value << unused >> unused : value;
   }
 
-  /** Overwrites the field's bits; the string must reach that far. */
-  void write(byte[] string, long value) {
+  /** Overwrites the field's bits. @param bytes as for {@link #read} */
+  void write(byte[] bytes, long value) {
     for (int i = 0; i < bits; i++) {
-      Bitmaps.put(string, offset + i, (int) (value >>> (bits - 1 - i)) & 1);
+      Bitmaps.put(bytes, (offset & 7) + i, (int) (value >>> (bits - 1 - i)) & 1);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.pika.node.type;
 
+import io.pika.proxy.protocol.Numbers;
 import io.pika.core.bytes.Bytes;
 import io.pika.node.store.Entry;
 import io.pika.node.store.KeySpace;
@@ -22,6 +23,8 @@ public final class Bitmaps {
   private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class,
       ByteOrder.BIG_ENDIAN);
   private static final byte[] EMPTY = {};
+  /** What is read at a time of a long range. */
+  private static final int WINDOW_BITS = 8 * (64 << 10);
 
   /** How strings are put together bit by bit. */
   public enum Operation {
@@ -31,27 +34,57 @@ public final class Bitmaps {
   private Bitmaps() {}
 
   public static int get(KeySpace keys, byte[] key, long offset) {
-    Entry entry = Strings.find(keys, key);
-    return entry == null ? 0 : bit(entry.value(), offset);
+    OpenString string = OpenString.findOrMake(keys, key);
+    return offset >> 3 >= string.length() ? 0 : bit(bytesWith(string, offset, offset), offset & 7);
   }
 
   /** Sets or clears a bit; returns what it was. */
   public static int set(KeySpace keys, byte[] key, long offset, int bit) {
-    Entry old = Strings.find(keys, key);
-    byte[] value = grown(old, offset);
-    int before = bit(value, offset);
-    if (old == null || value.length > old.value().length || before != bit) {
-      put(value, offset, bit);
-      keys.put(key, Entry.string(value, Strings.expiryOf(old)));
+    OpenString string = OpenString.findOrMake(keys, key);
+    int index = (int) (offset >> 3);
+    byte[] one = bytesWith(string, offset, offset);
+    int before = bit(one, offset & 7);
+    if (index >= string.length() || before != bit) {
+      put(one, offset & 7, bit);
+      string.write(index, one);
+      string.save();
     }
     return before;
   }
 
+  /** The element that GETBIT and SETBIT look up in a string with pages. @param offset as a client has sent it */
+  public static byte[] nameOf(byte[] offset) {
+    return OpenString.pageWith(Numbers.isLong(offset) ? (int) (Numbers.parseLong(offset) >> 3) : 0);
+  }
+
   /** How many bits are one from the first to the last, both included. */
-  public static long count(byte[] value, long first, long last) {
-    if (first > last) {
-      return 0;
+  public static long count(OpenString string, long first, long last) {
+    long count = 0;
+    for (long from = first; from <= last; from += WINDOW_BITS) {
+      long to = Math.min(last, from + WINDOW_BITS - 1);
+      count += count(bytesWith(string, from, to), from & 7, to - (from & ~7L));
     }
+    return count;
+  }
+
+  /** Place of the first bit of a kind from the first to the last, both included; -1: there is none. */
+  public static long position(OpenString string, int bit, long first, long last) {
+    for (long from = first; from <= last; from += WINDOW_BITS) {
+      long to = Math.min(last, from + WINDOW_BITS - 1);
+      long found = position(bytesWith(string, from, to), bit, from & 7, to - (from & ~7L));
+      if (found >= 0) {
+        return (from & ~7L) + found;
+      }
+    }
+    return -1;
+  }
+
+  /** A copy of the bytes from that of the first bit to that of the last. */
+  private static byte[] bytesWith(OpenString string, long first, long last) {
+    return string.read((int) (first >> 3), (int) (last >> 3) + 1);
+  }
+
+  private static long count(byte[] value, long first, long last) {
     int from = (int) (first >> 3);
     int to = (int) (last >> 3);
     if (from == to) {
@@ -61,8 +94,7 @@ public final class Bitmaps {
         + Integer.bitCount(value[to] & tailMask(last));
   }
 
-  /** Place of the first bit of a kind from the first to the last, both included; -1: there is none. */
-  public static long position(byte[] value, int bit, long first, long last) {
+  private static long position(byte[] value, int bit, long first, long last) {
     int other = bit == 1 ? 0 : -1;
     long at = first;
     while (at <= last) {
@@ -119,58 +151,48 @@ public final class Bitmaps {
    * them writes, the string grows to the farthest bit of those, whether they do it or not.
    */
   public static List<@Nullable Long> fields(KeySpace keys, byte[] key, List<BitField.Step> steps) {
-    Entry old = Strings.find(keys, key);
-    long farthest = -1;
-    for (BitField.Step step : steps) {
-      farthest = step instanceof BitField.Get ? farthest : Math.max(farthest, step.field().lastBit());
-    }
-    byte[] value = farthest < 0 ? valueOf(old) : grown(old, farthest);
+    OpenString string = OpenString.findOrMake(keys, key);
     List<@Nullable Long> results = new ArrayList<>(steps.size());
     for (BitField.Step step : steps) {
-      results.add(run(step, value));
+      results.add(run(step, string));
     }
-    if (farthest >= 0 && (old == null || !Arrays.equals(value, old.value()))) {
-      keys.put(key, Entry.string(value, Strings.expiryOf(old)));
+    if (string.isChanged()) {
+      string.save();
     }
     return results;
   }
 
-  private static @Nullable Long run(BitField.Step step, byte[] value) {
+  private static @Nullable Long run(BitField.Step step, OpenString string) {
     BitField field = step.field();
-    long before = field.read(value);
-    return switch (step) {
-      case BitField.Get get -> before;
-      case BitField.Set set -> {
-        Long after = field.fit(set.value(), set.overflow());
-        yield after == null ? null : written(field, value, after, before);
-      }
-      case BitField.Add add -> {
-        Long after = field.sum(before, add.increment(), add.overflow());
-        yield after == null ? null : written(field, value, after, after);
-      }
+    byte[] bytes = bytesWith(string, field.offset(), field.lastBit());
+    long before = field.read(bytes);
+    Long after = switch (step) {
+      case BitField.Get get -> Long.valueOf(before);
+      case BitField.Set set -> field.fit(set.value(), set.overflow());
+      case BitField.Add add -> field.sum(before, add.increment(), add.overflow());
     };
-  }
-
-  private static Long written(BitField field, byte[] value, long after, long result) {
-    field.write(value, after);
-    return result;
+    int index = (int) (field.offset() >> 3);
+    if (!(step instanceof BitField.Get)) {
+      string.grow(index + bytes.length);
+    }
+    if (after == null) {
+      return null;
+    }
+    if (after != before) {
+      field.write(bytes, after);
+      string.write(index, bytes);
+    }
+    return step instanceof BitField.Set ? before : after;
   }
 
   static int bit(byte[] value, long offset) {
-    long index = offset >> 3;
-    return index >= value.length ? 0 : value[(int) index] >> (7 - (int) (offset & 7)) & 1;
+    return value[(int) (offset >> 3)] >> (7 - (int) (offset & 7)) & 1;
   }
 
   static void put(byte[] value, long offset, int bit) {
     int index = (int) (offset >> 3);
     int mask = 0x80 >> (offset & 7);
     value[index] = (byte) (bit == 1 ? value[index] | mask : value[index] & ~mask);
-  }
-
-  /** A copy of a value that reaches as far as a bit. */
-  private static byte[] grown(@Nullable Entry entry, long lastBit) {
-    byte[] value = valueOf(entry);
-    return Arrays.copyOf(value, Math.max(value.length, (int) (lastBit >> 3) + 1));
   }
 
   private static byte[] valueOf(@Nullable Entry entry) {

@@ -43,8 +43,8 @@ public final class Dumps {
     if (entry == null) {
       return null;
     }
-    // A string is in memory already, and may be from a time when more was allowed.
-    boolean string = entry.type() == Entry.STRING;
+    // A string may be from a time when more was allowed.
+    boolean string = entry.shownType() == Entry.STRING;
     long bytesMax = string ? Long.MAX_VALUE : valueBytesMax.getAsLong();
     RdbWriter out = new RdbWriter(bytesMax);
     try {
@@ -81,8 +81,8 @@ public final class Dumps {
   }
 
   private static void write(KeySpace keys, byte[] key, Entry entry, RdbWriter out, long bytesMax) {
-    switch (entry.type()) {
-      case Entry.STRING -> StringDump.write(out, entry.value());
+    switch (entry.shownType()) {
+      case Entry.STRING -> StringDump.write(out, OpenString.valueOf(keys, entry));
       case Entry.HASH -> HashDump.write(out, Hashes.size(keys, key),
           to -> Hashes.each(keys, key, (field, value) -> {
             to.accept(field);

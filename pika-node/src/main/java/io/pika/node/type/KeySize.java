@@ -20,6 +20,7 @@ public final class KeySize {
     }
     Elements elements = keys.elements(entry.head().id());
     double each = switch (entry.type()) {
+      case Entry.PAGED_STRING -> 1; // as if no page were missing
       case Entry.LIST -> average(elements, ALL, ListNames.ELEMENTS_TO);
       case Entry.ZSET -> 2 * average(elements, SortedSet.MEMBERS_FROM, SortedSet.MEMBERS_TO); // once more by score
       case Entry.STREAM -> average(elements, StreamNames.ENTRIES, StreamNames.ENTRIES_END);

@@ -209,9 +209,9 @@ public final class Sorting {
     }
     Entry entry = keys.find(key);
     byte[] field = pattern.field();
-    if (entry == null || entry.type() != (field == null ? Entry.STRING : Entry.HASH)) {
+    if (entry == null || entry.shownType() != (field == null ? Entry.STRING : Entry.HASH)) {
       return null;
     }
-    return field == null ? entry.value() : Hashes.get(keys, key, field);
+    return field == null ? OpenString.valueOf(keys, entry) : Hashes.get(keys, key, field);
   }
 }

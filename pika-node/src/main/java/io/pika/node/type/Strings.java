@@ -39,7 +39,7 @@ public final class Strings {
   /** As {@link #get}, but a key of another type reads as absent: what MGET does. */
   public byte @Nullable [] getIfString(KeySpace keys, byte[] key) {
     Entry entry = keys.find(key);
-    return entry == null || entry.type() != Entry.STRING ? null : entry.value();
+    return entry == null || entry.shownType() != Entry.STRING ? null : OpenString.valueOf(keys, entry);
   }
 
   /** Writes a value that stays for ever, whatever was there. */
@@ -94,8 +94,8 @@ public final class Strings {
   }
 
   public int length(KeySpace keys, byte[] key) {
-    Entry entry = find(keys, key);
-    return entry == null ? 0 : entry.value().length;
+    OpenString string = OpenString.find(keys, key);
+    return string == null ? 0 : string.length();
   }
 
   /** Adds to the whole number that the key holds; absent is 0. Returns the sum. */
@@ -129,17 +129,12 @@ public final class Strings {
 
   /** Adds bytes at the end; returns the new length. */
   public int append(KeySpace keys, byte[] key, byte[] suffix) {
-    Entry old = find(keys, key);
-    if (old == null) {
+    OpenString string = OpenString.find(keys, key);
+    if (string == null) {
       put(keys, key, suffix);
       return suffix.length;
     }
-    byte[] head = old.value();
-    checkLength(head.length, suffix.length);
-    byte[] whole = Arrays.copyOf(head, head.length + suffix.length);
-    System.arraycopy(suffix, 0, whole, head.length, suffix.length);
-    keys.put(key, Entry.string(whole, old.expireAtMs()));
-    return whole.length;
+    return write(string, string.length(), suffix);
   }
 
   /**
@@ -147,38 +142,41 @@ public final class Strings {
    * changes nothing.
    */
   public int setRange(KeySpace keys, byte[] key, long offset, byte[] part) {
-    Entry old = find(keys, key);
-    int oldLength = old == null ? 0 : old.value().length;
-    if (part.length == 0) {
-      return oldLength;
+    OpenString string = OpenString.findOrMake(keys, key);
+    return part.length == 0 ? string.length() : write(string, offset, part);
+  }
+
+  private int write(OpenString string, long offset, byte[] part) {
+    long end = offset + part.length;
+    if (end < 0 || end > valueBytesMax.getAsLong()) {
+      throw Refusals.TOO_LONG;
     }
-    checkLength(offset, part.length);
-    int length = Math.max(oldLength, (int) offset + part.length);
-    byte[] whole = old == null ? new byte[length] : Arrays.copyOf(old.value(), length);
-    System.arraycopy(part, 0, whole, (int) offset, part.length);
-    keys.put(key, Entry.string(whole, expiryOf(old)));
-    return length;
+    string.write((int) offset, part);
+    string.save();
+    return string.length();
   }
 
   /** The bytes from start to end, both included; negative places count from the end. */
   public byte[] getRange(KeySpace keys, byte[] key, long start, long end) {
-    byte[] value = get(keys, key);
-    if (value == null || value.length == 0 || start < 0 && end < 0 && start > end) {
-      return EMPTY;
-    }
-    long from = Math.max(start < 0 ? value.length + start : start, 0);
-    long last = Math.min(Math.max(end < 0 ? value.length + end : end, 0), value.length - 1L);
-    return from > last ? EMPTY : Arrays.copyOfRange(value, (int) from, (int) last + 1);
+    OpenString string = OpenString.findOrMake(keys, key);
+    int length = string.length();
+    long from = Math.max(start < 0 ? length + start : start, 0);
+    long last = Math.min(Math.max(end < 0 ? length + end : end, 0), length - 1L);
+    return from > last || start < 0 && end < 0 && start > end
+        ? EMPTY
+        : string.read((int) from, (int) last + 1);
   }
 
   /** The values of two keys, empty where they are absent: what LCS compares. */
   public byte[][] both(KeySpace keys, byte[] first, byte[] second) {
     Entry one = keys.find(first);
     Entry other = keys.find(second);
-    if (one != null && one.type() != Entry.STRING || other != null && other.type() != Entry.STRING) {
+    if (one != null && one.shownType() != Entry.STRING
+        || other != null && other.shownType() != Entry.STRING) {
       throw Refusals.NOT_STRINGS;
     }
-    return new byte[][]{one == null ? EMPTY : one.value(), other == null ? EMPTY : other.value()};
+    return new byte[][]{one == null ? EMPTY : OpenString.valueOf(keys, one),
+        other == null ? EMPTY : OpenString.valueOf(keys, other)};
   }
 
   /** The longest common subsequence of two values. */
@@ -189,20 +187,16 @@ public final class Strings {
     return LongestCommonSubsequence.of(first, second);
   }
 
-  private void checkLength(long head, long added) {
-    long total = head + added;
-    if (total < 0 || total > valueBytesMax.getAsLong()) {
-      throw Refusals.TOO_LONG;
-    }
-  }
-
-  /** The entry of a live string; null: there is no such key. A key of another type is refused. */
+  /** The entry of a live string, with all its bytes; null: there is no such key. A key of another type is refused. */
   static @Nullable Entry find(KeySpace keys, byte[] key) {
     Entry entry = keys.find(key);
-    if (entry != null && entry.type() != Entry.STRING) {
+    if (entry == null || entry.type() == Entry.STRING) {
+      return entry;
+    }
+    if (entry.type() != Entry.PAGED_STRING) {
       throw Refusals.WRONG_TYPE;
     }
-    return entry;
+    return Entry.string(OpenString.valueOf(keys, entry), entry.expireAtMs());
   }
 
   private static long number(byte[] text) {

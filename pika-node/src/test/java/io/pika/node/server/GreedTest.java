@@ -55,10 +55,30 @@ class GreedTest {
   }
 
   @Test
+  void aSmallChangeOfALongStringLogsLittle() throws IOException {
+    client.call("SET", "long", MEGABYTE);
+    client.call("APPEND", "long", "b");
+    long before = node.logEnd();
+
+    client.call("SETBIT", "long", "6", "1");
+    client.call("BITFIELD", "long", "SET", "u8", "#5000", "120");
+    client.call("SETRANGE", "long", "1023", "yz");
+    client.call("APPEND", "long", "c");
+
+    assertThat(node.logEnd() - before).isLessThan(8 << 10);
+    String expected = new StringBuilder(MEGABYTE).replace(0, 1, "c").replace(5000, 5001, "x")
+        .replace(1023, 1025, "yz").append("bc").toString();
+    assertThat(client.call("GET", "long").text()).isEqualTo(expected);
+    assertThat(client.call("PKSCANRANGE", "string_with_value", "", "").items().get(1).items())
+        .containsExactly(RespValue.bulk("long"), RespValue.bulk(expected));
+  }
+
+  @Test
   void aTransactionMayChangeNoMoreThanACommand() throws IOException {
+    client.call("SETRANGE", "{t}", "8000000", "x");
     client.call("MULTI");
     for (int i = 0; i < 60; i++) {
-      client.call("SETRANGE", "{t}" + i, "8000000", "x");
+      client.call("BITOP", "NOT", "{t}" + i, "{t}");
     }
 
     assertThat(client.call("EXEC").text()).contains("changes more than");

@@ -64,8 +64,10 @@ class BitmapsTest {
         count += Bitmaps.bit(value, i);
         one = Bitmaps.bit(value, i) == 1 ? i : one;
       }
-      assertThat(Bitmaps.count(value, first, last)).isEqualTo(count);
-      assertThat(Bitmaps.position(value, 1, first, last)).isEqualTo(one);
+      keys.put(KEY, Entry.string(value, 0));
+      OpenString string = OpenString.findOrMake(keys, KEY);
+      assertThat(Bitmaps.count(string, first, last)).isEqualTo(count);
+      assertThat(Bitmaps.position(string, 1, first, last)).isEqualTo(one);
     }
   }
 

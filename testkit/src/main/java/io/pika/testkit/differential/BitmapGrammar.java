@@ -12,6 +12,9 @@ import java.util.List;
 
 /** Commands on the bits of strings. */
 public final class BitmapGrammar {
+  /** Of the pages into which a node cuts a string that has more than four. */
+  private static final int PAGE_BITS = 8 << 10;
+
   private BitmapGrammar() {}
 
   public static Grammar of(Vocabulary words) {
@@ -40,7 +43,7 @@ public final class BitmapGrammar {
         oneOf(key, words.value(), words.integer(), word("BIT"), word("GET"), type()));
   }
 
-  /** Near the start, or at the end of what a string of a mebibyte may have. */
+  /** Near the start, near the edge of a page, or at the end of what a string of a mebibyte may have. */
   private static Piece offset() {
     return (dice, call) -> call.add(ascii(switch (dice.below(20)) {
       case 0 ->
@@ -48,6 +51,7 @@ public final class BitmapGrammar {
             "4294967296", "-9223372036854775808"));
       case 1 -> dice.pick(List.of("8388607", "8388608", "8388600"));
       case 2 -> Integer.toString(dice.below(20_000));
+      case 3, 4, 5 -> Integer.toString((4 + dice.below(3)) * PAGE_BITS - 70 + dice.below(100));
       default -> Integer.toString(dice.below(100));
     }));
   }

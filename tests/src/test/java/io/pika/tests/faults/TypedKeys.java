@@ -130,7 +130,7 @@ final class TypedKeys {
       case 1 -> "XADD " + stream + " " + ++streamId + "-1" + pairs();
       case 2 -> "XDEL " + stream + " " + (1 + random.nextLong(streamId + 1)) + "-1";
       case 3 -> "XTRIM " + stream + " MAXLEN " + (5 + random.nextInt(40));
-      default -> "SETBIT " + tag + "b1 " + random.nextInt(2000) + " " + random.nextInt(2);
+      default -> "SETBIT " + tag + "b1 " + random.nextInt(50_000) + " " + random.nextInt(2);
     };
   }
 
