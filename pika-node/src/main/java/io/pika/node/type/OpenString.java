@@ -27,7 +27,6 @@ public final class OpenString {
   static final int WHOLE_BYTES_MAX = 4 << 10;
   /** More is not cut by one command: as pages it could be more than a command may change, while one value may have any length. */
   private static final int CUT_BYTES_MAX = 32 << 20;
-  private static final int PAGES_CLEARED_A_STEP = 8;
   private static final byte[] EMPTY = {};
   private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
@@ -152,7 +151,7 @@ public final class OpenString {
   private byte[] stored(int from, int to) {
     if (to - from > WHOLE_BYTES_MAX) {
       // Before the memory is taken: pages that are missing cost the store nothing.
-      keys.work((to - from) / PAGE_BYTES / PAGES_CLEARED_A_STEP);
+      keys.work((to - from) / PAGE_BYTES);
     }
     byte[] bytes = new byte[to - from];
     if (entry.type() == Entry.STRING) {
