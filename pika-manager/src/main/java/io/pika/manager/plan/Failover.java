@@ -316,7 +316,8 @@ public final class Failover {
     }
     // Not a learner: half of a copy is not empty.
     return Placement.candidates(state, observations).stream()
-        .filter(candidate -> !range.replicas().contains(candidate.node()))
+        .filter(candidate -> !range.replicas().contains(candidate.node())
+            && !observations.of(candidate.node()).leaseIsOver())
         .min(Comparator.comparingLong(Placement.Candidate::load))
         .<Verdict>map(candidate -> new Verdict.Leads(candidate.node(), List.of()))
         .orElse(new Verdict.Waits("their nodes were removed; add one, on which they begin empty"));

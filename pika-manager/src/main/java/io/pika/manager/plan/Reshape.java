@@ -1,5 +1,6 @@
 package io.pika.manager.plan;
 
+import io.pika.manager.state.JobKind;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Placement.Candidate;
 import io.pika.manager.state.Earlier;
@@ -128,10 +129,10 @@ final class Reshape {
 
   private @Nullable SlotRange join(SlotRange range, int wanted) {
     List<Integer> learning = range.learners().stream().filter(this::stays).toList();
-    // Those on nodes that are removed go last: until then the removal sees to it that there are enough others.
-    List<Integer> lost = wanted == 0 && learning.isEmpty()
-        ? range.learners()
-        : learning.stream().filter(this::isLost).toList();
+    // Those on nodes that are removed go last, unless another job sees to it that there are enough others.
+    boolean mayGo = wanted == 0 && learning.isEmpty()
+        || state.runningJob(table.id(), JobKind.SET_REPLICATION) != null;
+    List<Integer> lost = (mayGo ? range.learners() : learning).stream().filter(this::isLost).toList();
     if (!lost.isEmpty()) {
       return with(range, without(range.replicas(), lost), without(range.learners(), lost));
     }

@@ -213,7 +213,7 @@ public final class ClusterState implements StateView {
     return Collections.unmodifiableNavigableMap(tablesByName);
   }
 
-  /** Tables that have slots with several replicas, and that are not being dropped, by id. */
+  @Override
   public List<TableRecord> replicatedTables() {
     return replicated.stream().map(tables::get).filter(Objects::nonNull).toList();
   }

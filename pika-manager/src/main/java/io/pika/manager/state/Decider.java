@@ -239,7 +239,13 @@ public final class Decider {
       return rejected(Refusal.conflict("node_leads_slots", "node " + node.id() + " leads " + slots
           + " slots; without it their data is gone",
           "start the node again; where it has followers, stop it, and they lead in some seconds; or, when its disk"
-              + " is lost for good, remove it with force: slots without other copies begin empty on other nodes"));
+              + " is lost for good, remove it with force (--accept-loss): slots without other copies begin empty on other nodes"));
+    }
+    long last = Elections.slotsKeptOnlyBy(state, node.id());
+    if (last > 0 && remove.loss() == Request.Loss.REFUSED) {
+      return rejected(Refusal.conflict("node_has_last_copy", "node " + node.id() + " has the last copy of "
+          + last + " slots",
+          "start it again; or, when its disk is lost for good, remove it with force (--accept-loss)"));
     }
     JobRecord job = JobRecord.begun(state.counters().nextJob(), JobKind.REMOVE_NODE, node.id(),
         node.info().host() + ":" + node.info().clientPort(), state.nextVersion(), remove.origin(), nowMs);

@@ -1,5 +1,6 @@
 package io.pika.manager.state;
 
+import java.util.stream.Stream;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.SlotRange;
@@ -298,6 +299,12 @@ public final class Draft implements StateView {
     JobRecord known = base.lifeJob(table);
     JobRecord now = known == null ? null : job(known.id());
     return now != null && now.isRunning() ? now : null;
+  }
+
+  @Override
+  public List<TableRecord> replicatedTables() {
+    return Stream.concat(base.replicatedTables().stream().filter(table -> !tables.containsKey(table.id())),
+        tables.values().stream().flatMap(Optional::stream).filter(TableRecord::isReplicated)).toList();
   }
 
   @Override

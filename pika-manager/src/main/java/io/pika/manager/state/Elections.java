@@ -31,11 +31,22 @@ public final class Elections {
    * left to wait for then: a learner may lead with what it has, or another node with nothing.
    */
   public static boolean isAbandoned(StateView state, TableRecord table, SlotRange range) {
+    return keepers(state, table, range).isEmpty();
+  }
+
+  /** How many slots with several replicas would be abandoned if the node were removed too. */
+  static long slotsKeptOnlyBy(StateView state, int node) {
+    return state.replicatedTables().stream().flatMap(table -> table.ranges().stream()
+        .filter(range -> range.isReplicated() && keepers(state, table, range).equals(List.of(node))))
+        .mapToLong(SlotRange::slots).sum();
+  }
+
+  private static List<Integer> keepers(StateView state, TableRecord table, SlotRange range) {
     Stream<Integer> earlier = table.earlier().stream()
         .filter(each -> each.from() <= range.to() && range.from() <= each.to())
         .flatMap(each -> each.counting().stream());
     return Stream.concat(Earlier.counting(range).stream(), earlier).filter(range.replicas()::contains)
-        .noneMatch(node -> isKept(state, node));
+        .filter(node -> isKept(state, node)).distinct().toList();
   }
 
   private static boolean isKept(StateView state, int node) {

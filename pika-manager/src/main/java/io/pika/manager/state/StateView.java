@@ -19,6 +19,9 @@ public interface StateView {
   @Nullable
   TableRecord table(String name);
 
+  /** Those of which some slots have several replicas. */
+  List<TableRecord> replicatedTables();
+
   /** A table's of one kind, by name; a copy. */
   Map<AttachmentKey, Attachment> attachments(int table, AttachmentKind kind);
 
