@@ -36,10 +36,19 @@ record StreakCommands(StreakRequests requests, int[] slots, StringsInPlace strin
     if (command == Command.SET) {
       return set(request, out);
     }
-    if (command == Command.MGET) {
-      return getAll(request, protocol, out);
-    }
-    return command == Command.MSET ? setAll(request, out) : add(request, command, out);
+    return switch (command) {
+      case SETEX, PSETEX -> set(request, out);
+      case EXPIRE -> expire(request, out);
+      case MGET -> getAll(request, protocol, out);
+      case MSET -> setAll(request, out);
+      default -> add(request, command, out);
+    };
+  }
+
+  /** Whether a command needs the value that its key has, and does not only write over it. */
+  static boolean reads(Command command) {
+    return command != Command.SET && command != Command.MSET && command != Command.SETEX
+        && command != Command.PSETEX;
   }
 
   private boolean getAll(int request, int protocol, ByteBuf out) {
@@ -83,7 +92,25 @@ record StreakCommands(StreakRequests requests, int[] slots, StringsInPlace strin
   }
 
   private void put(int row) {
-    strings.put(requests.bytes(), requests.valueFrom(row), requests.valueTo(row), 0);
+    strings.put(requests.bytes(), requests.valueFrom(row), requests.valueTo(row), expireAtMs(row));
+  }
+
+  private long expireAtMs(int row) {
+    return requests.lifeMs(row) == 0 ? 0 : strings.nowMs() + requests.lifeMs(row);
+  }
+
+  private boolean expire(int request, ByteBuf out) {
+    if (!strings.find(request, LONGEST_READ + 1) || strings.valueTo() - strings.valueFrom() > LONGEST_READ) {
+      return false;
+    }
+    byte[] value = strings.value();
+    if (value != null && strings.expireAtMs() != expireAtMs(request)) {
+      strings.begin();
+      strings.put(value, strings.valueFrom(), strings.valueTo(), expireAtMs(request));
+      strings.end();
+    }
+    ReplyEncoder.writeNumber(':', value == null ? 0 : 1, out);
+    return true;
   }
 
   private boolean get(int row, int protocol, ByteBuf out) {

@@ -233,7 +233,7 @@ public final class StreakExecutor {
         return;
       }
       strings.add(i, requests.keyFrom(i), requests.keyTo(i),
-          command != Command.SET && command != Command.MSET);
+          StreakCommands.reads(command));
     }
   }
 

@@ -335,7 +335,9 @@ public final class Batch {
 
   /** The same of a key that the slot does not have: see {@link Layer#add}. */
   void add(SlotState slot, HashedKey key, byte[] value) {
-    assert !slot.has(key.bytes(), store.base()) : "a key is added that is there";
+    // The index of expiry may have an entry twice where clocks differ; the expirer takes out what is left of that.
+    assert key.bytes()[0] == Layout.EXPIRY || !slot.has(key.bytes(), store.base())
+        : "a key is added that is there";
     Layer layer = recordPut(slot, key, value);
     undos.add(new UndoEntry(layer, key, layer.add(key, value)));
   }

@@ -5,7 +5,7 @@ package io.pika.node.store;
  * {@link CollectionHead} of any other type, or of a string that is cut into pages. The array is shared, not copied: nobody changes it after it was put here.
  * Compare entries by their fields, not by {@code equals}.
  *
- * <pre>| type u8 | expireAtMs u64 | value |</pre>
+ * <pre>| type u8 | expiry u64, see ExpiryField | value |</pre>
  *
  * @param type one of the codes below; they are on disk and never change
  * @param expireAtMs Unix time in milliseconds; 0: never

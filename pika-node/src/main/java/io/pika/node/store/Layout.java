@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import org.jspecify.annotations.Nullable;
 import io.pika.node.history.Digest;
 import io.pika.node.history.History;
 import io.pika.node.history.Position;
@@ -20,7 +21,7 @@ import java.util.Comparator;
  *                 | 0x02 | collection u64 | name |   element of a collection: see CollectionHead
  *                 | 0x03 |                             there are keys that are not the slot's: see Strays
  *                 | 0x04...0x7e |                      for later
- *                 | 0x7f | expireAtMs u64 | key |      expiry index, no value
+ *                 | 0x7f | listedAtMs u64 | key |      expiry index, no value: see ExpiryField
  * slot header:    | version u8 | epoch u64 | index u64 | keys u64 | digest u64 | history | copied |
  * copied:         nothing, or | whole u8 | log position u64 | index u64 |, see Copied
  * the store's own: table 0xFFFFFFFF, slot 0: | 'a' | -> log position u64; | 'd' | table u32 | -> log position u64;
@@ -265,17 +266,21 @@ final class Layout {
 
   /** The expiry instant in an encoded entry, without decoding the rest. */
   static long expireAt(byte[] entryBytes) {
-    return expireAt(entryBytes, 0);
+    return ExpiryField.expireAtMs(expiryField(entryBytes, 0));
   }
 
-  /** @param from where the entry begins */
-  static long expireAt(byte[] bytes, int from) {
-    return (long) LONG.get(bytes, from + 1);
+  /** See {@link ExpiryField}. @param from where the entry begins; null: there is none */
+  static long expiryField(byte @Nullable [] bytes, int from) {
+    return bytes == null ? ExpiryField.NEVER : (long) LONG.get(bytes, from + 1);
+  }
+
+  static void setExpiryField(byte[] bytes, int from, long field) {
+    LONG.set(bytes, from + 1, field);
   }
 
   /** @param from where the entry begins */
   static boolean isLiveString(byte[] bytes, int from, long nowMs) {
-    long at = expireAt(bytes, from);
+    long at = ExpiryField.expireAtMs(expiryField(bytes, from));
     return bytes[from] == Entry.STRING && (at == 0 || at > nowMs);
   }
 
@@ -286,7 +291,7 @@ final class Layout {
 
   static byte[] withExpiry(byte[] entryBytes, long atMs) {
     byte[] changed = entryBytes.clone();
-    LONG.set(changed, 1, atMs);
+    setExpiryField(changed, 0, atMs);
     return changed;
   }
 }

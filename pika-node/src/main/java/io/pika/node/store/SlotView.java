@@ -164,22 +164,12 @@ final class SlotView implements KeySpace {
     write(key, batch.metaKey(slot, key), before, after);
   }
 
-  /** @param before the key's entry, or the head of it; null: it has none */
+  /**
+   * @param before the key's entry, or the head of it; null: it has none
+   * @param after is changed, if it expires
+   */
   void write(byte[] key, HashedKey metaKey, byte @Nullable [] before, byte[] after) {
-    long dueBefore = before == null ? 0 : Layout.expireAt(before);
-    long dueAfter = Layout.expireAt(after);
-    if (dueBefore != 0 && dueBefore != dueAfter) {
-      batch.delete(slot, Layout.expiry(dueBefore, key));
-    }
-    if (dueAfter != 0 && dueBefore != dueAfter) {
-      byte[] entry = Layout.expiry(dueAfter, key);
-      batch.add(slot, HashedKey.of(entry), Layout.NO_VALUE);
-      slot.addedExpiry(entry);
-      batch.due(slot, dueAfter);
-      if (dueBefore == 0) {
-        batch.oneMoreWillExpire();
-      }
-    }
+    changeExpiry(key, Layout.expiryField(before, 0), after);
     if (before == null) {
       slot.keys++;
       batch.add(slot, metaKey, after);
@@ -195,12 +185,47 @@ final class SlotView implements KeySpace {
     lastFound = after;
   }
 
+  /** Keeps the index in step with an entry that is about to be written, and has that say where it is listed. */
+  private void changeExpiry(byte[] key, long before, byte[] entry) {
+    long after = ExpiryField.changed(before, Layout.expireAt(entry), nowMs());
+    if (ExpiryField.listedAtMs(after) != ExpiryField.listedAtMs(before)) {
+      unlist(key, before);
+      if (after != ExpiryField.NEVER) {
+        list(key, ExpiryField.listedAtMs(after));
+      }
+      if (before == ExpiryField.NEVER) {
+        batch.oneMoreWillExpire();
+      }
+    }
+    if (after != ExpiryField.NEVER) {
+      Layout.setExpiryField(entry, 0, after);
+    }
+  }
+
+  private void list(byte[] key, long atMs) {
+    byte[] listing = Layout.expiry(atMs, key);
+    batch.add(slot, HashedKey.of(listing), Layout.NO_VALUE);
+    slot.addedExpiry(listing);
+    batch.due(slot, atMs);
+  }
+
+  /** @param field see {@link ExpiryField} */
+  private void unlist(byte[] key, long field) {
+    if (field != ExpiryField.NEVER) {
+      batch.delete(slot, Layout.expiry(ExpiryField.listedAtMs(field), key));
+    }
+    if (ExpiryField.mayBeListedAnew(field, nowMs())) {
+      batch.delete(slot, Layout.expiry(ExpiryField.expireAtMs(field), key));
+    }
+  }
+
   @Override
   public boolean delete(byte[] key) {
     byte[] before = readHead(key);
-    if (before == null) {
-      return false;
-    }
+    return before != null && delete(key, before);
+  }
+
+  private boolean delete(byte[] key, byte[] before) {
     announceIfExpired(key, before);
     dropElements(before);
     remove(key, before);
@@ -225,7 +250,7 @@ final class SlotView implements KeySpace {
       return;
     }
     remove(from, moved);
-    write(to, readHead(to), moved);
+    write(to, readHead(to), Layout.expireAt(moved) == 0 ? moved : moved.clone());
   }
 
   @Override
@@ -252,10 +277,7 @@ final class SlotView implements KeySpace {
 
   /** Deletes a key whose elements have gone, or are to stay. */
   private void remove(byte[] key, byte[] before) {
-    long due = Layout.expireAt(before);
-    if (due != 0) {
-      batch.delete(slot, Layout.expiry(due, key));
-    }
+    unlist(key, Layout.expiryField(before, 0));
     batch.delete(slot, Layout.meta(key));
     if (!Layout.expired(before, nowMs())) {
       slot.touch(key);
@@ -401,7 +423,7 @@ final class SlotView implements KeySpace {
     return log == null || log.isTouched(key, stamp);
   }
 
-  /** Deletes up to so many keys that are due, and notes when the next one is. Returns how many. */
+  /** Looks at up to so many keys that are listed as due, and notes when the next one is. Returns how many it has deleted. */
   int expireDue(int limit, long epoch) {
     List<byte[]> due = new ArrayList<>();
     long next = SlotState.NEVER;
@@ -417,13 +439,16 @@ final class SlotView implements KeySpace {
         if (at > nowMs() || due.size() == limit || bytes >= BYTES_AT_ONCE) {
           next = at;
         } else {
-          due.add(Layout.userKeyOfExpiry(cursor.key()));
+          due.add(cursor.key());
           bytes += due.getLast().length;
         }
       }
     }
     Strays strays = Strays.of(slot, base);
-    due.stream().filter(key -> strays == null || strays.isOwn(slot.slot, key)).forEach(this::delete);
+    long keysBefore = slot.keys;
+    for (byte[] listing : due) {
+      next = Math.min(next, expire(listing, strays));
+    }
     slot.nextDueMs = SlotState.NEVER;
     if (strays != null && !deleteStrays(strays)) {
       next = nowMs();
@@ -432,7 +457,31 @@ final class SlotView implements KeySpace {
       // What is left over goes behind the slots that wait already.
       batch.due(slot, Math.max(next, nowMs()));
     }
-    return due.size();
+    return (int) (keysBefore - slot.keys);
+  }
+
+  /**
+   * Takes an entry that is due out of the index, and its key away if that is due too. Where a clock was set back, or another leader's was ahead, the key
+   * may be gone or listed elsewhere.
+   *
+   * @return when the key is listed instead, or {@link SlotState#NEVER}
+   */
+  private long expire(byte[] listing, @Nullable Strays strays) {
+    byte[] key = Layout.userKeyOfExpiry(listing);
+    byte[] entry = strays == null || strays.isOwn(slot.slot, key) ? readHead(key) : null;
+    long field = Layout.expiryField(entry, 0);
+    long atMs = ExpiryField.expireAtMs(field);
+    boolean goes = entry != null && Layout.expired(entry, nowMs());
+    if (!goes || Layout.dueOf(listing) != atMs && Layout.dueOf(listing) != ExpiryField.listedAtMs(field)) {
+      batch.delete(slot, listing);
+    }
+    if (entry != null && goes) {
+      delete(key, entry);
+    } else if (ExpiryField.mayBeListedAnew(field, nowMs())) {
+      list(key, atMs);
+      return atMs;
+    }
+    return SlotState.NEVER;
   }
 
   /** Some of them. Nobody sees, counts or hears of them. Whether none is left. */
@@ -458,9 +507,7 @@ final class SlotView implements KeySpace {
     }
     found.forEach((key, entry) -> {
       dropElements(entry);
-      if (Layout.expireAt(entry) != 0) {
-        batch.delete(slot, Layout.expiry(Layout.expireAt(entry), Layout.userKey(key)));
-      }
+      unlist(Layout.userKey(key), Layout.expiryField(entry, 0));
       batch.delete(slot, key);
     });
     if (ended) {

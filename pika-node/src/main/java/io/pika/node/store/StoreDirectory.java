@@ -30,7 +30,8 @@ import tools.jackson.core.util.DefaultPrettyPrinter;
  * {@code db} and the log in {@code log}.
  */
 final class StoreDirectory implements AutoCloseable {
-  static final int FORMAT_VERSION = 1;
+  /** 2: strings in pages; keys that are listed as due before they are. */
+  static final int FORMAT_VERSION = 2;
 
   private static final String FILE = "store.json";
   /** Not a mapper: to make one takes a tenth of a node's start. */
@@ -44,6 +45,8 @@ final class StoreDirectory implements AutoCloseable {
   private final FileChannel lockFile;
   private StoreIdentity identity;
 
+  private record Described(int formatVersion, StoreIdentity identity) {}
+
   private StoreDirectory(Path root, FileChannel lockFile, StoreIdentity identity) {
     this.root = root;
     this.lockFile = lockFile;
@@ -56,16 +59,17 @@ final class StoreDirectory implements AutoCloseable {
         StandardOpenOption.WRITE);
     try {
       lock(root, lockFile);
-      StoreIdentity known = read(root);
+      Described known = read(root);
       StoreDirectory directory = new StoreDirectory(root, lockFile,
-          known == null ? new StoreIdentity(newStoreId, "", 0) : known);
+          known == null ? new StoreIdentity(newStoreId, "", 0) : known.identity);
       if (known == null) {
         refuseForeignData(root);
       }
       // Before the identity, whose writing syncs their names too.
       Files.createDirectories(directory.base());
       Files.createDirectories(directory.log());
-      if (known == null) {
+      // From here on earlier builds refuse what they would misread.
+      if (known == null || known.formatVersion < FORMAT_VERSION) {
         directory.write(directory.identity);
       }
       return directory;
@@ -88,7 +92,7 @@ final class StoreDirectory implements AutoCloseable {
     }
   }
 
-  private static @Nullable StoreIdentity read(Path root) throws IOException {
+  private static @Nullable Described read(Path root) throws IOException {
     Path file = root.resolve(FILE);
     if (!Files.exists(file)) {
       return null;
@@ -100,8 +104,8 @@ final class StoreDirectory implements AutoCloseable {
         throw new StoreException(Kind.FOREIGN, "directory " + root + " has format " + version
             + ", this version knows formats up to " + FORMAT_VERSION + "; start a newer version");
       }
-      return new StoreIdentity(UUID.fromString(required(json, "storeId")),
-          required(json, "clusterId"), Integer.parseInt(required(json, "nodeId")));
+      return new Described(version, new StoreIdentity(UUID.fromString(required(json, "storeId")),
+          required(json, "clusterId"), Integer.parseInt(required(json, "nodeId"))));
     } catch (JacksonException | IllegalArgumentException e) {
       throw new StoreException(Kind.DAMAGED, file + " cannot be understood (" + e.getMessage()
           + "); restore it from a copy", e);

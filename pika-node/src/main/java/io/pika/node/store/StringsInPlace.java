@@ -206,7 +206,11 @@ public final class StringsInPlace {
 
   /** When the key goes; 0: never, or there is none. */
   public long expireAtMs() {
-    return entry == null ? 0 : Layout.expireAt(entry, entryFrom);
+    return ExpiryField.expireAtMs(Layout.expiryField(entry, entryFrom));
+  }
+
+  public long nowMs() {
+    return batch.nowMs();
   }
 
   /** Begins a command in the slot of the key: what is put until the {@link #end} is one record. */
@@ -218,10 +222,13 @@ public final class StringsInPlace {
     batch.end();
   }
 
-  /** Writes the key. */
+  /** Writes the key. @param value may be the one that it has */
   public void put(byte[] value, int from, int to, long expireAtMs) {
     SlotView view = views[current];
-    if (expireAtMs != expireAtMs() || !putInPlace(view.state(), value, from, to)) {
+    long field = Layout.expiryField(entry, entryFrom);
+    long changed = ExpiryField.changed(field, expireAtMs, nowMs());
+    if (ExpiryField.listedAtMs(changed) != ExpiryField.listedAtMs(field)
+        || !putInPlace(view.state(), value, from, to, changed)) {
       byte[] before = entry == null || address == NOT_IN_PLACE && entry != copy.bytes
           ? entry
           : Arrays.copyOfRange(entry, entryFrom, entryTo);
@@ -234,7 +241,7 @@ public final class StringsInPlace {
     }
   }
 
-  private boolean putInPlace(SlotState slot, byte[] value, int from, int to) {
+  private boolean putInPlace(SlotState slot, byte[] value, int from, int to, long expiryField) {
     byte[] page = entry;
     Layer active = slot.active;
     int length = Layout.ENTRY_HEADER_BYTES + to - from;
@@ -247,6 +254,7 @@ public final class StringsInPlace {
     overwritten.keep(page, keyFrom, entryFrom, entryTo);
     batch.overwrites(active, overwritten);
     System.arraycopy(value, from, page, valueFrom(), to - from);
+    Layout.setExpiryField(page, entryFrom, expiryField);
     batch.record(slot).put(page, keyFrom, entryFrom, page, entryFrom, entryFrom + length);
     return true;
   }

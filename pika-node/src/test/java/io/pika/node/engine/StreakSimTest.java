@@ -224,7 +224,7 @@ class StreakSimTest {
         ? NUMBERS[random.nextInt(NUMBERS.length)]
         : "" + random.nextInt(-20, 120);
     String counter = random.nextInt(20) == 0 ? key(random) : "n" + random.nextInt(4);
-    return switch (random.nextInt(14)) {
+    return switch (random.nextInt(19)) {
       case 0 -> Request.of("INCR", counter);
       case 1 -> Request.of("DECR", counter);
       case 2 -> Request.of("INCRBY", counter, number);
@@ -234,8 +234,15 @@ class StreakSimTest {
           Character.toString(random.nextInt('a', 'z')).repeat(random.nextInt(1 << random.nextInt(1, 8))));
       case 8 -> Request.of("MGET", key(random), key(random), key(random));
       case 9 -> Request.of("MSET", key(random), number, counter, "1", key(random), number + number);
+      case 10, 11 -> Request.of("SET", key(random), number, random.nextBoolean() ? "px" : "EX", life(random));
+      case 12 -> Request.of(random.nextBoolean() ? "SETEX" : "psetex", key(random), life(random), number);
+      case 13, 14 -> Request.of("EXPIRE", key(random), life(random));
       default -> Request.of("GET", key(random));
     };
+  }
+
+  private static String life(SplittableRandom random) {
+    return random.nextInt(20) == 0 ? NUMBERS[random.nextInt(NUMBERS.length)] : "" + random.nextInt(20, 23);
   }
 
   private static String key(SplittableRandom random) {

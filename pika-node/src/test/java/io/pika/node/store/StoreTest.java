@@ -117,12 +117,22 @@ class StoreTest {
   }
 
   @Test
+  void directoryOfAnEarlierFormatIsMarkedSoThatEarlierBuildsRefuseIt() throws IOException {
+    open().close();
+    Path identity = directory.resolve("store.json");
+    String written = Files.readString(identity);
+    Files.writeString(identity, written.replace("\"formatVersion\" : 2", "\"formatVersion\" : 1"));
+    open().close();
+    assertThat(identity).hasContent(written);
+  }
+
+  @Test
   void newerFormatAndDataWithoutIdentityAreRefused() throws IOException {
     open().close();
     Path identity = directory.resolve("store.json");
     String written = Files.readString(identity);
-    Files.writeString(identity, written.replaceAll("\"formatVersion\" : 1", "\"formatVersion\" : 2"));
-    assertThatThrownBy(this::open).isInstanceOf(StoreException.class).hasMessageContaining("format 2");
+    Files.writeString(identity, written.replace("\"formatVersion\" : 2", "\"formatVersion\" : 3"));
+    assertThatThrownBy(this::open).isInstanceOf(StoreException.class).hasMessageContaining("format 3");
     Files.writeString(identity, "{");
     assertThatThrownBy(this::open).isInstanceOf(StoreException.class).hasMessageContaining("store.json");
     Files.delete(identity);

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * Requests of streaks, without an object for any of them: a copy of the bytes that clients have sent, and columns that say where keys and
@@ -21,11 +20,20 @@ public final class StreakRequests {
   /** What is read behind the end, and means nothing. */
   private static final int SLACK_BYTES = 3 * Long.BYTES;
   private static final int NONE = -1;
-  private static final Form[] FORMS = Stream
-      .of(Command.GET, Command.SET, Command.INCR, Command.DECR, Command.INCRBY, Command.DECRBY, Command.MGET,
-          Command.MSET)
-      .map(Form::of)
-      .toArray(Form[]::new);
+  private static final long SECOND_MS = 1000;
+  /** Of a time to live: with more it might overflow. */
+  private static final int LIFE_DIGITS = 12;
+  private static final Word EX = Word.of("$2\r\n", "EX");
+  private static final Word PX = Word.of("$2\r\n", "PX");
+  /** The usual ones first. */
+  private static final Form[] FORMS = {Form.of(Command.GET, Shape.KEYS), Form.of(Command.SET, Shape.PAIRS),
+      Form.of(Command.INCR, Shape.KEYS), Form.of(Command.SET, Shape.VALUE_UNIT_LIFE),
+      Form.of(Command.SETEX, Shape.LIFE_VALUE),
+      Form.of(Command.EXPIRE, Shape.LIFE), Form.of(Command.MGET, Shape.KEYS),
+      Form.of(Command.MSET, Shape.PAIRS),
+      Form.of(Command.INCRBY, Shape.PAIRS), Form.of(Command.DECR, Shape.KEYS),
+      Form.of(Command.DECRBY, Shape.PAIRS),
+      Form.of(Command.PSETEX, Shape.LIFE_VALUE)};
 
   private final byte[] bytes = new byte[2 * READ_BYTES + SLACK_BYTES];
   private final byte[] forms = new byte[MOST];
@@ -34,35 +42,62 @@ public final class StreakRequests {
   private final int[] keysFrom = new int[MOST];
   private final int[] keysTo = new int[MOST];
   private final int[] valuesFrom = new int[MOST];
+  private final int[] valuesTo = new int[MOST];
+  private final int[] livesFrom = new int[MOST];
+  private final long[] livesMs = new long[MOST];
   private final int[] ends = new int[MOST];
   private int size;
   /** Up to where bytes have been copied. */
   private int limit;
 
-  /**
-   * A command whose arguments are keys, each perhaps with a value.
-   *
-   * @param name with the end of its line, in upper case, as far as the mask leaves it
-   */
-  private record Form(Command command, long name, long mask, int letters, boolean hasValues, int mostKeys) {
+  /** What follows a key. */
+  private enum Shape {
+    KEYS(0), PAIRS(1), LIFE(1), LIFE_VALUE(2), VALUE_UNIT_LIFE(3);
+
+    private final int arguments;
+
+    Shape(int arguments) {
+      this.arguments = arguments;
+    }
+  }
+
+  /** Up to eight bytes that end a line, with letters in either case. */
+  private record Word(long upperCase, long mask) {
     private static final int LOWER_CASE = 'a' ^ 'A';
 
-    static Form of(Command command) {
-      String name = command.redisName().toUpperCase(Locale.ROOT);
-      long line = -1L >>> Long.SIZE - Byte.SIZE * (name.length() + ShortLines.END_BYTES);
-      return new Form(command, word(name + "\r\n"),
-          line & ~word(Character.toString(LOWER_CASE).repeat(name.length())), name.length(),
-          !command.spec().hasArity(2), command.onlyKey() > 0 ? 1 : MOST);
+    static Word of(String before, String letters) {
+      String text = before + letters + "\r\n";
+      long all = -1L >>> Long.SIZE - Byte.SIZE * text.length();
+      return new Word(word(text),
+          all & ~(word(Character.toString(LOWER_CASE).repeat(letters.length())) << Byte.SIZE
+              * before.length()));
     }
 
     private static long word(String text) {
       return ShortLines.word(Arrays.copyOf(text.getBytes(StandardCharsets.US_ASCII), Long.BYTES), 0);
     }
 
+    boolean begins(long word) {
+      return (word & mask) == upperCase;
+    }
+  }
+
+  /** One way to write a command. */
+  private record Form(Command command, Word name, int letters, Shape shape, boolean hasOneKey) {
+    static Form of(Command command, Shape shape) {
+      String name = command.redisName().toUpperCase(Locale.ROOT);
+      return new Form(command, Word.of("", name), name.length(), shape, command.onlyKey() > 0);
+    }
+
     /** Of a request with so many words; 0: it is not of this form. */
     int keys(int words) {
-      int keys = hasValues ? words / 2 : words - 1;
-      return keys > mostKeys || hasValues && words % 2 == 0 ? 0 : keys;
+      if (hasOneKey) {
+        return words == 2 + shape.arguments ? 1 : 0;
+      }
+      if (shape == Shape.KEYS) {
+        return words - 1;
+      }
+      return words % 2 == 0 ? 0 : words / 2;
     }
   }
 
@@ -70,8 +105,7 @@ public final class StreakRequests {
   public static boolean mayBegin(ByteBuf in) {
     int words = ShortLines.number(word(in, 0), '*');
     int at = ShortLines.bytes(words);
-    int form = words == ShortLines.NONE ? NONE : form(word(in, at), word(in, at + ShortLines.bytes(1)));
-    return form != NONE && FORMS[form].keys(words) > 0;
+    return words != ShortLines.NONE && form(words, word(in, at), word(in, at + ShortLines.bytes(1))) != NONE;
   }
 
   /** So far behind the reader index; 0: it is not all there. None of these requests is that short. */
@@ -79,12 +113,12 @@ public final class StreakRequests {
     return at + Long.BYTES <= in.readableBytes() ? in.getLongLE(in.readerIndex() + at) : 0;
   }
 
-  /** Of the argument that begins with this line and goes on with this name. */
-  private static int form(long line, long name) {
+  /** Of a request of so many words, the first of which begins with this line and goes on with this name. */
+  private static int form(int words, long line, long name) {
     int letters = ShortLines.number(line, '$');
     for (int i = 0; i < FORMS.length; i++) {
       Form form = FORMS[i];
-      if (letters == form.letters && (name & form.mask) == form.name) {
+      if (letters == form.letters && form.name.begins(name) && form.keys(words) > 0) {
         return i;
       }
     }
@@ -110,7 +144,7 @@ public final class StreakRequests {
     at += ShortLines.bytes(words);
     int number = words == ShortLines.NONE
         ? NONE
-        : form(ShortLines.word(bytes, at), ShortLines.word(bytes, at + ShortLines.bytes(1)));
+        : form(words, ShortLines.word(bytes, at), ShortLines.word(bytes, at + ShortLines.bytes(1)));
     int keys = number == NONE ? 0 : FORMS[number].keys(words);
     if (keys <= 0 || size + keys > MOST) {
       return false;
@@ -120,7 +154,8 @@ public final class StreakRequests {
     for (int row = size; row < size + keys; row++) {
       at = bulk(at, keysFrom, row);
       keysTo[row] = at - ShortLines.END_BYTES;
-      at = at != NONE && form.hasValues ? bulk(at, valuesFrom, row) : at;
+      livesMs[row] = 0;
+      at = at == NONE || form.shape == Shape.KEYS ? at : behindKey(at, form, row);
       if (at == NONE) {
         return false;
       }
@@ -131,6 +166,44 @@ public final class StreakRequests {
     rows[size] = keys;
     size += keys;
     return true;
+  }
+
+  /** Notes the arguments that follow a key, and returns where they end. */
+  private int behindKey(int at, Form form, int row) {
+    return switch (form.shape) {
+      case KEYS -> at;
+      case PAIRS -> value(at, row);
+      case LIFE -> life(at, SECOND_MS, row);
+      case LIFE_VALUE -> {
+        int next = life(at, form.command == Command.PSETEX ? 1 : SECOND_MS, row);
+        yield next == NONE ? NONE : value(next, row);
+      }
+      case VALUE_UNIT_LIFE -> {
+        int next = value(at, row);
+        long unit = next == NONE ? 0 : ShortLines.word(bytes, next);
+        yield EX.begins(unit) || PX.begins(unit)
+            ? life(next + Long.BYTES, EX.begins(unit) ? SECOND_MS : 1, row)
+            : NONE;
+      }
+    };
+  }
+
+  private int value(int at, int row) {
+    int end = bulk(at, valuesFrom, row);
+    valuesTo[row] = end - ShortLines.END_BYTES;
+    return end;
+  }
+
+  /** Only one that is above zero, and far from overflowing. */
+  private int life(int at, long unitMs, int row) {
+    int end = bulk(at, livesFrom, row);
+    int from = livesFrom[row];
+    int to = end - ShortLines.END_BYTES;
+    if (end == NONE || to - from > LIFE_DIGITS || !Numbers.isLong(bytes, from, to)) {
+      return NONE;
+    }
+    livesMs[row] = Numbers.parseLong(bytes, from, to) * unitMs;
+    return livesMs[row] > 0 ? end : NONE;
   }
 
   /** Notes where the argument there begins, and returns where the next one does. */
@@ -192,12 +265,17 @@ public final class StreakRequests {
     return keysTo[row];
   }
 
-  /** Of the argument behind the key, if there is one. */
+  /** Of the value or step, if the request has one. */
   public int valueFrom(int row) {
     return valuesFrom[row];
   }
 
   public int valueTo(int row) {
-    return ends[row] - ShortLines.END_BYTES;
+    return valuesTo[row];
+  }
+
+  /** The time to live that the request gives its key, in milliseconds; 0: none. */
+  public long lifeMs(int row) {
+    return livesMs[row];
   }
 }

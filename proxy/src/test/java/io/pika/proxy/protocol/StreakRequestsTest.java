@@ -1,5 +1,6 @@
 package io.pika.proxy.protocol;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -16,7 +17,9 @@ import org.junit.jupiter.api.Test;
 class StreakRequestsTest {
   private static final String[] NAMES = {"GET", "get", "SET", "sEt", "INCR", "DECR", "incrby", "DECRBY",
       "DEL",
-      "G%T", "SETNX", "MGET", "mset"};
+      "G%T", "SETNX", "MGET", "mset", "SETEX", "psetex", "Expire"};
+  private static final String[] OF_LIVES = {"EX", "px", "NX", "1", "60", "0", "-1", "9".repeat(12),
+      "9".repeat(17)};
   private static final String LETTERS = "ab{}\r\n$*0123456789-";
 
   private final StreakRequests requests = new StreakRequests();
@@ -52,6 +55,16 @@ class StreakRequestsTest {
   }
 
   @Test
+  void takesTimesToLiveThatCannotBeWrong() {
+    assertThat(take(request("SET", "k", "v", "ex", "60") + request("SET", "k", "v", "PX", "7")
+        + request("SETEX", "k", "2", "v")
+        + request("PSETEX", "k", "3", "v") + request("EXPIRE", "k", "4") + request("SET", "k", "v")
+        + request("EXPIRE", "k", "0"))).isEqualTo(6);
+    assertThat(IntStream.range(0, 6).mapToLong(requests::lifeMs)).containsExactly(60_000L, 7L, 2000L, 3L,
+        4000L, 0L);
+  }
+
+  @Test
   void theShortestRequestMayBeginOneAndNoPartOfItIsReadPastItsEnd() {
     String whole = request("GET", "");
     for (int length = 0; length < 2 * Long.BYTES; length++) {
@@ -63,7 +76,7 @@ class StreakRequestsTest {
 
   @Test
   void whatAnEarlierClientHasLeftCompletesNoRequest() {
-    String whole = request("SET", "key", "value");
+    String whole = request("SET", "key", "value", "EX", "60");
     for (int length = 0; length < whole.length(); length++) {
       assertThat(take(whole)).isOne();
       requests.keep(0);
@@ -102,20 +115,36 @@ class StreakRequestsTest {
 
   private void assertSame(int first, Request parsed) {
     byte[] bytes = requests.bytes();
-    assertThat(parsed.command()).isEqualTo(requests.command(first));
-    assertThat(requests.command(first).spec().hasArity(parsed.size())).isTrue();
+    Command command = requests.command(first);
+    assertThat(parsed.command()).isEqualTo(command);
+    assertThat(command.spec().hasArity(parsed.size())).isTrue();
     int next = 1;
     for (int row = first; row < first + requests.rows(first); row++) {
       assertThat(SlotHash.slot(bytes, requests.keyFrom(row), requests.keyTo(row), 16384))
           .isEqualTo(SlotHash.slot(parsed.arg(next), 16384));
       assertThat(Arrays.copyOfRange(bytes, requests.keyFrom(row), requests.keyTo(row)))
           .isEqualTo(parsed.arg(next++));
-      if (!requests.command(first).spec().hasArity(2)) {
+      long lifeMs = 0;
+      if (command == Command.SETEX || command == Command.PSETEX || command == Command.EXPIRE) {
+        lifeMs = lifeMs(parsed, next++, command == Command.PSETEX);
+      }
+      if (!command.spec().hasArity(2) && command != Command.EXPIRE) {
         assertThat(Arrays.copyOfRange(bytes, requests.valueFrom(row), requests.valueTo(row)))
             .isEqualTo(parsed.arg(next++));
       }
+      if (command == Command.SET && next < parsed.size()) {
+        assertThat(parsed.text(next)).matches("(?i)EX|PX");
+        lifeMs = lifeMs(parsed, next + 1, parsed.argIs(next, "PX"));
+        next += 2;
+      }
+      assertThat(requests.lifeMs(row)).isEqualTo(lifeMs);
     }
     assertThat(next).isEqualTo(parsed.size());
+  }
+
+  private static long lifeMs(Request parsed, int index, boolean isInMs) {
+    long life = new Args(parsed, index).takeLong(1, Long.MAX_VALUE / 2000, Reply.SYNTAX_ERROR);
+    return isInMs ? life : 1000 * life;
   }
 
   private static String damaged(SplittableRandom random) {
@@ -131,6 +160,9 @@ class StreakRequestsTest {
   }
 
   private static String word(SplittableRandom random) {
+    if (random.nextBoolean()) {
+      return OF_LIVES[random.nextInt(OF_LIVES.length)];
+    }
     StringBuilder word = new StringBuilder();
     random.ints(random.nextInt(1, 2 << random.nextInt(7)), 0, LETTERS.length())
         .forEach(letter -> word.append(LETTERS.charAt(letter)));

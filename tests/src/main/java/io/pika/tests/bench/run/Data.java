@@ -4,7 +4,7 @@ import io.pika.tests.bench.load.Template;
 
 /** What is in both servers before a command is measured. */
 enum Data {
-  STRINGS("SET s:{key} {value}", 1), COUNTERS("SET c:{key} 0", 1),
+  STRINGS("SET s:{key} {value}", 1), COUNTERS("SET c:{key} 0", 1), EXPIRING("SETEX x:{key} 86400 {value}", 1),
   HASHES("HSET h:{key}" + " field:{member} {value}".repeat(Data.MEMBERS), Data.MEMBERS),
   LISTS("RPUSH l:{key}" + " {value}".repeat(Data.MEMBERS), Data.MEMBERS),
   SETS("SADD e:{key}" + " member:{member}".repeat(Data.MEMBERS), Data.MEMBERS),

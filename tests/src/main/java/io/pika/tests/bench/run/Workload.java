@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 public enum Workload {
   GET(Data.STRINGS, "GET s:{key}"), SET(Data.STRINGS, "SET s:{key} {value}"),
   INCR(Data.COUNTERS, "INCR c:{key}"),
+  /** A key that expires gets a new value, and its time again. */
+  SETEX(Data.EXPIRING, "SETEX x:{key} 86400 {value}"),
   /** Of ten keys, which lie in several slots. */
   MSET(Data.STRINGS, "MSET" + " s:{key} {value}".repeat(10)),
   /** Of ten keys, which lie in several slots. */
