@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import org.rocksdb.MutableColumnFamilyOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -153,10 +154,15 @@ final class Base implements AutoCloseable {
   private long flushed = -1;
   private final boolean isSimulated;
   private final ReadTimes times = new ReadTimes();
+  private final Probes probes = new Probes();
+  /** Of the level below level 0, at most. */
+  private final long firstLevelBytes;
+  private volatile boolean compactsEarly;
 
   /** @param env null: the operating system's files. Those of a simulation always take the same time, however busy the machine is. */
   Base(Path directory, StoreOptions bounds, @Nullable Env env) {
     isSimulated = env != null;
+    firstLevelBytes = Math.max(LEAST_FIRST_LEVEL_BYTES, FILES_BEFORE_COMPACTION * bounds.memtableBytes());
     unlogged = own(new WriteOptions().setDisableWAL(true));
     waiting = own(new FlushOptions().setWaitForFlush(true));
     keeping = own(new ReadOptions());
@@ -201,8 +207,7 @@ final class Base implements AutoCloseable {
         .setLevel0FileNumCompactionTrigger(FILES_BEFORE_COMPACTION)
         .setLevel0SlowdownWritesTrigger(FILES_BEFORE_OWN_BRAKE)
         .setLevel0StopWritesTrigger(2 * FILES_BEFORE_OWN_BRAKE)
-        .setMaxBytesForLevelBase(
-            Math.max(LEAST_FIRST_LEVEL_BYTES, FILES_BEFORE_COMPACTION * bounds.memtableBytes()))
+        .setMaxBytesForLevelBase(firstLevelBytes)
         .setCompressionPerLevel(compression())
         .setEnableBlobFiles(true)
         .setMinBlobSize(LARGE_VALUE_BYTES).setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
@@ -245,6 +250,7 @@ final class Base implements AutoCloseable {
       throw trouble("reading from RocksDB failed", e);
     } finally {
       times.took(1, before, System.nanoTime());
+      probes.count(1);
     }
   }
 
@@ -271,6 +277,7 @@ final class Base implements AutoCloseable {
       throw trouble("reading from RocksDB failed", e);
     } finally {
       times.took(Math.max(1, values.size()), before, System.nanoTime());
+      probes.count(values.size());
     }
   }
 
@@ -286,6 +293,9 @@ final class Base implements AutoCloseable {
 
   /** May take its time while compactions are behind. */
   void write(WriteBatch batch) {
+    if (compactsEarly) {
+      compactEarly(false);
+    }
     giveWay(batch.getDataSize());
     try {
       db.write(unlogged, batch);
@@ -306,7 +316,31 @@ final class Base implements AutoCloseable {
     }
   }
 
-  private int filesToCompact() {
+  /** See {@link Probes#whenMany}. */
+  void whenMuchWasRead(Runnable listener) {
+    probes.whenMany(listener);
+  }
+
+  /** After that, by one thread. Does not wait for the compaction. */
+  void compactIfReadsHavePaid() {
+    if (probes.areEnough(filesToCompact(), Math.min(fileBytes(), firstLevelBytes))) {
+      compactEarly(true);
+    }
+  }
+
+  /** By RocksDB's own threads, which end with it. Until the next write. */
+  private synchronized void compactEarly(boolean early) {
+    compactsEarly = early;
+    try {
+      db.setOptions(MutableColumnFamilyOptions.builder()
+          .setLevel0FileNumCompactionTrigger(early ? 1 : FILES_BEFORE_COMPACTION).build());
+    } catch (RocksDBException e) {
+      throw trouble("RocksDB's options cannot be changed", e);
+    }
+  }
+
+  /** In level 0. */
+  int filesToCompact() {
     try {
       return Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
     } catch (RocksDBException e) {
@@ -459,11 +493,13 @@ final class Base implements AutoCloseable {
 
     @Override
     public void seek(byte[] key) {
+      probes.count(Probes.OF_A_SEEK);
       rocks.seek(Layout.key(prefix, key));
     }
 
     @Override
     public void seekBefore(byte[] key) {
+      probes.count(Probes.OF_A_SEEK);
       rocks.seekForPrev(Layout.key(prefix, key));
       if (rocks.isValid() && Arrays.equals(key(), key)) {
         rocks.prev();

@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * <p>So are ranges that were {@linkplain Thinning thinned}. What lives there is written anew, so each must have had deletes enough to pay for that, and they get a
  * twentieth of the time: where much is written, RocksDB comes to them by itself.
  *
+ * <p>It also has the newest files compacted early when reads have {@linkplain Probes paid} for that.
+ *
  * <p>One thread, one range at a time: compacting takes disk and processor from the clients. What is not yet compacted
  * when the node ends is left to RocksDB. Files are compacted and not just removed, although that would be faster: a
  * removed file could be the one that says that the rest of its range is deleted.
@@ -65,6 +67,7 @@ final class Compactor {
   /** The thread is at what was wanted. */
   private boolean isAsked;
   private volatile boolean stopped;
+  private volatile boolean wasMuchRead;
 
   /** Those that are not worth it yet; of the thread, as the three below. */
   private List<Range> pending = new ArrayList<>();
@@ -82,7 +85,18 @@ final class Compactor {
 
   /** @param flush brings to RocksDB what was deleted until now, for who wants a compaction */
   void start(Runnable flush) {
+    base.whenMuchWasRead(this::muchWasRead);
     thread = Thread.ofPlatform().name("store-compactor").daemon().start(() -> run(flush));
+  }
+
+  private void muchWasRead() {
+    lock.lock();
+    try {
+      wasMuchRead = true;
+      work.signal();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** These ranges are deleted in RocksDB. Does nothing but take note. */
@@ -144,12 +158,16 @@ final class Compactor {
         }
         next.forEach(this::compact);
         compactThinned();
+        if (wasMuchRead && !stopped) {
+          wasMuchRead = false;
+          base.compactIfReadsHavePaid();
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;
       } catch (StoreException e) {
         if (!stopped) {
-          LOG.warn("Space of deleted data is not given back now: {}", e.getMessage());
+          LOG.warn("Files are not compacted now, so deleted data keeps its space: {}", e.getMessage());
         }
       }
     }
@@ -162,7 +180,7 @@ final class Compactor {
     lock.lock();
     try {
       isAsked = false;
-      while (!stopped && offered.isEmpty() && wanted.isEmpty() && nanosUntilThinned() > 0) {
+      while (!stopped && !wasMuchRead && offered.isEmpty() && wanted.isEmpty() && nanosUntilThinned() > 0) {
         work.awaitNanos(nanosUntilThinned());
       }
       asked = wanted;

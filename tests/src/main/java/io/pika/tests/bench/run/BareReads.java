@@ -1,5 +1,7 @@
 package io.pika.tests.bench.run;
 
+import java.util.stream.Stream;
+import java.nio.file.Files;
 import io.pika.proxy.routing.SlotHash;
 import io.pika.tests.bench.load.Distribution;
 import java.io.IOException;
@@ -24,7 +26,7 @@ import org.rocksdb.RocksDBException;
 
 /**
  * A loop over the files of a node's RocksDB with nothing around it: no network, no table, no lock. What the node is measured by when
- * most of its data is not in memory. Opened for reading while the node has nothing to write.
+ * most of its data is not in memory. Opened for reading while the node has nothing to write, and again when that has compacted its files.
  */
 final class BareReads implements AutoCloseable {
   /** As io.pika.node.store.Layout has them: table, slot, the mark of a key's entry. */
@@ -45,7 +47,9 @@ final class BareReads implements AutoCloseable {
   private final Cache cache;
   private final BloomFilter filter = new BloomFilter(FILTER_BITS);
   private final Options options;
-  private final RocksDB db;
+  private final Path directory;
+  private List<Path> files;
+  private RocksDB db;
   private final Keys keys;
   private final Distribution distribution;
 
@@ -67,8 +71,31 @@ final class BareReads implements AutoCloseable {
     cache = new LRUCache(cacheBytes);
     options = new Options().setTableFormatConfig(
         new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter));
+    this.directory = directory;
+    files = files(directory);
+    db = open(options, directory);
+  }
+
+  private static List<Path> files(Path directory) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.filter(file -> file.toString().endsWith(".sst")).sorted().toList();
+    }
+  }
+
+  /** What the cache has of files that have stayed is kept. */
+  private void followFiles() throws IOException {
+    List<Path> now = files(directory);
+    if (!now.equals(files)) {
+      RocksDB anew = open(options, directory);
+      db.close();
+      db = anew;
+      files = now;
+    }
+  }
+
+  private static RocksDB open(Options options, Path directory) throws IOException {
     try {
-      db = RocksDB.openReadOnly(options, directory.toString());
+      return RocksDB.openReadOnly(options, directory.toString());
     } catch (RocksDBException e) {
       throw new IOException("RocksDB's files in " + directory + " cannot be read: " + e.getMessage(), e);
     }
@@ -81,6 +108,7 @@ final class BareReads implements AutoCloseable {
   /** Keys that were found a second. @param count of all keys */
   double perSecond(int count, int threads, Duration time, long seed)
       throws IOException, InterruptedException {
+    followFiles();
     List<byte[][]> drawn = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
       int[] numbers = distribution.numbers(count, DRAWN / threads, seed + i);

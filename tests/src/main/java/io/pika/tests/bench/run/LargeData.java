@@ -35,7 +35,6 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
   /** What a disk takes for long: a node that is filled faster refuses writes in the end. */
   private static final double FILL_BYTES_PER_SECOND = 60 << 20;
   private static final Duration SETTLED = Duration.ofMinutes(2);
-  private static final Duration QUIET = Duration.ofSeconds(3);
   private static final int WARM_UP_TURNS = 4;
   /** For each key that memory has room for. The least popular of those is asked for once in some twenty such requests, and no cache knows it before. */
   private static final int REQUESTS_TO_LEARN = 20;
@@ -131,7 +130,8 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
           .run(gets(distribution, -1L - pageCache.ordinal() * (rounds + 1L) - round), Pace.CLOSED,
               Extent.of(time), () -> node.figures().rssBytes())
           .perSecond();
-      Quiet.await(node, QUIET);
+      // Reads may have set off a compaction.
+      Quiet.await(node, SETTLED);
       rss = Math.max(rss, node.figures().rssBytes());
       // Other keys than the node has read, or will read: those would be in the caches of system and processor.
       long seed = (rounds + 1L) * (1 + threads() * distribution.ordinal()) + (long) round * threads();
