@@ -1,6 +1,5 @@
 package io.pika.node.store;
 
-import org.rocksdb.MutableColumnFamilyOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
@@ -21,6 +20,7 @@ import org.rocksdb.IndexShorteningMode;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
@@ -31,6 +31,8 @@ import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * RocksDB below the memory tier: one key space, no WAL. What is written is durable after {@link #flush}; before, a
@@ -38,6 +40,7 @@ import org.rocksdb.WriteOptions;
  * {@link StoreException}s of kind DISK.
  */
 final class Base implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Base.class);
   private static final int FILTER_BITS = 10;
   /** Who adds a member or a field asks whether it is there, and mostly it is not: a search in a full memtable takes microseconds. */
   private static final double MEMTABLE_FOR_FILTER = 0.02;
@@ -57,6 +60,8 @@ final class Base implements AutoCloseable {
   /** For a slot with much, which goes in one batch: whoever writes holds up the next round of flushing. */
   private static final long LONGEST_BRAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final int FILES_BEFORE_OWN_BRAKE = 80;
+  /** Times what is compacted: mere reads must not fill a disk, not even for a moment. */
+  private static final int SPACE_TO_COMPACT_EARLY = 8;
   private static final int LEVELS = 7;
   /**
    * One of them flushes. With a single compaction at a time the files that were flushed wait for the one below, for many seconds, until RocksDB
@@ -142,6 +147,7 @@ final class Base implements AutoCloseable {
   }
 
   private final List<AutoCloseable> natives = new ArrayList<>();
+  private final Path directory;
   private final WriteOptions unlogged;
   private final FlushOptions waiting;
   private final ReadOptions keeping;
@@ -161,6 +167,7 @@ final class Base implements AutoCloseable {
 
   /** @param env null: the operating system's files. Those of a simulation always take the same time, however busy the machine is. */
   Base(Path directory, StoreOptions bounds, @Nullable Env env) {
+    this.directory = directory;
     isSimulated = env != null;
     firstLevelBytes = Math.max(LEAST_FIRST_LEVEL_BYTES, FILES_BEFORE_COMPACTION * bounds.memtableBytes());
     unlogged = own(new WriteOptions().setDisableWAL(true));
@@ -323,7 +330,9 @@ final class Base implements AutoCloseable {
 
   /** After that, by one thread. Does not wait for the compaction. */
   void compactIfReadsHavePaid() {
-    if (probes.areEnough(filesToCompact(), Math.min(fileBytes(), firstLevelBytes))) {
+    long bytes = Math.min(fileBytes(), firstLevelBytes);
+    if (probes.areEnough(filesToCompact(), bytes)
+        && directory.toFile().getUsableSpace() > SPACE_TO_COMPACT_EARLY * bytes) {
       compactEarly(true);
     }
   }
@@ -335,7 +344,8 @@ final class Base implements AutoCloseable {
       db.setOptions(MutableColumnFamilyOptions.builder()
           .setLevel0FileNumCompactionTrigger(early ? 1 : FILES_BEFORE_COMPACTION).build());
     } catch (RocksDBException e) {
-      throw trouble("RocksDB's options cannot be changed", e);
+      // They hold all the same; nobody reads that file.
+      LOG.warn("RocksDB has not written down its options: {}", e.getMessage());
     }
   }
 

@@ -1,6 +1,5 @@
 package io.pika.node.store;
 
-import org.jspecify.annotations.Nullable;
 import io.pika.node.history.Digest;
 import io.pika.node.history.History;
 import io.pika.node.history.Position;
@@ -10,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of the store's keys and values. What is here is on disks: it never changes, it is added to.

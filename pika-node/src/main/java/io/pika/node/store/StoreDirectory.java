@@ -1,10 +1,5 @@
 package io.pika.node.store;
 
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.JsonParser;
-import java.util.HashMap;
-import java.util.Map;
 import io.pika.node.store.StoreException.Kind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,13 +11,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.util.DefaultPrettyPrinter;
 
 /**

@@ -43,8 +43,8 @@ final class Handshake {
   enum Kind {
     /** {@link PeerFrame}s. */
     REQUESTS(1),
-    /** A {@link PeerStream}. */
-    STREAM(2);
+    /** A {@link PeerStream}. It carries entries as they are stored, so the code goes up with their format: 2 was of builds that would misread them. */
+    STREAM(3);
 
     private final int code;
 

@@ -67,6 +67,14 @@ final class HandshakeTest {
   }
 
   @Test
+  void streamOfABuildThatWouldMisreadEntriesIsRefused() {
+    ByteBuf hello = Unpooled.buffer();
+    new Handshake(PeerPair.SECRET, 1, new SecureRandom(), Handshake.Kind.STREAM).writeHello(hello);
+    assertThat(Handshake.readHello(hello.duplicate())).isNotNull();
+    assertThat(Handshake.readHello(hello.setByte(Handshake.MAGIC_BYTES, 2))).isNull();
+  }
+
+  @Test
   void whoSaysNothingIsRefusedAfterAWhile() throws Exception {
     PeerOptions hasty = new PeerOptions(1, 1 << 20, 100, 1 << 20, Duration.ofMillis(100),
         Duration.ofMillis(20),

@@ -1,6 +1,5 @@
 package io.pika.tests.cluster;
 
-import io.pika.testkit.wire.RespValue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,6 +9,7 @@ import io.pika.testkit.process.Pause;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
