@@ -52,11 +52,6 @@ class ImportIT {
   @SuppressWarnings("NullAway.Init") // JUnit
   Path directory;
 
-  /** Of the importer's classes, which take seconds to load each time. */
-  @TempDir
-  @SuppressWarnings("NullAway.Init") // JUnit
-  static Path archives;
-
   private long seed;
   private int runs;
 
@@ -385,24 +380,16 @@ class ImportIT {
   }
 
   private Run run(TestCluster cluster, String table, String... arguments) {
-    // Written when the first one ends, and never by one that is killed.
-    JavaProcess process = start(cluster, table, List.of("-XX:+AutoCreateSharedArchive"), arguments);
+    JavaProcess process = start(cluster, table, arguments);
     int exitCode = process.awaitExit(PATIENCE);
     return new Run(exitCode, process.log());
   }
 
   private JavaProcess start(TestCluster cluster, String table, String... arguments) {
-    return start(cluster, table, List.of(), arguments);
-  }
-
-  private JavaProcess start(TestCluster cluster, String table, List<String> options, String... arguments) {
-    List<String> jvm = new ArrayList<>(options);
-    jvm.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m", "-Xlog:disable",
-        "-XX:SharedArchiveFile=" + archives.resolve("import.jsa")));
     List<String> all = new ArrayList<>(List.of("import"));
     all.addAll(List.of(arguments));
     all.addAll(List.of("--to", "redis://127.0.0.1:" + cluster.node(1).clientPort(), "--table", table));
     return JavaProcess.start("import", directory.resolve("import-" + runs++ + ".log"), "io.pika.cli.PikaMain",
-        jvm, all);
+        List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m"), all);
   }
 }
