@@ -232,8 +232,7 @@ public final class StreakExecutor {
         streak.to = requests.first(i);
         return;
       }
-      strings.add(i, requests.keyFrom(i), requests.keyTo(i),
-          StreakCommands.reads(command));
+      strings.add(i, requests.keyFrom(i), requests.keyTo(i), StreakCommands.reads(command));
     }
   }
 

@@ -60,8 +60,6 @@ final class Base implements AutoCloseable {
   /** For a slot with much, which goes in one batch: whoever writes holds up the next round of flushing. */
   private static final long LONGEST_BRAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final int FILES_BEFORE_OWN_BRAKE = 80;
-  /** Times what is compacted: mere reads must not fill a disk, not even for a moment. */
-  private static final int SPACE_TO_COMPACT_EARLY = 8;
   private static final int LEVELS = 7;
   /**
    * One of them flushes. With a single compaction at a time the files that were flushed wait for the one below, for many seconds, until RocksDB
@@ -331,8 +329,7 @@ final class Base implements AutoCloseable {
   /** After that, by one thread. Does not wait for the compaction. */
   void compactIfReadsHavePaid() {
     long bytes = Math.min(fileBytes(), firstLevelBytes);
-    if (probes.areEnough(filesToCompact(), bytes)
-        && directory.toFile().getUsableSpace() > SPACE_TO_COMPACT_EARLY * bytes) {
+    if (probes.areEnough(filesToCompact(), bytes, directory.toFile().getUsableSpace())) {
       compactEarly(true);
     }
   }

@@ -11,6 +11,8 @@ final class Probes {
   static final int AT_A_TIME = 1 << 16;
   /** Are compacted in the time of one probe. */
   private static final long BYTES = 50;
+  /** Times what is compacted: mere reads must not fill a disk, not even for a moment. */
+  private static final int SPACE = 8;
 
   /** About: threads count without a guard. */
   private int counted;
@@ -38,14 +40,15 @@ final class Probes {
    *
    * @param files in level 0
    * @param bytes that their compaction would write
+   * @param freeBytes of the disk
    */
-  boolean areEnough(int files, long bytes) {
+  boolean areEnough(int files, long bytes, long freeBytes) {
     lost = files == filesBefore ? lost + (long) files * AT_A_TIME : 0;
     filesBefore = files;
     if (lost == 0 || lost * BYTES < bytes) {
       return false;
     }
     lost = 0;
-    return true;
+    return freeBytes > SPACE * bytes;
   }
 }

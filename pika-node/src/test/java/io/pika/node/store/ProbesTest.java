@@ -13,22 +13,31 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ProbesTest {
   private static final long BYTES = 256 << 20;
+  private static final long FREE_BYTES = 100 * BYTES;
 
-  private static int looksUntilEnough(Probes probes, int files) {
-    return IntStream.range(1, 1000).filter(_ -> probes.areEnough(files, BYTES)).findFirst().orElse(-1);
+  private static int looksUntilEnough(int files, long freeBytes) {
+    Probes probes = new Probes();
+    return IntStream.range(1, 1000).filter(_ -> probes.areEnough(files, BYTES, freeBytes)).findFirst()
+        .orElse(-1);
   }
 
   @Test
   void theMoreFilesThereAreTheSoonerReadsHavePaid() {
-    assertThat(looksUntilEnough(new Probes(), 0)).isEqualTo(-1);
-    assertThat(looksUntilEnough(new Probes(), 1)).isEqualTo(83);
-    assertThat(looksUntilEnough(new Probes(), 7)).isEqualTo(13);
+    assertThat(looksUntilEnough(0, FREE_BYTES)).isEqualTo(-1);
+    assertThat(looksUntilEnough(1, FREE_BYTES)).isEqualTo(83);
+    assertThat(looksUntilEnough(7, FREE_BYTES)).isEqualTo(13);
+  }
+
+  @Test
+  void readsDoNotFillADiskThatIsNearlyFull() {
+    assertThat(looksUntilEnough(7, 2 * BYTES)).isEqualTo(-1);
   }
 
   @Test
   void filesThatComeAndGoAreLeftToRocksDb() {
     Probes probes = new Probes();
-    assertThat(IntStream.range(0, 1000)).noneMatch(look -> probes.areEnough(1 + look / 10 % 7, BYTES));
+    assertThat(IntStream.range(0, 1000))
+        .noneMatch(look -> probes.areEnough(1 + look / 10 % 7, BYTES, FREE_BYTES));
   }
 
   @Test
