@@ -251,7 +251,7 @@ public final class NodeAdmin implements AutoCloseable {
     gauge(metrics, store, "pika.read.tier.entries", "Keys and elements in it",
         stats -> stats.reads().entries());
     metrics.counter("pika.read.tier.hits", "Look-ups that it answered", () -> store.stats().reads().hits())
-        .counter("pika.read.tier.misses", "Look-ups that went on to RocksDB",
+        .counter("pika.read.tier.misses", "Look-ups that RocksDB had to answer",
             () -> store.stats().reads().misses())
         .counter("pika.read.tier.evictions", "Entries that made room for others",
             () -> store.stats().reads().evictions())

@@ -207,8 +207,11 @@ final class ReadSegment implements AutoCloseable {
       }
       chunk.putInt(offset + LENGTH_AT, length | READ);
     }
-    hits++;
-    use(chunk, offset);
+    if (use(chunk, offset)) {
+      hits++;
+    } else {
+      misses++;
+    }
     if (length == NO_VALUE) {
       return ReadTier.ABSENT;
     }
@@ -379,13 +382,17 @@ final class ReadSegment implements AutoCloseable {
     return true;
   }
 
-  private static void use(ByteBuffer chunk, int offset) {
+  /** False: this is the use that it was read from RocksDB for. */
+  private static boolean use(ByteBuffer chunk, int offset) {
     int shape = chunk.getInt(offset);
     if ((shape & AHEAD) != 0) {
       chunk.putInt(offset, shape & ~AHEAD);
-    } else if ((shape & MOST_USED) < MOST_USED) {
+      return false;
+    }
+    if ((shape & MOST_USED) < MOST_USED) {
       chunk.putInt(offset, shape + 1);
     }
+    return true;
   }
 
   private void remove(long at, int hash) {

@@ -4,7 +4,7 @@ package io.pika.node.store;
  * What the read tier has done since the start.
  *
  * @param hits look-ups that were answered, also with: RocksDB does not have it
- * @param misses those that went on to RocksDB
+ * @param misses those that went on to RocksDB, or for which it was read ahead
  * @param entries that are there
  * @param evictions entries that had to make room
  * @param usedBytes of the entries

@@ -84,6 +84,22 @@ class ColdKeysTest {
     }
   }
 
+  @Test
+  void aKeyThatIsReadAheadCountsAsAMissOnce() throws LogException {
+    try (StoreBench bench = new StoreBench(directory)) {
+      storedElement(bench);
+      SlotState slot = bench.store().state(1, 7);
+      ReadTierStats before = bench.store().stats().reads();
+      cold(bench.store(), slot).read().keep();
+      for (int i = 0; i < 3; i++) {
+        assertThat(slot.reads.get(HashedKey.of(Layout.meta(KEY)), Integer.MAX_VALUE)).isNotNull();
+      }
+      ReadTierStats after = bench.store().stats().reads();
+      assertThat(after.misses() - before.misses()).isEqualTo(1);
+      assertThat(after.hits() - before.hits()).isEqualTo(2);
+    }
+  }
+
   /** As a command does. Returns whether the key was in memory. */
   private static boolean ask(Store store, SlotState slot, int number) {
     byte[] key = Layout.meta(bytes("key" + number));
@@ -123,4 +139,5 @@ class ColdKeysTest {
     assertThat(entry).isNotNull();
     keys.elements(entry.head().id()).put(NAME, bytes(value));
   }
+
 }
