@@ -20,15 +20,16 @@ public final class LargePage {
     page.append(
         """
 
-            | page cache | keys are asked for | node, requests/s | bare loop, reads/s | ratio | to the loop with uniform keys | RSS, MB |
-            |---|---|---|---|---|---|---|
+            | page cache | keys are asked for | node, requests/s | of them from RocksDB | bare loop, reads/s | ratio | to the loop with uniform keys | RSS, MB |
+            |---|---|---|---|---|---|---|---|
             """);
     for (Findings each : findings) {
       List<Round> rounds = each.rounds();
-      page.append(String.format(Locale.ROOT, "| %s | %s | %,.0f | %,.0f | %s | %s | %.0f |\n",
+      page.append(String.format(Locale.ROOT, "| %s | %s | %,.0f | %.1f %% | %,.0f | %s | %s | %.0f |\n",
           each.pageCache().name().toLowerCase(Locale.ROOT),
           each.distribution().name().toLowerCase(Locale.ROOT), median(rounds, Round::node),
-          median(rounds, Round::bare), ratio(rounds, round -> round.node() / round.bare()),
+          100 * median(rounds, Round::missed), median(rounds, Round::bare),
+          ratio(rounds, round -> round.node() / round.bare()),
           ratio(rounds, round -> round.node() / round.bareUniform()), each.rssBytes() / MEGABYTE));
     }
     return page.append("\nRatios are taken within each round: their median, and the lowest and highest.\n")

@@ -6,6 +6,7 @@ import io.pika.testkit.process.AdminApi;
 import io.pika.tests.bench.load.Distribution;
 import io.pika.tests.bench.load.Extent;
 import io.pika.tests.bench.load.Load;
+import io.pika.tests.bench.load.Outcome;
 import io.pika.tests.bench.load.Pace;
 import io.pika.tests.bench.load.SequentialDraw;
 import io.pika.tests.bench.load.Template;
@@ -47,8 +48,9 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
    *
    * @param bare with keys that are drawn as the node's
    * @param bareUniform with all keys equally likely
+   * @param missed the share of the node's requests that RocksDB had to answer, 0 to 1
    */
-  public record Round(double node, double bare, double bareUniform) {}
+  public record Round(double node, double bare, double bareUniform, double missed) {}
 
   public record Findings(PageCache pageCache, Distribution distribution, List<Round> rounds, long rssBytes) {}
 
@@ -88,13 +90,14 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
       try (BareReads uniform = new BareReads(files, dataBytes(), names, Distribution.UNIFORM);
           BareReads popular = new BareReads(files, dataBytes(), names, Distribution.ZIPF)) {
         for (PageCache pageCache : PageCache.values()) {
-          try (PageCache.Kept _ = pageCache.keep(files)) {
-            for (BareReads bare : List.of(uniform, popular)) {
-              if (bare == popular && pageCache == PageCache.WARM) {
-                learnPopularKeys(node, load, progress);
-              }
-              progress.accept("reading, " + pageCache + ", " + bare.distribution());
-              all.add(compare(node, load, pageCache, bare, uniform));
+          for (BareReads bare : List.of(uniform, popular)) {
+            if (bare == popular && pageCache == PageCache.WARM) {
+              learnPopularKeys(node, load, progress);
+            }
+            progress.accept("reading, " + pageCache + ", " + bare.distribution());
+            // Each time anew: some systems forget within minutes what nobody reads.
+            try (PageCache.Kept _ = pageCache.keep(files)) {
+              all.add(compare(pika, node, load, pageCache, bare, uniform));
             }
           }
         }
@@ -119,17 +122,17 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
   }
 
   /** One round more than asked, which warms both up and does not count. */
-  private Findings compare(Target node, Load load, PageCache pageCache, BareReads bare, BareReads uniform)
-      throws IOException, InterruptedException {
+  private Findings compare(PikaServers pika, Target node, Load load, PageCache pageCache, BareReads bare,
+      BareReads uniform) throws IOException, InterruptedException {
     Distribution distribution = bare.distribution();
     List<Round> all = new ArrayList<>();
     long rss = 0;
     for (int round = 0; round <= rounds; round++) {
       Duration time = round == 0 ? turn.multipliedBy(WARM_UP_TURNS) : turn;
-      double served = load
-          .run(gets(distribution, -1L - pageCache.ordinal() * (rounds + 1L) - round), Pace.CLOSED,
-              Extent.of(time), () -> node.figures().rssBytes())
-          .perSecond();
+      long missesBefore = pika.readTierMisses(1);
+      Outcome served = load.run(gets(distribution, -1L - pageCache.ordinal() * (rounds + 1L) - round),
+          Pace.CLOSED, Extent.of(time), () -> node.figures().rssBytes());
+      double missed = (double) (pika.readTierMisses(1) - missesBefore) / served.requests();
       // Reads may have set off a compaction.
       Quiet.await(node, SETTLED);
       rss = Math.max(rss, node.figures().rssBytes());
@@ -138,7 +141,7 @@ public record LargeData(long memoryBytes, int times, int valueBytes, int pipelin
       double evenly = uniform.perSecond(keys(), threads(), time, seed);
       double alike = bare == uniform ? evenly : bare.perSecond(keys(), threads(), time, seed);
       if (round > 0) {
-        all.add(new Round(served, alike, evenly));
+        all.add(new Round(served.perSecond(), alike, evenly, missed));
       }
     }
     return new Findings(pageCache, distribution, all, rss);

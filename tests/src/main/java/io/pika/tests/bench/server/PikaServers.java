@@ -112,6 +112,11 @@ public final class PikaServers implements AutoCloseable {
         - metric(page, "pika_copies_read_total");
   }
 
+  /** Look-ups of a node that RocksDB had to answer, since its start. */
+  public long readTierMisses(int node) {
+    return metric(metrics(node), "pika_read_tier_misses_total");
+  }
+
   /**
    * Within how many milliseconds a share of the slots that a node handed over had their next leaders, so that requests for them went on.
    * The next greater of the bounds that it counts by; 0: it handed over none.

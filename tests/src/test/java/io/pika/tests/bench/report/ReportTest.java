@@ -57,11 +57,11 @@ class ReportTest {
   /** The machine is slow in the first round and gets fast in the middle of the second: medians of each side would say 0.50. */
   @Test
   void ratiosOfLargeDataAreTakenWithinRounds() {
-    List<LargeData.Round> rounds = List.of(new LargeData.Round(100, 100, 50),
-        new LargeData.Round(100, 200, 100), new LargeData.Round(200, 200, 100));
+    List<LargeData.Round> rounds = List.of(new LargeData.Round(100, 100, 50, 0.3),
+        new LargeData.Round(100, 200, 100, 0.2), new LargeData.Round(200, 200, 100, 0.1));
     assertThat(LargePage.of(List.of("one fact"),
         List.of(new LargeData.Findings(PageCache.COLD, Distribution.ZIPF, rounds, 3 << 20))))
-        .contains("| cold | zipf | 100 | 200 | 1.00 (0.50 to 1.00) | 2.00 (1.00 to 2.00) | 3 |\n");
+        .contains("| cold | zipf | 100 | 20.0 % | 200 | 1.00 (0.50 to 1.00) | 2.00 (1.00 to 2.00) | 3 |\n");
   }
 
   @Test
