@@ -189,28 +189,23 @@ final class ReadSegment implements AutoCloseable {
   byte @Nullable [] get(SlotReads slot, int hash, byte[] key, int most, IntFunction<byte[]> arrays) {
     long at = find(slot.life(), hash, key);
     if (at < 0) {
-      misses++;
       return null;
     }
     ByteBuffer chunk = chunk(at);
     int offset = offset(at);
     if (slot.isDeletedSince(key, chunk.getInt(offset + STAMP_AT))) {
       remove(at, hash);
-      misses++;
       return null;
     }
     int length = chunk.getInt(offset + LENGTH_AT);
     if (length >= 0 && most > Layout.HEAD_BYTES) {
       if ((length & CUT) != 0) {
-        misses++;
         return null;
       }
       chunk.putInt(offset + LENGTH_AT, length | READ);
     }
     if (use(chunk, offset)) {
       hits++;
-    } else {
-      misses++;
     }
     if (length == NO_VALUE) {
       return ReadTier.ABSENT;
@@ -219,6 +214,11 @@ final class ReadSegment implements AutoCloseable {
     byte[] value = arrays.apply(wanted);
     chunk.get(offset + HEADER_BYTES + key.length, value, 0, wanted);
     return value;
+  }
+
+  /** RocksDB had to answer. Not each look-up that finds nothing: a filter may know, or the same command looks again. */
+  void missed() {
+    misses++;
   }
 
   /** Within {@link LooseReads}: the entry of the index that a look-up begins with. */

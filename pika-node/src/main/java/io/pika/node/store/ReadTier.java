@@ -161,6 +161,7 @@ final class ReadTier implements AutoCloseable {
     ReadSegment segment = segment(hash);
     if (segment.tryLock()) {
       try {
+        segment.missed();
         segment.put(moment, (int) (hash >>> 32), key, value, read, isAhead);
       } finally {
         segment.unlock();

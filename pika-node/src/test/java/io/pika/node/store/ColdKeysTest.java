@@ -90,13 +90,30 @@ class ColdKeysTest {
       storedElement(bench);
       SlotState slot = bench.store().state(1, 7);
       ReadTierStats before = bench.store().stats().reads();
-      cold(bench.store(), slot).read().keep();
+      ColdKeys cold = new ColdKeys(bench.store());
+      cold.add(slot, HashedKey.of(Layout.meta(KEY)), true, List.of());
+      cold.read().keep();
       for (int i = 0; i < 3; i++) {
         assertThat(slot.reads.get(HashedKey.of(Layout.meta(KEY)), Integer.MAX_VALUE)).isNotNull();
       }
       ReadTierStats after = bench.store().stats().reads();
       assertThat(after.misses() - before.misses()).isEqualTo(1);
       assertThat(after.hits() - before.hits()).isEqualTo(2);
+    }
+  }
+
+  /** A streak looks for a key, and leaves it to the general way, which looks again. */
+  @Test
+  void onlyWhatRocksDbIsAskedCountsAsAMiss() throws LogException {
+    try (StoreBench bench = new StoreBench(directory)) {
+      storedElement(bench);
+      SlotState slot = bench.store().state(1, 7);
+      HashedKey key = HashedKey.of(Layout.meta(KEY));
+      long before = bench.store().stats().reads().misses();
+      assertThat(slot.known(key, Integer.MAX_VALUE, byte[]::new)).isNull();
+      assertThat(bench.store().stats().reads().misses()).isEqualTo(before);
+      assertThat(slot.read(key, bench.store().base())).isNotNull();
+      assertThat(bench.store().stats().reads().misses()).isEqualTo(before + 1);
     }
   }
 
