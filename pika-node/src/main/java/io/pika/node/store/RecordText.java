@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Records of a slot as text for an operator. What was done to strings and whole keys are commands that redis-cli takes; what has no
- * such form, elements of collections as they are stored, are remarks:
+ * such form, elements of collections and pages of long strings as they are stored, are remarks:
  *
  * <pre>
  * # 2026-12-19T01:02:03.456Z epoch 3 index 1234
