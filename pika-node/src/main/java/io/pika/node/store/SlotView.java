@@ -191,7 +191,7 @@ final class SlotView implements KeySpace {
     if (ExpiryField.listedAtMs(after) != ExpiryField.listedAtMs(before)) {
       unlist(key, before);
       if (after != ExpiryField.NEVER) {
-        list(key, ExpiryField.listedAtMs(after));
+        batch.add(slot, newListing(key, ExpiryField.listedAtMs(after)), Layout.NO_VALUE);
       }
       if (before == ExpiryField.NEVER) {
         batch.oneMoreWillExpire();
@@ -202,11 +202,12 @@ final class SlotView implements KeySpace {
     }
   }
 
-  private void list(byte[] key, long atMs) {
+  /** The entry of the index that is about to be written; the expirer will come for it. */
+  private HashedKey newListing(byte[] key, long atMs) {
     byte[] listing = Layout.expiry(atMs, key);
-    batch.add(slot, HashedKey.of(listing), Layout.NO_VALUE);
     slot.addedExpiry(listing);
     batch.due(slot, atMs);
+    return HashedKey.of(listing);
   }
 
   /** @param field see {@link ExpiryField} */
@@ -478,7 +479,8 @@ final class SlotView implements KeySpace {
     if (entry != null && goes) {
       delete(key, entry);
     } else if (ExpiryField.mayBeListedAnew(field, nowMs())) {
-      list(key, atMs);
+      // Where the key was listed twice, it is there already.
+      batch.put(slot, newListing(key, atMs), Layout.NO_VALUE);
       return atMs;
     }
     return SlotState.NEVER;

@@ -72,6 +72,28 @@ class ExpiryIndexTest {
     }
   }
 
+  /** Followers delete the entry in any case: a leader that kept it would differ from them. */
+  @Test
+  void keyThatIsListedAnewTwiceAfterAClockWasSetBackLeavesNothing() throws LogException {
+    try (StoreBench bench = new StoreBench(directory)) {
+      put(bench, 9000);
+      put(bench, 9500);
+      bench.nowMs = 9000;
+      expire(bench);
+      bench.nowMs = 1000;
+      put(bench, 8000);
+      put(bench, 9900);
+      bench.nowMs = 8000;
+      expire(bench);
+      assertThat(listed(bench)).containsExactly(9500L, 9900L);
+      bench.store().flush();
+      bench.nowMs = 9500;
+      expire(bench);
+      bench.run(1, 0, keys -> keys.delete(KEY));
+      assertThat(listed(bench)).isEmpty();
+    }
+  }
+
   @Test
   void everyTimeIsKeptExactly() {
     long[] times = {1, 1 << 20, (1L << 43) - 1, 1L << 43, Long.MAX_VALUE - (1 << 20)};
