@@ -12,9 +12,19 @@ package io.pika.core.model;
  * @param zone failure domain; empty when the operator named none
  */
 public record NodeInfo(int id, String host, int clientPort, int tlsPort, int peerPort, int adminPort,
-    String zone) {
+    String zone, NodeProfile profile) {
+  /** A node with the data role only. */
+  public NodeInfo(int id, String host, int clientPort, int tlsPort, int peerPort, int adminPort,
+      String zone) {
+    this(id, host, clientPort, tlsPort, peerPort, adminPort, zone, NodeProfile.CLASSIC);
+  }
+
   /** Without TLS for clients. */
   public NodeInfo(int id, String host, int clientPort, int peerPort, int adminPort, String zone) {
     this(id, host, clientPort, 0, peerPort, adminPort, zone);
+  }
+
+  public boolean has(NodeRole role) {
+    return profile.roles().contains(role);
   }
 }

@@ -17,6 +17,9 @@ import java.util.List;
 public record SlotRange(int from, int to, long epoch, int leader, List<Integer> replicas,
     List<Integer> learners,
     long since) {
+  /** The leader and only replica of a suspended serverless table. No node has this id. */
+  public static final int NO_LEADER = 0;
+
   /** A range without learners of which nobody asks when its epoch was decided. */
   public SlotRange(int from, int to, long epoch, int leader, List<Integer> replicas) {
     this(from, to, epoch, leader, replicas, List.of(), 0);

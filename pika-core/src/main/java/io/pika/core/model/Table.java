@@ -1,6 +1,7 @@
 package io.pika.core.model;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table as nodes know it: what it takes to admit a client and to find the leader of a key.
@@ -13,10 +14,17 @@ import java.util.List;
  * @param acks what a write waits for, where there are several replicas
  * @param ranges ascending, covering 0 to {@code slots - 1} without holes or overlaps
  * @param coming so many slots are about to be added: see {@link #isClosed}
+ * @param serverless null for a classic table
  */
 public record Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
-    CrossSlot crossSlot, Acks acks, List<SlotRange> ranges, int coming) {
+    CrossSlot crossSlot, Acks acks, List<SlotRange> ranges, int coming, @Nullable Serverless serverless) {
   public static final int MAX_SLOTS = 16384;
+
+  /** A classic table. */
+  public Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
+      CrossSlot crossSlot, Acks acks, List<SlotRange> ranges, int coming) {
+    this(id, name, slots, state, blocked, passwordHash, crossSlot, acks, ranges, coming, null);
+  }
 
   /** A table that gets no more slots now. */
   public Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
@@ -74,6 +82,8 @@ public record Table(int id, String name, int slots, TableState state, boolean bl
     }
     return ranges.get(low);
   }
+
+  public boolean isServerless() { return serverless != null; }
 
   public boolean isOpen() { return passwordHash.isEmpty(); }
 

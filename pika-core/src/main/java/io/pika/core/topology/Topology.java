@@ -3,6 +3,7 @@ package io.pika.core.topology;
 import io.pika.core.model.Acks;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.AttachmentSet;
+import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Table;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -39,6 +41,7 @@ public final class Topology {
   private final Set<Integer> withAcks = new HashSet<>();
   private volatile boolean hasAcks;
   private volatile long version;
+  private volatile ClusterConfig config = ClusterConfig.CLASSIC;
 
   private record AttachedTo(int table, AttachmentKind kind) {}
 
@@ -49,6 +52,10 @@ public final class Topology {
 
   public long version() {
     return version;
+  }
+
+  public ClusterConfig config() {
+    return config;
   }
 
   public @Nullable Table table(int id) {
@@ -112,6 +119,7 @@ public final class Topology {
     }
     change.nodes().forEach(node -> nodes.put(node.id(), node));
     change.removedNodes().forEach(nodes::remove);
+    config = Objects.requireNonNullElse(change.config(), change.snapshot() ? ClusterConfig.CLASSIC : config);
     change.removedTables().forEach(this::remove);
     // Before the tables: a table that a client finds has its users.
     if (!change.snapshot()) {

@@ -1,8 +1,10 @@
 package io.pika.core.topology;
 
+import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Table;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One step of the topology.
@@ -10,16 +12,24 @@ import java.util.List;
  * @param version the topology's version after this step
  * @param era tells this version from one of the same number that a restored manager has made; 0: not known
  * @param snapshot what is not named here is forgotten
+ * @param config null: unchanged; in a snapshot, {@link ClusterConfig#CLASSIC}
  */
 public record TopologyChange(long version, long era, boolean snapshot, List<NodeInfo> nodes,
     List<Table> tables,
-    List<Integer> removedNodes, List<Integer> removedTables, List<AttachmentsChange> attachments) {
+    List<Integer> removedNodes, List<Integer> removedTables, List<AttachmentsChange> attachments,
+    @Nullable ClusterConfig config) {
   public TopologyChange {
     nodes = List.copyOf(nodes);
     tables = List.copyOf(tables);
     removedNodes = List.copyOf(removedNodes);
     removedTables = List.copyOf(removedTables);
     attachments = List.copyOf(attachments);
+  }
+
+  /** A change without a cluster configuration. */
+  public TopologyChange(long version, long era, boolean snapshot, List<NodeInfo> nodes, List<Table> tables,
+      List<Integer> removedNodes, List<Integer> removedTables, List<AttachmentsChange> attachments) {
+    this(version, era, snapshot, nodes, tables, removedNodes, removedTables, attachments, null);
   }
 
   /** A step that leaves attachments as they are; in a snapshot, there are none. */

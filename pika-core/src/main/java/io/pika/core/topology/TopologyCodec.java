@@ -1,12 +1,13 @@
 package io.pika.core.topology;
 
-import io.pika.core.model.CrossSlot;
 import com.google.protobuf.UnsafeByteOperations;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Acks;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.NodeProfile;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
@@ -29,6 +30,9 @@ public final class TopologyCodec {
     change.nodes().forEach(node -> update.addNodes(encode(node)));
     change.tables().forEach(table -> update.addTables(encode(table)));
     change.attachments().forEach(set -> update.addAttachments(encode(set)));
+    if (change.config() != null) {
+      update.setConfig(ServerlessCodec.encode(change.config()));
+    }
     return update.build();
   }
 
@@ -37,7 +41,8 @@ public final class TopologyCodec {
         update.getNodesList().stream().map(TopologyCodec::decode).toList(),
         update.getTablesList().stream().map(TopologyCodec::decode).toList(), update.getRemovedNodesList(),
         update.getRemovedTablesList(),
-        update.getAttachmentsList().stream().flatMap(set -> decode(set).stream()).toList());
+        update.getAttachmentsList().stream().flatMap(set -> decode(set).stream()).toList(),
+        update.hasConfig() ? ServerlessCodec.decode(update.getConfig()) : null);
   }
 
   private static AttachmentsEntry encode(AttachmentsChange change) {
@@ -64,15 +69,20 @@ public final class TopologyCodec {
   }
 
   public static NodeEntry encode(NodeInfo node) {
-    return NodeEntry.newBuilder().setId(node.id()).setHost(node.host()).setClientPort(node.clientPort())
+    NodeEntry.Builder entry = NodeEntry.newBuilder().setId(node.id()).setHost(node.host())
+        .setClientPort(node.clientPort())
         .setTlsPort(node.tlsPort()).setPeerPort(node.peerPort()).setAdminPort(node.adminPort())
-        .setZone(node.zone()).build();
+        .setZone(node.zone());
+    if (!node.profile().equals(NodeProfile.CLASSIC)) {
+      entry.setProfile(ServerlessCodec.encode(node.profile()));
+    }
+    return entry.build();
   }
 
   public static NodeInfo decode(NodeEntry entry) {
     return new NodeInfo(entry.getId(), entry.getHost(), entry.getClientPort(), entry.getTlsPort(),
         entry.getPeerPort(),
-        entry.getAdminPort(), entry.getZone());
+        entry.getAdminPort(), entry.getZone(), ServerlessCodec.decode(entry.getProfile()));
   }
 
   public static TableEntry encode(Table table) {
@@ -83,6 +93,9 @@ public final class TopologyCodec {
         .setAcks(table.acks().followers()).setAcksMajority(table.acks().majority())
         .setComing(table.coming());
     table.ranges().forEach(range -> entry.addRanges(encode(range)));
+    if (table.serverless() != null) {
+      entry.setServerless(ServerlessCodec.encode(table.serverless()));
+    }
     return entry.build();
   }
 
@@ -91,7 +104,8 @@ public final class TopologyCodec {
         entry.getBlocked(), entry.getPasswordHash(),
         entry.getServesCrossSlot() ? CrossSlot.SERVE : CrossSlot.REFUSE,
         new Acks(entry.getAcksMajority() ? 0 : entry.getAcks(), entry.getAcksMajority()),
-        entry.getRangesList().stream().map(TopologyCodec::decode).toList(), entry.getComing());
+        entry.getRangesList().stream().map(TopologyCodec::decode).toList(), entry.getComing(),
+        entry.hasServerless() ? ServerlessCodec.decode(entry.getServerless()) : null);
   }
 
   private static SlotRangeEntry encode(SlotRange range) {

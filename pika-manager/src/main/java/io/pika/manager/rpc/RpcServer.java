@@ -5,6 +5,8 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.pika.core.grpc.CertificateCheck;
+import io.pika.core.grpc.SecretCheck;
 import io.pika.core.tls.ClusterTls;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.manager.control.NodeReports;

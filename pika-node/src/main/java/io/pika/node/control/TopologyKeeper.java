@@ -97,7 +97,7 @@ final class TopologyKeeper {
 
   private TopologyChange snapshot() {
     return new TopologyChange(topology.version(), seen.getEra(), true, List.copyOf(topology.nodes()),
-        List.copyOf(topology.tables()), List.of(), List.of(), topology.attachments());
+        List.copyOf(topology.tables()), List.of(), List.of(), topology.attachments(), topology.config());
   }
 
   long durableVersion() {

@@ -1,4 +1,4 @@
-package io.pika.manager.rpc;
+package io.pika.core.grpc;
 
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Lets nobody in without a certificate of the cluster; asked for each call, so that one that has ended meanwhile is refused, too. */
-final class CertificateCheck implements ServerInterceptor {
+public final class CertificateCheck implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateCheck.class);
 
   private final ClusterTls cluster;
 
-  CertificateCheck(ClusterTls cluster) {
+  public CertificateCheck(ClusterTls cluster) {
     this.cluster = cluster;
   }
 

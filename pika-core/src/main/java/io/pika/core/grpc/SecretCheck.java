@@ -1,4 +1,4 @@
-package io.pika.manager.rpc;
+package io.pika.core.grpc;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -9,13 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /** Lets nobody in who does not know the cluster's secret. Takes as long for a wrong one as for the right one. */
-final class SecretCheck implements ServerInterceptor {
-  private static final Metadata.Key<String> SECRET = Metadata.Key.of("pika-secret",
+public final class SecretCheck implements ServerInterceptor {
+  public static final Metadata.Key<String> SECRET = Metadata.Key.of("pika-secret",
       Metadata.ASCII_STRING_MARSHALLER);
 
   private final byte[] secretHash;
 
-  SecretCheck(String secret) {
+  public SecretCheck(String secret) {
     this.secretHash = hash(secret);
   }
 

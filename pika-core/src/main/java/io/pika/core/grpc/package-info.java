@@ -1,0 +1,3 @@
+/** Authentication of gRPC calls between the processes of a cluster. */
+@org.jspecify.annotations.NullMarked
+package io.pika.core.grpc;

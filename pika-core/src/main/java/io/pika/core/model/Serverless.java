@@ -1,0 +1,57 @@
+package io.pika.core.model;
+
+import io.pika.core.bytes.Bytes;
+
+/**
+ * What a serverless table has in addition to a classic one. Its single slot range names the compute node as the only replica, or
+ * {@link SlotRange#NO_LEADER} while it is suspended. Every assignment of a compute node raises the epoch.
+ *
+ * @param walGroup id of the {@link WalGroup} that holds its log; never changes
+ * @param suspendAfterMs idle time before it is suspended; 0: never
+ */
+public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Activation activation) {
+  public static final int MAX_SLOTS = 1024;
+
+  /**
+   * @param node id of the storage server
+   * @param generation grows whenever another server takes over, from 1
+   * @param prefix of the table's object keys, ending in a slash; never changes and is never reused
+   */
+  public record Storage(int node, long generation, String prefix) {}
+
+  public enum Phase {
+    /** No compute node. */
+    SUSPENDED,
+    /** A compute node is fencing the WAL and loading the data. */
+    WAKING,
+    ACTIVE,
+    /** The compute node admits no commands and is committing those in flight. */
+    SUSPENDING
+  }
+
+  /**
+   * @param error why the table does not wake, for clients and operators; empty if there is no error
+   * @param keys key count at the last clean suspend
+   * @param idleWaits the blocking commands known to find nothing in the suspended table, encoded by its last compute node for gateways.
+   *     Empty in other phases and after a compute failure
+   */
+  public record Activation(Phase phase, String error, long keys, Bytes idleWaits) {
+    public static final int MAX_IDLE_WAITS_BYTES = 8192;
+
+    public static Activation of(Phase phase, long keys) {
+      return new Activation(phase, "", keys, Bytes.of(new byte[0]));
+    }
+  }
+
+  public Phase phase() {
+    return activation.phase();
+  }
+
+  public Serverless with(Activation changed) {
+    return new Serverless(walGroup, storage, suspendAfterMs, changed);
+  }
+
+  public Serverless with(Storage changed) {
+    return new Serverless(walGroup, changed, suspendAfterMs, activation);
+  }
+}

@@ -1,0 +1,87 @@
+package io.pika.core.topology;
+
+import com.google.protobuf.ByteString;
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.NodeProfile;
+import io.pika.core.model.NodeRole;
+import io.pika.core.model.Serverless;
+import io.pika.core.model.WalGroup;
+import io.pika.core.rpc.ClusterConfigEntry;
+import io.pika.core.rpc.NodeProfileEntry;
+import io.pika.core.rpc.ServerlessEntry;
+import io.pika.core.rpc.TablePhase;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Converts the topology fields of feature level 2 to and from protobuf. Unknown values throw IllegalArgumentException. */
+public final class ServerlessCodec {
+  private ServerlessCodec() {}
+
+  public static NodeProfileEntry encode(NodeProfile profile) {
+    return NodeProfileEntry.newBuilder().setName(profile.name())
+        .addAllRoles(profile.roles().stream().map(NodeRole::word).toList())
+        .setServicePort(profile.servicePort()).setRaftPort(profile.raftPort()).build();
+  }
+
+  public static NodeProfile decode(NodeProfileEntry entry) {
+    if (entry.getRolesCount() == 0) {
+      return NodeProfile.CLASSIC;
+    }
+    Set<NodeRole> roles = entry.getRolesList().stream()
+        .map(word -> NodeRole.of(word).orElseThrow(() -> unknown("node role " + word)))
+        .collect(Collectors.toSet());
+    return new NodeProfile(entry.getName(), roles, entry.getServicePort(), entry.getRaftPort());
+  }
+
+  public static ClusterConfigEntry encode(ClusterConfig config) {
+    ClusterConfigEntry.Builder entry = ClusterConfigEntry.newBuilder().setFeatureLevel(config.featureLevel());
+    config.walGroups().forEach(group -> entry.addWalGroupsBuilder().setId(group.id())
+        .addAllFounders(group.founders()).addAllMembers(group.members()));
+    return entry.build();
+  }
+
+  public static ClusterConfig decode(ClusterConfigEntry entry) {
+    return new ClusterConfig(entry.getFeatureLevel(), entry.getWalGroupsList().stream()
+        .map(group -> new WalGroup(group.getId(), group.getFoundersList(), group.getMembersList())).toList());
+  }
+
+  public static ServerlessEntry encode(Serverless table) {
+    Serverless.Activation activation = table.activation();
+    return ServerlessEntry.newBuilder().setWalGroup(table.walGroup()).setStorageNode(table.storage().node())
+        .setStorageGeneration(table.storage().generation()).setObjectPrefix(table.storage().prefix())
+        .setSuspendAfterMs(table.suspendAfterMs()).setPhase(encode(activation.phase()))
+        .setError(activation.error()).setKeys(activation.keys())
+        .setIdleWaits(ByteString.copyFrom(activation.idleWaits().array())).build();
+  }
+
+  public static Serverless decode(ServerlessEntry entry) {
+    return new Serverless(entry.getWalGroup(),
+        new Serverless.Storage(entry.getStorageNode(), entry.getStorageGeneration(), entry.getObjectPrefix()),
+        entry.getSuspendAfterMs(), new Serverless.Activation(decode(entry.getPhase()), entry.getError(),
+            entry.getKeys(), Bytes.of(entry.getIdleWaits().toByteArray())));
+  }
+
+  private static TablePhase encode(Serverless.Phase phase) {
+    return switch (phase) {
+      case SUSPENDED -> TablePhase.PHASE_SUSPENDED;
+      case WAKING -> TablePhase.PHASE_WAKING;
+      case ACTIVE -> TablePhase.PHASE_ACTIVE;
+      case SUSPENDING -> TablePhase.PHASE_SUSPENDING;
+    };
+  }
+
+  private static Serverless.Phase decode(TablePhase phase) {
+    return switch (phase) {
+      case PHASE_SUSPENDED -> Serverless.Phase.SUSPENDED;
+      case PHASE_WAKING -> Serverless.Phase.WAKING;
+      case PHASE_ACTIVE -> Serverless.Phase.ACTIVE;
+      case PHASE_SUSPENDING -> Serverless.Phase.SUSPENDING;
+      case PHASE_UNSPECIFIED, UNRECOGNIZED -> throw unknown("table phase " + phase);
+    };
+  }
+
+  private static IllegalArgumentException unknown(String what) {
+    return new IllegalArgumentException(what + " is from a newer version");
+  }
+}
