@@ -86,16 +86,27 @@ final class Answers {
     }
   }
 
-  /** Whether streaks that have just run may be answered at once. */
-  boolean areSafe(long position, long lease) {
-    return store.log().isSafe(position) && leadership.holds(lease);
+  boolean admitsFastPath(int table, int slot) {
+    if (!followers.areAsked()) {
+      return true;
+    }
+    return followers.isSharedLog()
+        ? followers.tooFew(table, slot) == null
+        : !followers.mustHave(table, slot, Long.MAX_VALUE);
   }
 
-  /** See {@link StreakExecutor#whenSafe}. No follower needs to have what a streak did. */
+  /** Whether streaks that have just run may be answered at once. */
+  boolean areSafe(long position, long lease) {
+    return store.log().isSafe(position) && leadership.holds(lease) && !followers.isSharedLog();
+  }
+
+  /** See {@link StreakExecutor#whenSafe}. It waits for a shared log, never for followers. */
   void whenSafe(Streak streak, Consumer<Reply.@Nullable Err> then) {
     store.log().whenSafe(streak.position, failure -> {
       if (failure != null) {
         then.accept(SlotExecutor.misconf(failure));
+      } else if (followers.isSharedLog()) {
+        followers.whenKept(streak.table(), streak.slots[0], streak.slots[0], streak.position, then::accept);
       } else {
         then.accept(leadership.holds(streak.lease) || !needsLease(streak) ? null : SlotExecutor.NO_LEASE);
       }

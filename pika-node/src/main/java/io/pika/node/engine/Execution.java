@@ -151,7 +151,8 @@ final class Execution {
   }
 
   private boolean isUnconfirmed(SlotTask task, Batch batch) {
-    return followers.areAsked() && batch.mayHaveRivals(task.table(), task.slot(), task.epoch())
+    return followers.areAsked() && !followers.isSharedLog()
+        && batch.mayHaveRivals(task.table(), task.slot(), task.epoch())
         && followers.mustHave(task.table(), task.slot(), Long.MAX_VALUE);
   }
 

@@ -57,6 +57,14 @@ public final class Expirer implements AutoCloseable {
     thread.start();
   }
 
+  /** Before {@link #start}: deletes the keys that are due on the calling thread, without pauses, for at most the given time. */
+  public void catchUp(Duration limit) {
+    long now = clock.millis();
+    while (due.firstMs() <= now && clock.millis() - now < limit.toMillis()) {
+      turn();
+    }
+  }
+
   /** Keys deleted since the start. */
   public long expired() {
     return expired;

@@ -52,6 +52,12 @@ public interface Followers {
   boolean areAsked();
 
   /**
+   * Whether all slots commit through one fenced log, the WAL service. Then a position is committed for all slots at once, so the fast path
+   * can wait for it, and the records inherited from earlier epochs are committed already.
+   */
+  default boolean isSharedLog() { return false; }
+
+  /**
    * Whether what was seen in a slot, with all its records up to a position of this node's log, must wait. It must where the slot was
    * led here when it was looked into, and is not any more.
    */

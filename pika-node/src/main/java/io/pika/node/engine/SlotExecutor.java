@@ -110,10 +110,10 @@ public final class SlotExecutor {
     return room;
   }
 
-  /** Under the slot's lock: whether it is led here at this epoch, nobody waits in it, and its replies wait for no follower. */
+  /** Under the slot's lock: whether it is led here at this epoch, nobody waits in it, and the fast path can commit there. */
   boolean needsNothingMore(int table, int slot, long epoch) {
     return leadership.check(table, slot, epoch) == Verdict.LEADS && !parking.hasWaiters(table, slot)
-        && !(followers.areAsked() && followers.mustHave(table, slot, Long.MAX_VALUE));
+        && answers.admitsFastPath(table, slot);
   }
 
   /** For what is no command's batch. */

@@ -13,6 +13,14 @@ import java.util.List;
 public final class NodeSettings {
   public static final Setting<Path> DIR = Setting.path("dir", "data",
       "Directory of this node's data. One process at a time; a directory belongs to one node of one cluster.");
+  public static final Setting<String> NAME = Setting.string("name", "",
+      "Name of this process in the CLI and the console, such as gateway-1.")
+      .check(name -> name.matches("[A-Za-z0-9._-]{0,63}"),
+          "at most 63 letters, digits, dots, hyphens and underscores");
+  public static final Setting<String> ROLES = Setting.string("roles", "data",
+      "What this process does. Roles other than data need feature level 2.")
+      .check(RoleList::isValid,
+          "one or more of data, gateway, wal and storage, separated by commas; or compute alone");
   public static final Setting<String> BIND = Setting.string("bind", "127.0.0.1",
       "Addresses that clients connect to, with blanks between. Beyond loopback only with require-password.");
   public static final Setting<Integer> PORT = Setting.port("port", 9221, "Port that clients connect to.");
@@ -28,6 +36,10 @@ public final class NodeSettings {
       "Address that other nodes connect to. Beyond loopback only with cluster-secret-file.");
   public static final Setting<Integer> PEER_PORT = Setting.port("peer-port", 19221,
       "Port that other nodes connect to.");
+  public static final Setting<Integer> SERVICE_PORT = Setting.port("service-port", 29221,
+      "Roles wal and storage: port of their gRPC services, on peer-bind.");
+  public static final Setting<Integer> RAFT_PORT = Setting.port("raft-port", 28221,
+      "Role wal: port for raft traffic between WAL servers, on peer-bind.");
   public static final Setting<String> ADMIN_BIND = Setting.string("admin-bind", "127.0.0.1",
       "Address of /metrics, /health and /ready. Beyond loopback only with admin-token-file.");
   public static final Setting<Integer> ADMIN_PORT = Setting.port("admin-port", 8221,
@@ -134,6 +146,20 @@ public final class NodeSettings {
       "Bytes a second that this node reads to compare its replicas with those of other nodes; 0: as fast as can be.")
       .between("0", "1024gb").changeable();
 
+  public static final Setting<String> OBJECT_STORE = Setting.string("object-store", "",
+      "Role storage: a directory or s3://bucket/prefix, the same for all storage servers. S3 credentials come from the standard AWS chain.");
+  public static final Setting<String> S3_ENDPOINT = Setting.string("s3-endpoint", "",
+      "Role storage: URL of an S3-compatible server, such as MinIO; empty: Amazon S3.");
+  public static final Setting<String> S3_REGION = Setting.string("s3-region", "",
+      "Role storage: region of the bucket; empty: AWS_REGION or the AWS profile, else us-east-1.");
+  public static final Setting<Duration> UPLOAD_INTERVAL = Setting.duration("upload-interval", "10s",
+      "Role storage: how long committed records may wait before they are uploaded.").between("100ms", "1h");
+  public static final Setting<Long> WAL_TABLE_LIMIT = Setting.bytes("wal-table-limit", "256mb",
+      "Role wal: how much of a table's log may wait for upload. Beyond it, writes to the table get WALFULL.")
+      .between("64kb", "64gb");
+  public static final Setting<Duration> WAKE_TIMEOUT = Setting.duration("wake-timeout", "30s",
+      "How long a command waits for its serverless table to wake before the client gets an error.")
+      .between("100ms", "1h");
   public static final Setting<Long> MEMORY = NodeMemory.SETTING;
 
   public static final Setting<String> NOTIFY_KEYSPACE_EVENTS = Setting.string("notify-keyspace-events", "",
@@ -160,8 +186,9 @@ public final class NodeSettings {
   public static final Setting<LogFormat> LOG_FORMAT = Setting.choice("log-format", LogFormat.TEXT,
       "Lines for people, or one JSON object to a line.");
 
-  public static final SettingsSpec SPEC = SettingsSpec.of("pika-node", DIR, BIND, PORT, TLS_PORT, TLS_BIND,
-      TLS_CERT_FILE, TLS_KEY_FILE, PEER_BIND, PEER_PORT,
+  public static final SettingsSpec SPEC = SettingsSpec.of("pika-node", DIR, NAME, ROLES, BIND, PORT, TLS_PORT,
+      TLS_BIND,
+      TLS_CERT_FILE, TLS_KEY_FILE, PEER_BIND, PEER_PORT, SERVICE_PORT, RAFT_PORT,
       ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ZONE, MANAGER, MANAGER_CA_FILE, CLUSTER_SECRET_FILE,
       CLUSTER_CERT_FILE, CLUSTER_KEY_FILE, CLUSTER_CA_FILE, ADMIN_TOKEN_FILE,
       REQUIRE_PASSWORD,
@@ -170,7 +197,8 @@ public final class NodeSettings {
       PROTO_MAX_BULK_LEN,
       CLIENT_QUERY_BUFFER_LIMIT,
       CLIENT_OUTPUT_BUFFER_LIMIT, MAXMEMORY_CLIENTS, LONG_REPLY_BYTES, LONG_REPLY_TIMEOUT, REQUEST_TIMEOUT,
-      FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE, MEMORY,
+      FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE, OBJECT_STORE,
+      S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, WAL_TABLE_LIMIT, WAKE_TIMEOUT, MEMORY,
       NOTIFY_KEYSPACE_EVENTS,
       LUA_TIME_LIMIT, LUA_MEMORY_LIMIT, SLOWLOG_LOG_SLOWER_THAN,
       SLOWLOG_MAX_LEN, LOGLEVEL, LOG_FORMAT);

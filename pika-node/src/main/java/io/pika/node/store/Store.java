@@ -550,7 +550,7 @@ public final class Store implements AutoCloseable {
   }
 
   /** Closes as a crash would: nothing is synced or flushed any more. */
-  void abandon() {
+  public void abandon() {
     flusher.stop();
     closeFiles(true);
   }

@@ -1,0 +1,36 @@
+package io.pika.node.compute;
+
+import io.pika.core.rpc.ComputeReport;
+import io.pika.core.topology.Topology;
+import io.pika.node.engine.SlotExecutor;
+import io.pika.node.storage.TableSource;
+import io.pika.node.store.Store;
+import io.pika.node.wal.Wal;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
+
+/**
+ * What the compute role works with.
+ *
+ * @param self this node's id
+ * @param executor built on {@code admission} and {@code commits}
+ * @param wal by group id
+ * @param activity by table: a count that changes with every command that should keep the table awake
+ * @param idleWaits by table: see {@link io.pika.core.model.Serverless.Activation#idleWaits}
+ */
+public record ComputeParts(int self, Topology topology, Store store, SlotExecutor executor,
+    Admission admission,
+    CommitQueue commits, IntFunction<Wal> wal, TableSource storage, Manager manager,
+    IntToLongFunction activity,
+    IntFunction<byte[]> idleWaits, InstantSource clock) {
+  /** The manager, as a compute node sees it. */
+  public interface Manager {
+    /** Does not block. Fails if no manager answered. */
+    CompletableFuture<?> report(ComputeReport.Builder report);
+
+    /** False once the manager has refused a heartbeat: the node was removed. */
+    boolean isMember();
+  }
+}

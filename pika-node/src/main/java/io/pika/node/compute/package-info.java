@@ -1,0 +1,3 @@
+/** The compute role: loads one serverless table, serves it, and commits its writes to the WAL service. */
+@org.jspecify.annotations.NullMarked
+package io.pika.node.compute;
