@@ -52,9 +52,10 @@ public final class ClusterNetwork implements AutoCloseable {
       for (int to = 1; to <= nodes.size(); to++) {
         hosts.add((from == to ? "127.0.0.1" : address(from, to)) + " " + host(to));
         if (from != to) {
-          int port = Integer.parseInt(nodes.get(to - 1).setting("peer-port"));
-          links.add(new Link(node, nodes.get(to - 1),
-              FaultProxy.between(new InetSocketAddress(address(from, to), port), port)));
+          for (int port : nodes.get(to - 1).internalPorts()) {
+            links.add(new Link(node, nodes.get(to - 1),
+                FaultProxy.between(new InetSocketAddress(address(from, to), port), port)));
+          }
         }
       }
       write(hostsFile(dir, from), hosts);

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,15 +49,25 @@ public final class JavaProcess implements AutoCloseable {
    */
   public static JavaProcess start(String name, Path log, String mainClass, List<String> jvm,
       List<String> arguments) {
+    return start(name, log, new Program(classPath(), mainClass, Map.of()), jvm, arguments);
+  }
+
+  /** @param environment variables added to those of this process */
+  record Program(String classPath, String mainClass, Map<String, String> environment) {}
+
+  static JavaProcess start(String name, Path log, Program program, List<String> jvm, List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvm);
-    command.addAll(List.of("-cp", classPath(), mainClass));
+    command.addAll(List.of("-cp", program.classPath(), program.mainClass()));
     command.addAll(arguments);
     try {
       Path directory = Objects.requireNonNull(log.getParent(), "the log needs a directory");
       Files.createDirectories(directory);
-      Process process = new ProcessBuilder(command).directory(directory.toFile())
+      ProcessBuilder builder = new ProcessBuilder(command);
+      builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
+      builder.environment().putAll(program.environment());
+      Process process = builder.directory(directory.toFile())
           .redirectErrorStream(true)
           .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
           .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();

@@ -1,5 +1,6 @@
 package io.pika.testkit.process;
 
+import io.pika.core.model.NodeRole;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
 import java.net.URI;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,9 @@ public final class Member implements AutoCloseable {
   private final URI ready;
   private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
       .connectTimeout(PROBE).build();
-  private @Nullable JavaProcess process;
+  private final Map<String, String> environment = new TreeMap<>();
+  private String classPath = JavaProcess.classPath();
+  private volatile @Nullable JavaProcess process;
 
   Member(String name, String mainClass, Path dir, List<String> jvm, Map<String, String> settings, URI ready) {
     this.name = name;
@@ -56,6 +60,47 @@ public final class Member implements AutoCloseable {
     settings.put(setting, value);
   }
 
+  /** Environment variables for the next start. */
+  public void setEnvironment(Map<String, String> variables) {
+    environment.putAll(variables);
+  }
+
+  /** Runs another build from the next start on. The jar's manifest names its dependencies. */
+  public void useBuild(Path jar) {
+    classPath = jar.toAbsolutePath().toString();
+  }
+
+  /** Runs the build under test from the next start on. */
+  public void useCurrentBuild() {
+    classPath = JavaProcess.classPath();
+  }
+
+  /** Gives a node these roles from its next start on, with the ports and the object store directory they need. */
+  public void setRoles(String roles) {
+    set("name", name);
+    set("roles", roles);
+    if (has(NodeRole.WAL) || has(NodeRole.STORAGE)) {
+      settings.computeIfAbsent("service-port", _ -> Integer.toString(FreePort.any()));
+    }
+    if (has(NodeRole.WAL)) {
+      settings.computeIfAbsent("raft-port", _ -> Integer.toString(FreePort.any()));
+    }
+    if (has(NodeRole.STORAGE)) {
+      settings.putIfAbsent("object-store", dir.resolveSibling("objects").toString());
+    }
+  }
+
+  public boolean has(NodeRole role) {
+    return Stream.of(settings.getOrDefault("roles", "data").split(","))
+        .anyMatch(role.name()::equalsIgnoreCase);
+  }
+
+  /** The ports that other nodes connect to. */
+  List<Integer> internalPorts() {
+    return Stream.of("peer-port", "service-port", "raft-port").filter(settings::containsKey)
+        .map(port -> Integer.valueOf(setting(port))).toList();
+  }
+
   public String setting(String setting) {
     String value = settings.get(setting);
     if (value == null) {
@@ -76,7 +121,8 @@ public final class Member implements AutoCloseable {
     }
     List<String> arguments = new ArrayList<>(List.of(switches));
     settings.forEach((setting, value) -> arguments.addAll(List.of("--set", setting + "=" + value)));
-    process = JavaProcess.start(name, dir.resolveSibling(name + ".log"), mainClass, jvm, arguments);
+    process = JavaProcess.start(name, dir.resolveSibling(name + ".log"),
+        new JavaProcess.Program(classPath, mainClass, environment), jvm, arguments);
   }
 
   /** Starts it and waits until it says that it is ready. */

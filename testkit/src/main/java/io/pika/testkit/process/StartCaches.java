@@ -20,6 +20,8 @@ import java.util.List;
  * @param directory what is missing there is done without
  */
 record StartCaches(Path directory, Use use) {
+  static final StartCaches NONE = new StartCaches(Path.of("no-start-caches"), Use.READ);
+
   /** Names the directory of those that all share; without it there are none. */
   private static final String SETTING = "pika.test.start.caches";
   private static final String MADE_FROM = "made-from";
@@ -32,7 +34,8 @@ record StartCaches(Path directory, Use use) {
 
   /** Prepared by whoever asks first in this process. */
   private static final class Shared {
-    static final StartCaches CACHES = prepare(Path.of(System.getProperty(SETTING, "no-start-caches")));
+    static final StartCaches CACHES = prepare(
+        Path.of(System.getProperty(SETTING, NONE.directory.toString())));
   }
 
   static StartCaches shared() {

@@ -53,6 +53,7 @@ public final class TestCluster implements AutoCloseable {
   public static final class Builder {
     private final int nodes;
     private final Map<String, String> nodeSettings = new HashMap<>();
+    private final Map<String, String> rolesByName = new LinkedHashMap<>();
     private final List<String> nodeJvm = new ArrayList<>();
     private int nodeHeapMb = 256;
     private int nodeDataMb = 384;
@@ -65,6 +66,17 @@ public final class TestCluster implements AutoCloseable {
 
     private Builder(int nodes) {
       this.nodes = nodes;
+    }
+
+    /** Adds a node with these comma-separated roles after the plain data nodes. See {@link ServerlessCluster}. */
+    public Builder node(String name, String roles) {
+      rolesByName.put(name, roles);
+      return this;
+    }
+
+    /** For clusters that run another build: a start cache fits one class path only. */
+    public Builder withoutStartCaches() {
+      return startCaches(StartCaches.NONE);
     }
 
     public Builder nodeSetting(String name, String value) {
@@ -134,7 +146,12 @@ public final class TestCluster implements AutoCloseable {
         }
         List<Member> made = new ArrayList<>();
         for (int i = 1; i <= nodes; i++) {
-          made.add(node(dir, i, secret, leaders));
+          made.add(node(dir, "node-" + i, i, secret, leaders));
+        }
+        for (Map.Entry<String, String> roles : rolesByName.entrySet()) {
+          Member node = node(dir, roles.getKey(), made.size() + 1, secret, leaders);
+          node.setRoles(roles.getValue());
+          made.add(node);
         }
         return new TestCluster(dir, leaders, made,
             breakable ? new ClusterNetwork(dir, leaders, made) : null);
@@ -177,8 +194,8 @@ public final class TestCluster implements AutoCloseable {
           URI.create("http://127.0.0.1:" + rest + "/ready"));
     }
 
-    private Member node(Path dir, int number, Path secret, List<Member> leaders) throws IOException {
-      String name = "node-" + number;
+    private Member node(Path dir, String name, int number, Path secret, List<Member> leaders)
+        throws IOException {
       int admin = FreePort.any();
       Map<String, String> settings = new HashMap<>();
       settings.put("dir", dir.resolve(name).toString());
@@ -269,6 +286,11 @@ public final class TestCluster implements AutoCloseable {
     return nodes.get(number - 1);
   }
 
+  public Member node(String name) {
+    return nodes.stream().filter(node -> node.name().equals(name)).findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("no node is named " + name));
+  }
+
   public List<Member> nodes() {
     return nodes;
   }
@@ -356,7 +378,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  private static boolean serves(Member node, String table, String password) {
+  static boolean serves(Member node, String table, String password) {
     try (RespConnection client = connect(node, table, password)) {
       return client.call("PING").equals(new RespValue.Simple("PONG"));
     } catch (IOException | IllegalStateException notYet) {
@@ -411,10 +433,13 @@ public final class TestCluster implements AutoCloseable {
     if (api != null) {
       api.close();
     }
-    delete(dir);
+    if (Files.exists(dir)) {
+      delete(dir);
+    }
   }
 
-  private static void delete(Path dir) {
+  /** Deletes a directory and everything in it. */
+  public static void delete(Path dir) {
     try {
       Files.walkFileTree(dir, new SimpleFileVisitor<>() {
         @Override

@@ -1,0 +1,190 @@
+package io.pika.testkit.process;
+
+import io.pika.core.model.NodeRole;
+import io.pika.testkit.wire.RespConnection;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A {@link TestCluster} with the serverless roles and a pool that refills itself. Objects go to a directory unless {@link #useS3} is called.
+ * Each active table occupies one compute process, so tests that share a cluster drop or suspend their tables.
+ */
+public final class ServerlessCluster implements AutoCloseable {
+  /** For anything that must happen eventually, on a loaded machine too. */
+  public static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  private final TestCluster processes;
+  private final ComputePool pool;
+
+  private ServerlessCluster(TestCluster processes) {
+    this.processes = processes;
+    this.pool = new ComputePool(nodes(NodeRole.COMPUTE));
+  }
+
+  /** The processes of {@code ./pika up --serverless}. */
+  public static TestCluster.Builder layout() {
+    return TestCluster.of(0).node("node-1", "data,wal,storage").node("node-2", "data,wal,storage")
+        .node("node-3", "data,wal,storage").node("gateway-1", "gateway").node("compute-1", "compute")
+        .node("compute-2", "compute").nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "60s");
+  }
+
+  /** Starts nothing, so settings can still be changed. */
+  public static ServerlessCluster prepare(TestCluster.Builder layout) {
+    TestCluster processes = layout.prepare();
+    for (Member manager : processes.managers()) {
+      manager.set("wal-groups", "1");
+      // A process that gets no CPU for some seconds must not be failed over.
+      manager.set("compute-timeout", "10s");
+    }
+    return new ServerlessCluster(processes);
+  }
+
+  /** Starts the default {@link #layout}. */
+  public static ServerlessCluster start() {
+    return prepare(layout()).startAll();
+  }
+
+  /** Starts every process that is not running and waits until all are ready. Closes the cluster if that fails. */
+  public ServerlessCluster startAll() {
+    try {
+      processes.managers().stream().filter(manager -> !manager.isAlive()).forEach(Member::start);
+      List<Member> servers = processes.nodes().stream().filter(node -> !node.has(NodeRole.COMPUTE)).toList();
+      servers.stream().filter(node -> !node.isAlive()).forEach(Member::launch);
+      pool.startRefilling();
+      servers.forEach(node -> node.awaitReady(Member.START));
+      await("the compute nodes are ready", () -> nodes(NodeRole.COMPUTE).stream().allMatch(Member::isReady));
+      await("the WAL groups have leaders", this::walHasLeaders);
+      return this;
+    } catch (RuntimeException failure) {
+      failure.addSuppressed(new IllegalStateException(processes.logs()));
+      close();
+      throw failure;
+    }
+  }
+
+  private boolean walHasLeaders() {
+    JsonNode groups = status().path("walGroups");
+    return !groups.isEmpty() && groups.valueStream().allMatch(group -> group.path("leader").asInt(0) > 0);
+  }
+
+  /**
+   * Takes effect when the storage servers next start.
+   *
+   * @param credentials the AWS environment variables
+   */
+  public void useS3(String url, URI endpoint, Map<String, String> credentials) {
+    for (Member storage : nodes(NodeRole.STORAGE)) {
+      storage.set("object-store", url);
+      storage.set("s3-endpoint", endpoint.toString());
+      storage.set("s3-region", "us-east-1");
+      storage.setEnvironment(credentials);
+    }
+  }
+
+  /** The manager, the nodes by name, their network and their logs. */
+  public TestCluster processes() {
+    return processes;
+  }
+
+  public ComputePool pool() {
+    return pool;
+  }
+
+  public AdminApi api() {
+    return processes.api();
+  }
+
+  public List<Member> nodes(NodeRole role) {
+    return processes.nodes().stream().filter(node -> node.has(role)).toList();
+  }
+
+  public Member gateway() {
+    return nodes(NodeRole.GATEWAY).getFirst();
+  }
+
+  /** The object store, if it is a directory. */
+  public Path objectDirectory() {
+    return Path.of(nodes(NodeRole.STORAGE).getFirst().setting("object-store"));
+  }
+
+  /** The reply to {@code GET /serverless}. */
+  public JsonNode status() {
+    return api().get("/serverless").good();
+  }
+
+  /** Creates a serverless table with one slot and no password. */
+  public void createTable(String name) {
+    createTable(name, Map.of());
+  }
+
+  /** @param options further fields of {@code POST /tables}, such as slots, password or suspendAfter */
+  public void createTable(String name, Map<String, ?> options) {
+    Map<String, Object> body = new HashMap<>(options);
+    body.put("name", name);
+    body.put("serverless", true);
+    api().post("/tables", body).good();
+    String password = body.getOrDefault("password", "").toString();
+    await("the gateway knows table " + name, () -> TestCluster.serves(gateway(), name, password));
+  }
+
+  public void dropTable(String name) {
+    api().delete("/tables/" + name).good();
+    await("table " + name + " is dropped", () -> api().get("/tables/" + name).status() == 404);
+  }
+
+  /** Connects through the gateway to a table without a password. */
+  public RespConnection connect(String table) throws IOException {
+    RespConnection client = TestCluster.connect(gateway(), table, "");
+    client.timeout(TIMEOUT);
+    return client;
+  }
+
+  /** One of suspended, waking, active and suspending. */
+  public String state(String table) {
+    return processes.table(table).get("serverless").get("state").asString();
+  }
+
+  public void awaitState(String table, String state) {
+    await("table " + table + " is " + state, () -> state(table).equals(state));
+  }
+
+  /** Suspends a table that no client is using, and waits until the pool could wake it again. */
+  public void suspend(String table) {
+    api().post("/tables/" + table + "/suspend", Map.of()).good();
+    awaitState(table, "suspended");
+    awaitIdleCompute();
+  }
+
+  public void awaitIdleCompute() {
+    await("the pool has an idle node", () -> status().get("pool").get("idle").asInt() > 0);
+  }
+
+  /** The table's compute node; empty while it has none. */
+  public Optional<Member> compute(String table) {
+    return node(processes.table(table).path("ranges").path(0).path("leader").asInt(0));
+  }
+
+  /** The member that the manager knows by this id. */
+  public Optional<Member> node(int id) {
+    return api().get("/nodes").good().get("nodes").valueStream().filter(node -> node.get("id").asInt() == id)
+        .map(node -> processes.node(node.get("name").asString())).findFirst();
+  }
+
+  public static void await(String what, BooleanSupplier condition) {
+    TestCluster.await(what, TIMEOUT, condition);
+  }
+
+  @Override
+  public void close() {
+    pool.close();
+    processes.close();
+  }
+}
