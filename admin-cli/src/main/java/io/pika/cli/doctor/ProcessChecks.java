@@ -2,11 +2,11 @@ package io.pika.cli.doctor;
 
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;
-import io.pika.cli.local.LogTail;
 import io.pika.cli.local.Member;
 import io.pika.cli.local.PortOwner;
 import io.pika.cli.local.Ports;
 import io.pika.cli.local.Probe;
+import io.pika.core.process.LogTail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,15 +1,13 @@
 package io.pika.cli.local;
 
+import io.pika.core.process.LocalFiles;
+import io.pika.core.process.LogTail;
+import io.pika.core.process.ProcessDirectory;
 import java.io.IOException;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -17,7 +15,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -64,6 +61,10 @@ public record ClusterDir(Path root) {
     root = root.toAbsolutePath().normalize();
   }
 
+  ProcessDirectory processes() {
+    return new ProcessDirectory(root);
+  }
+
   public Path secret() {
     return root.resolve("cluster.secret");
   }
@@ -73,7 +74,7 @@ public record ClusterDir(Path root) {
   }
 
   public Path data(Member member) {
-    return root.resolve(member.name());
+    return processes().data(member.name());
   }
 
   public Path settings(Member member) {
@@ -81,11 +82,11 @@ public record ClusterDir(Path root) {
   }
 
   public Path log(Member member) {
-    return root.resolve("logs").resolve(member.name() + ".log");
+    return processes().log(member.name());
   }
 
   public Path processFile(Member member) {
-    return root.resolve("run").resolve(member.name() + ".json");
+    return processes().pidFile(member.name());
   }
 
   /** Held while processes are started or stopped. */
@@ -126,7 +127,7 @@ public record ClusterDir(Path root) {
           + " docs/settings.md lists them.\n# Directories, ports and the secret come from ./pika up and win over"
           + " this file. Changes hold from the next start.\n");
     }
-    replace(root.resolve("cluster.json"),
+    LocalFiles.replace(root.resolve("cluster.json"),
         JSON.writerWithDefaultPrettyPrinter().writeValueAsString(description) + "\n");
   }
 
@@ -148,16 +149,6 @@ public record ClusterDir(Path root) {
     }
   }
 
-  static void replace(Path file, String text) throws IOException {
-    Path next = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(next, text);
-    try {
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } catch (AtomicMoveNotSupportedException other) {
-      Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
-    }
-  }
-
   /** The last lines of a process's log; empty when it has written nothing. Reads a bounded part of the end. */
   public List<String> tail(Member member, int lines) throws IOException {
     return LogTail.read(log(member), lines);
@@ -170,7 +161,7 @@ public record ClusterDir(Path root) {
       own = children.filter(child -> child.getFileName().toString().matches(OWN_NAMES)).toList();
     }
     for (Path child : own) {
-      deleteTree(child);
+      LocalFiles.deleteTree(child);
     }
     try (Stream<Path> rest = Files.list(root)) {
       if (rest.findAny().isPresent()) {
@@ -178,25 +169,5 @@ public record ClusterDir(Path root) {
       }
     }
     Files.delete(root);
-  }
-
-  private static void deleteTree(Path tree) throws IOException {
-    Files.walkFileTree(tree, new SimpleFileVisitor<>() {
-      @Override
-      public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-        Files.delete(file);
-        return FileVisitResult.CONTINUE;
-      }
-
-      @Override
-      public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException trouble)
-          throws IOException {
-        if (trouble != null) {
-          throw trouble;
-        }
-        Files.delete(directory);
-        return FileVisitResult.CONTINUE;
-      }
-    });
   }
 }

@@ -1,13 +1,11 @@
 package io.pika.cli.local;
 
-import java.io.File;
+import io.pika.core.process.LocalProcess;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** The processes of one directory: which of them run, starting and stopping them. Blocks; for one thread. */
 public final class LocalCluster {
   private static final Duration AFTER_KILL = Duration.ofSeconds(30);
-  private static final long LOG_TURNS_AT_BYTES = 16L << 20;
 
   private final ClusterDir dir;
   private final Programs programs;
@@ -103,20 +100,9 @@ public final class LocalCluster {
 
   /** Starts the process and returns at once; it is on its own from then on. */
   public ProcessHandle start(Member member, ClusterDir.Description cluster) throws IOException {
-    Path log = dir.log(member);
-    if (Files.exists(log) && Files.size(log) > LOG_TURNS_AT_BYTES) {
-      Files.move(log, log.resolveSibling(log.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
-    }
-    ProcessBuilder builder = new ProcessBuilder(programs.command(member, dir, cluster));
-    builder.directory(dir.root().toFile());
-    builder.environment().putAll(programs.cache().environment(member));
-    Programs.environment(member, dir).forEach(builder.environment()::putIfAbsent);
-    builder.redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
-    builder.redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    ProcessHandle handle = builder.start().toHandle();
-    LocalProcess.of(handle).write(dir.processFile(member));
-    return handle;
+    return dir.processes()
+        .start(member.name(), programs.command(member, dir, cluster), programs.variables(member, dir))
+        .toHandle();
   }
 
   /** How a process ended. */

@@ -62,7 +62,14 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
     return command;
   }
 
-  /** For the C library. What the user's environment says goes first. */
+  /** Environment variables of a process. What the user's environment says goes first. */
+  Map<String, String> variables(Member member, ClusterDir dir) {
+    Map<String, String> variables = new TreeMap<>(cache.environment(member));
+    variables.putAll(environment(member, dir));
+    return variables;
+  }
+
+  /** For the C library. */
   static Map<String, String> environment(Member member, ClusterDir dir) {
     return switch (member) {
       case Member.Manager() -> NodeMemory.THRIFTY_MALLOC;

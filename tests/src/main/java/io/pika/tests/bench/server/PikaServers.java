@@ -1,9 +1,9 @@
 package io.pika.tests.bench.server;
 
 import io.pika.cli.local.ClusterDir;
-import io.pika.cli.local.LocalProcess;
 import io.pika.cli.local.Member;
 import io.pika.cli.local.Ports;
+import io.pika.core.process.LocalProcess;
 import io.pika.testkit.process.AdminApi;
 import java.io.File;
 import java.io.IOException;

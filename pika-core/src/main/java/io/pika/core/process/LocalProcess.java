@@ -1,7 +1,8 @@
-package io.pika.cli.local;
+package io.pika.core.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,21 +21,22 @@ public record LocalProcess(long pid, long startedAtMs) {
   /** The system reckons the start from the time since boot, which is not exact to the millisecond. */
   private static final Duration SAME_START = Duration.ofSeconds(2);
 
-  static LocalProcess of(ProcessHandle handle) {
+  public static LocalProcess of(ProcessHandle handle) {
     return new LocalProcess(handle.pid(), handle.info().startInstant().map(Instant::toEpochMilli).orElse(0L));
   }
 
-  void write(Path file) throws IOException {
-    ClusterDir.replace(file, JSON.writeValueAsString(this) + "\n");
+  public void write(Path file) throws IOException {
+    LocalFiles.replace(file, JSON.writeValueAsString(this) + "\n");
   }
 
   /** What the file names, if it still runs and is the same process. */
   public static Optional<ProcessHandle> running(Path file) throws IOException {
-    if (!Files.exists(file)) {
-      return Optional.empty();
-    }
     try {
-      return JSON.readValue(file, LocalProcess.class).handle();
+      String text = Files.readString(file);
+      // The file is not synced, so a power failure can leave it empty.
+      return text.isEmpty() ? Optional.empty() : JSON.readValue(text, LocalProcess.class).handle();
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
     } catch (JacksonException damaged) {
       throw new IOException(file + " is damaged; if nothing of this cluster runs, delete it", damaged);
     }

@@ -1,4 +1,4 @@
-package io.pika.cli.local;
+package io.pika.core.process;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
