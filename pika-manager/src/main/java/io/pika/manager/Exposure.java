@@ -1,13 +1,13 @@
 package io.pika.manager;
 
 import io.pika.core.settings.Settings;
+import io.pika.core.text.SecretText;
 import io.pika.core.tls.ClusterTls;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.manager.rest.Entrance;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +88,7 @@ final class Exposure {
     }
     String secret;
     try {
-      secret = Files.readString(Path.of(file)).strip();
+      secret = SecretText.read(Path.of(file));
     } catch (IOException unreadable) {
       throw new UnsafeSettings("cluster-secret-file: " + file + " cannot be read: " + unreadable);
     }

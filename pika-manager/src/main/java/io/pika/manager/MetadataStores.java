@@ -5,6 +5,7 @@ import io.pika.core.meta.EmbeddedMetadataStore;
 import io.pika.core.meta.MetadataStore;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
+import io.pika.core.text.SecretText;
 import io.pika.manager.etcd.EtcdMetadataStore;
 import io.pika.manager.etcd.EtcdOptions;
 import java.io.IOException;
@@ -95,7 +96,7 @@ public final class MetadataStores {
     }
     Path file = readable(ManagerSettings.ETCD_PASSWORD_FILE, settings, "etcd-user");
     try {
-      return new EtcdOptions.Login(user, Files.readString(file).strip());
+      return new EtcdOptions.Login(user, SecretText.read(file));
     } catch (IOException unreadable) {
       throw new UnsafeSettings("etcd-password-file: " + file + " cannot be read: " + unreadable.getMessage());
     }

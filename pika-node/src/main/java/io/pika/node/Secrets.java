@@ -2,11 +2,11 @@ package io.pika.node;
 
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
+import io.pika.core.text.SecretText;
 import io.pika.node.settings.NodeSettings;
 import io.pika.proxy.peer.ClusterSecret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ record Secrets(String cluster, @Nullable String admin) {
     }
     Path file = settings.get(setting);
     try {
-      String text = Files.readString(file).strip();
+      String text = SecretText.read(file);
       if (text.isEmpty() || !text.chars().allMatch(letter -> letter > ' ' && letter < 127)) {
         throw new StartException(ExitCode.USAGE,
             setting.name() + ": " + file + " must hold one word of printable ASCII");

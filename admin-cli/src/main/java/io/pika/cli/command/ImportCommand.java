@@ -18,10 +18,10 @@ import io.pika.cli.transfer.Existing;
 import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.OnRefusal;
 import io.pika.cli.transfer.Tally;
+import io.pika.core.text.SecretText;
 import io.pika.proxy.protocol.Glob;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -164,10 +164,8 @@ final class ImportCommand implements Callable<Integer> {
 
   private RedisAddress sourceAddress() throws IOException {
     try {
-      String secret = sourcePasswordFile == null
-          ? surroundings.environment().getOrDefault("PIKA_SOURCE_PASSWORD", "")
-          : Files.readString(sourcePasswordFile).strip();
-      return RedisAddress.parse(source).withPassword(secret.isEmpty() ? null : secret);
+      return RedisAddress.parse(source).withPassword(SecretText
+          .find(sourcePasswordFile, surroundings.environment(), "PIKA_SOURCE_PASSWORD").orElse(null));
     } catch (IllegalArgumentException wrong) {
       throw usage(wrong.getMessage() == null ? source : wrong.getMessage());
     }
@@ -225,11 +223,7 @@ final class ImportCommand implements Callable<Integer> {
   }
 
   private @Nullable String password() throws IOException {
-    if (passwordFile != null) {
-      return Files.readString(passwordFile).strip();
-    }
-    String fromEnvironment = surroundings.environment().getOrDefault("PIKA_TABLE_PASSWORD", "");
-    return fromEnvironment.isEmpty() ? null : fromEnvironment;
+    return SecretText.find(passwordFile, surroundings.environment(), "PIKA_TABLE_PASSWORD").orElse(null);
   }
 
   private ParameterException usage(String problem) {

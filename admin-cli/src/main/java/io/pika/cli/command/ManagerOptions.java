@@ -3,6 +3,7 @@ package io.pika.cli.command;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.Ports;
+import io.pika.core.text.SecretText;
 import io.pika.core.tls.PemFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -45,7 +46,12 @@ final class ManagerOptions {
 
   ManagerApi api(Surroundings surroundings) throws IOException {
     ClusterDir local = surroundings.dir(dir);
-    return new ManagerApi(addresses(surroundings, local), token(surroundings, local), trust(surroundings));
+    String bearer = token(surroundings, local);
+    // The HTTP client would refuse it with an exception that quotes the header.
+    if (bearer != null && !bearer.chars().allMatch(each -> each > ' ' && each <= '~')) {
+      throw new ParameterException(command.commandLine(), "the token must be one word of printable ASCII");
+    }
+    return new ManagerApi(addresses(surroundings, local), bearer, trust(surroundings));
   }
 
   /** Whether it is the manager of the local cluster's directory that is asked. */
@@ -85,19 +91,20 @@ final class ManagerOptions {
 
   private @Nullable String token(Surroundings surroundings, ClusterDir local) throws IOException {
     if (token != null) {
-      return token;
+      return SecretText.clean(token, "--token");
     }
     Path chosen = tokenFile;
     if (chosen != null) {
       if (!Files.isReadable(chosen)) {
         throw new ParameterException(command.commandLine(), "cannot read the token file " + chosen);
       }
-      return Files.readString(chosen).strip();
+      return SecretText.read(chosen);
     }
-    String fromEnvironment = surroundings.environment().getOrDefault("PIKA_TOKEN", "");
+    String fromEnvironment = SecretText.clean(surroundings.environment().getOrDefault("PIKA_TOKEN", ""),
+        "PIKA_TOKEN");
     if (!fromEnvironment.isEmpty()) {
       return fromEnvironment;
     }
-    return Files.isReadable(local.adminToken()) ? Files.readString(local.adminToken()).strip() : null;
+    return Files.isReadable(local.adminToken()) ? SecretText.read(local.adminToken()) : null;
   }
 }

@@ -1,9 +1,8 @@
 package io.pika.cli.command;
 
-import java.io.BufferedReader;
+import io.pika.core.text.SecretText;
+import io.pika.core.text.UserText;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,11 +33,9 @@ final class PasswordOptions {
       return Optional.of(prompt(surroundings));
     }
     if (fromInput) {
-      BufferedReader in = new BufferedReader(
-          new InputStreamReader(surroundings.in(), StandardCharsets.UTF_8));
-      return Optional.of(notEmpty(in.readLine()));
+      return Optional.of(cleaned(UserText.reader(surroundings.in()).readLine()));
     }
-    return password == null ? Optional.empty() : Optional.of(notEmpty(password));
+    return password == null ? Optional.empty() : Optional.of(cleaned(password));
   }
 
   /** Asks whatever the options say; for commands that are about nothing else. */
@@ -47,17 +44,19 @@ final class PasswordOptions {
     if (first == null) {
       throw usage("there is no terminal to ask for the password; use --password-stdin");
     }
-    if (!notEmpty(first).equals(surroundings.prompt().ask("Once more: "))) {
+    String secret = cleaned(first);
+    if (!secret.equals(cleaned(surroundings.prompt().ask("Once more: ")))) {
       throw usage("the two passwords differ; nothing was changed");
     }
-    return first;
+    return secret;
   }
 
-  private String notEmpty(@Nullable String given) {
-    if (given == null || given.isEmpty()) {
+  private String cleaned(@Nullable String given) throws IOException {
+    String secret = given == null ? "" : SecretText.clean(given, "the password");
+    if (secret.isEmpty()) {
       throw usage("the password is empty");
     }
-    return given;
+    return secret;
   }
 
   private ParameterException usage(String problem) {

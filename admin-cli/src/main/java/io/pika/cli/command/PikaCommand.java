@@ -3,6 +3,7 @@ package io.pika.cli.command;
 import io.pika.cli.api.ApiException;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.show.Screen;
+import io.pika.core.text.SecretText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -98,6 +99,10 @@ public final class PikaCommand implements Runnable {
         screen.hint("pika: " + local.getMessage());
         local.details().forEach(line -> screen.hint("  " + line));
         yield ExitCode.FAILED;
+      }
+      case SecretText.MalformedException malformed -> {
+        screen.hint("pika: " + malformed.getMessage());
+        yield ExitCode.USAGE;
       }
       case InterruptedException stop -> ExitCode.INTERRUPTED;
       case IOException disk -> {

@@ -8,6 +8,7 @@ import io.pika.cli.shell.Conversation;
 import io.pika.cli.shell.Keyboard;
 import io.pika.cli.shell.Shell;
 import io.pika.cli.show.Screen;
+import io.pika.core.text.SecretText;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -147,7 +148,7 @@ final class ShellCommand implements Callable<Integer> {
         throw new ApiException(ApiException.Kind.NOT_PERMITTED,
             name() + " has a password: --password-file, or PIKA_TABLE_PASSWORD");
       }
-      reply = authenticate(conversation, typed);
+      reply = authenticate(conversation, SecretText.clean(typed, "the password"));
     }
     if (reply.isError()) {
       throw new ApiException(ApiException.Kind.NOT_PERMITTED, name() + ": " + reply.text());
@@ -175,11 +176,7 @@ final class ShellCommand implements Callable<Integer> {
   }
 
   private Optional<String> password() throws IOException {
-    if (passwordFile != null) {
-      return Optional.of(Files.readString(passwordFile).strip());
-    }
-    return Optional.of(surroundings.environment().getOrDefault("PIKA_TABLE_PASSWORD", ""))
-        .filter(given -> !given.isEmpty());
+    return SecretText.find(passwordFile, surroundings.environment(), "PIKA_TABLE_PASSWORD");
   }
 
   /** PIKA_HISTORY, empty for none; else in the home directory, if there is one. */

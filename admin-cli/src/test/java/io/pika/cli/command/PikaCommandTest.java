@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -307,6 +308,43 @@ class PikaCommandTest {
     run("node", "list", "--token", "option");
     assertThat(manager.headers).containsEntry("Authorization", "Bearer option");
     assertThat(run("node", "list", "--token-file", "/nowhere")).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void tokenSurvivesByteOrderMarksAndLineEnds() throws IOException {
+    manager.answer("GET /nodes", 200, "{\"nodes\": []}");
+    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE,
+        StandardCharsets.UTF_16BE)) {
+      Path file = Files.writeString(temporary.resolve("token"), "\uFEFF" + charset + "\r\n", charset);
+      assertThat(run("node", "list", "--token-file", file.toString())).isZero();
+      assertThat(manager.headers).containsEntry("Authorization", "Bearer " + charset);
+    }
+    environment.put("PIKA_TOKEN", "s3cret\r");
+    assertThat(run("node", "list")).isZero();
+    assertThat(manager.headers).containsEntry("Authorization", "Bearer s3cret");
+  }
+
+  @Test
+  void malformedSecretIsNeitherSentNorShown() {
+    for (String token : List.of("s3cret\nmore", "s3cret\u200B", "s3cret\uFFFD")) {
+      assertThat(run("node", "list", "--token", token)).isEqualTo(ExitCode.USAGE);
+      assertThat(err.toString()).contains("token").doesNotContain("s3cret");
+    }
+    assertThat(run("table", "create", "shop", "--password", "p\uFFFDss-s3cret")).isEqualTo(ExitCode.USAGE);
+    assertThat(err.toString()).contains("cannot be decoded").doesNotContain("s3cret");
+    assertThat(manager.asked).isEmpty();
+  }
+
+  @Test
+  void everyWayToGiveAPasswordStoresTheSameOne() {
+    manager.answer("PUT /tables/shop/password", 202, RUNNING).answer("GET /jobs/7?wait=1", 200, DONE);
+    input = "\uFEFFp\u00e4ss word \r\n";
+    typedSecrets.addAll(List.of(input, input));
+    for (String way : List.of("--password-stdin", "--password-prompt", "--password=" + input)) {
+      manager.asked.clear();
+      assertThat(run("table", "password", "shop", way)).isZero();
+      assertThat(manager.asked.getFirst()).endsWith("{\"password\":\"p\u00e4ss word\"}");
+    }
   }
 
   @Test
