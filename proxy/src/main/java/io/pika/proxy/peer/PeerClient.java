@@ -1,9 +1,9 @@
 package io.pika.proxy.peer;
 
-import io.netty.channel.ChannelFuture;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -150,6 +150,15 @@ final class PeerClient {
         old.close();
       }
     });
+  }
+
+  /** The node has left the cluster. A compute node leaves right after its last replies, which may still be on their way. */
+  void drainAndClose() {
+    if (inFlight.get() == 0) {
+      close();
+    } else {
+      shared.timer().after(LAST_ANSWERS_MS, this::close);
+    }
   }
 
   void close() {

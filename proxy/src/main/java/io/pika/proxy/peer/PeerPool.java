@@ -77,6 +77,7 @@ public final class PeerPool implements Upstream, AutoCloseable {
   }
 
   /** Requests for a node are about to come: it is connected to before. Does not wait. */
+  @Override
   public void expect(int node) {
     Peer peer = peer(node);
     if (peer != null) {
@@ -109,7 +110,7 @@ public final class PeerPool implements Upstream, AutoCloseable {
   private void follow(TopologyChange change) {
     peers.forEach((id, known) -> {
       if (peer(id) == null && peers.remove(id, known)) {
-        known.close();
+        known.clients.forEach(PeerClient::drainAndClose);
       }
     });
   }

@@ -15,6 +15,9 @@ public interface Upstream {
     return 0;
   }
 
+  /** A hint that requests for a node are about to come. Does not block. */
+  default void expect(int node) {}
+
   /** Must not block. */
   interface Callback {
     void done(PeerOutcome outcome);

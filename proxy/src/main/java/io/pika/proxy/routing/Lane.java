@@ -29,6 +29,8 @@ final class Lane {
   int away;
   /** Waiting requests are being executed here, one after the other, or leave for other slots: nothing else goes on. */
   boolean executing;
+  /** The activator has a hold for the waiting requests. */
+  boolean held;
   /** Not tried before, unless the topology changes. */
   long retryAtMs = Long.MIN_VALUE;
   long backOffMs;

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
+import io.pika.proxy.activation.Activator;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerTimer;
@@ -30,9 +31,10 @@ final class RangeRouter {
   private final Retries retries;
   private final RouterOptions options;
   private final RouterStats stats;
+  private final Activator activator;
 
   RangeRouter(int self, Topology topology, LocalExecutor local, Upstream upstream, PeerTimer timer,
-      Retries retries, RouterOptions options, RouterStats stats) {
+      Retries retries, RouterOptions options, RouterStats stats, Activator activator) {
     this.self = self;
     this.topology = topology;
     this.local = local;
@@ -41,6 +43,7 @@ final class RangeRouter {
     this.retries = retries;
     this.options = options;
     this.stats = stats;
+    this.activator = activator;
   }
 
   /** One client's command, with what it takes to ask again. */
@@ -69,7 +72,8 @@ final class RangeRouter {
   }
 
   Call call(Table table, Request request, int protocol) {
-    long deadlineMs = timer.nowMs() + options.broadcastTimeout().toMillis();
+    long deadlineMs = timer.nowMs() + options.broadcastTimeout().toMillis()
+        + (table.isServerless() ? activator.timeoutMs() : 0);
     return new Call(table.id(), request.args(), protocol, deadlineMs);
   }
 
@@ -102,7 +106,7 @@ final class RangeRouter {
     Reply.Err error = RouteErrors.ofTable(topology.table(call.table()));
     if (error == null && timer.nowMs() >= call.deadlineMs()) {
       stats.notServed().increment();
-      return RouteErrors.NOT_SERVED;
+      return RouteErrors.notServed(table(call), activator);
     }
     return error;
   }
@@ -120,9 +124,19 @@ final class RangeRouter {
 
   /** Asks the leader of one range, once. */
   void ask(Call call, SlotRange range, Answers answers) {
+    Table table = topology.table(call.table());
+    if (table != null && Activator.isInactive(table)) {
+      activator.hold(table.id(), failure -> {
+        if (failure == null) {
+          answers.turnedBack(range.from(), range.to());
+        } else {
+          answers.answered(range.from(), range.to(), failure);
+        }
+      });
+      return;
+    }
     Request request = Request.of(call.command());
     Asked asked = new Asked(call.table(), range, Outcomes.reads(request), answers);
-    Table table = topology.table(call.table());
     if (range.leader() == self && table != null) {
       local.executeRange(table, range, request, call.protocol(), asked);
       return;

@@ -2,6 +2,7 @@ package io.pika.proxy.routing;
 
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.proxy.activation.Activator;
 import io.pika.proxy.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ public final class RouteErrors {
       return DROPPED;
     }
     return table.blocked() ? BLOCKED : null;
+  }
+
+  /** The reply to a request that no leader took before its deadline. */
+  static Reply.Err notServed(@Nullable Table table, Activator activator) {
+    return table != null && table.isServerless() ? activator.timedOut(table) : NOT_SERVED;
   }
 
   static Reply.Err noSuchSlot(int slots) {

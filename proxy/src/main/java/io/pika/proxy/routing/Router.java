@@ -2,6 +2,8 @@ package io.pika.proxy.routing;
 
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
+import io.pika.proxy.activation.Activator;
+import io.pika.proxy.activation.Waker;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
@@ -51,6 +53,7 @@ public final class Router {
   private final RouterStats stats = new RouterStats();
   private final SlotRouter slots;
   private final Split split;
+  private final Activator activator;
   private final Broadcast broadcast;
   private final CrossSlotCommands crossSlot;
   private final Supplier<StreakRouter> streaks;
@@ -69,14 +72,26 @@ public final class Router {
   /** @param crossing runs commands over several slots, which wait for many answers */
   public Router(int self, Topology topology, LocalExecutor local, Executor blocking, Executor crossing,
       Upstream upstream, PeerTimer timer, RandomGenerator random, RouterOptions options) {
-    slots = new SlotRouter(self, topology, local, blocking, upstream, timer, options, stats, this::route);
+    this(self, topology, local, blocking, crossing, upstream, timer, random, options,
+        new Activator(topology, Waker.NONE, upstream, timer, options.timeout()));
+  }
+
+  /** @param activator holds the requests of serverless tables that are not active */
+  public Router(int self, Topology topology, LocalExecutor local, Executor blocking, Executor crossing,
+      Upstream upstream, PeerTimer timer, RandomGenerator random, RouterOptions options,
+      Activator activator) {
+    this.activator = activator;
+    slots = new SlotRouter(self, topology, local, blocking, upstream, timer, options, stats, this::route,
+        activator);
     split = new Split(slots, options.maxValuesBytes());
     streaks = () -> new StreakRouter(self, upstream, options, stats);
     Retries retries = new Retries(topology, timer);
     broadcast = new Broadcast(
-        new RangeRouter(self, topology, local, upstream, timer, retries, options, stats), random, options);
+        new RangeRouter(self, topology, local, upstream, timer, retries, options, stats, activator), random,
+        options);
     crossSlot = new CrossSlotCommands(
-        new SlotCaller(self, topology, local, upstream, timer, retries, options, stats), crossing, random,
+        new SlotCaller(self, topology, local, upstream, timer, retries, options, stats, activator), crossing,
+        random,
         options);
   }
 
@@ -153,10 +168,26 @@ public final class Router {
   /** Several keys in one slot. Arguments that hold no keys make no sense in any slot: the first one says so. */
   private void routeToOneSlot(Table table, Request request, int protocol, LocalBatch batch, ReplySink sink) {
     if (CrossSlotCommands.takes(table, request)) {
-      crossSlot.route(table, request, protocol, sink);
+      routeOverSlots(table, request, protocol, sink);
       return;
     }
     routeByKeys(table, request, request, protocol, batch, sink);
+  }
+
+  /** Waits for a wake first, so that the command does not occupy a thread that other tables need. */
+  private void routeOverSlots(Table table, Request request, int protocol, ReplySink sink) {
+    if (!Activator.isInactive(table)) {
+      crossSlot.route(table, request, protocol, sink);
+      return;
+    }
+    activator.hold(table.id(), failure -> {
+      if (failure == null) {
+        crossSlot.route(table, request, protocol, sink);
+      } else {
+        request.release();
+        sink.reply(failure);
+      }
+    });
   }
 
   /** @param keys whose keys say in which slot the request runs; the same request, or one that it carries */

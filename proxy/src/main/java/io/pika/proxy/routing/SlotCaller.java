@@ -3,6 +3,7 @@ package io.pika.proxy.routing;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
+import io.pika.proxy.activation.Activator;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerTimer;
@@ -39,9 +40,10 @@ final class SlotCaller {
   private final Retries retries;
   private final RouterOptions options;
   private final RouterStats stats;
+  private final Activator activator;
 
   SlotCaller(int self, Topology topology, LocalExecutor local, Upstream upstream, PeerTimer timer,
-      Retries retries, RouterOptions options, RouterStats stats) {
+      Retries retries, RouterOptions options, RouterStats stats, Activator activator) {
     this.self = self;
     this.topology = topology;
     this.local = local;
@@ -50,6 +52,7 @@ final class SlotCaller {
     this.retries = retries;
     this.options = options;
     this.stats = stats;
+    this.activator = activator;
   }
 
   Calls begin(Table table) {
@@ -64,11 +67,14 @@ final class SlotCaller {
     /** As many as it will have if they are doubled while the command runs. */
     private final int soonSlots;
     private final long endMs;
+    /** How long one request may wait for a leader. */
+    private final long waitMs;
 
     private Calls(Table table, long endMs) {
       this.table = table.id();
       this.soonSlots = 2 * Integer.highestOneBit(2 * table.slots() - 1);
       this.endMs = endMs;
+      this.waitMs = table.isServerless() ? activator.timeoutMs() : options.timeout().toMillis();
     }
 
     /** Whether keys lie in one slot, and stay so. */
@@ -93,7 +99,7 @@ final class SlotCaller {
     /** The answer of the leader of a key's slot, as it is. @param request on the heap */
     Reply forward(byte[] key, Request request, int protocol) {
       boolean reads = Outcomes.reads(request);
-      long deadlineMs = Math.min(endMs, timer.nowMs() + options.timeout().toMillis());
+      long deadlineMs = Math.min(endMs, timer.nowMs() + waitMs);
       long backOffMs = options.firstBackOff().toMillis();
       while (true) {
         Table known = topology.table(table);
@@ -103,13 +109,23 @@ final class SlotCaller {
         }
         if (timer.nowMs() >= deadlineMs) {
           stats.notServed().increment();
-          return RouteErrors.NOT_SERVED;
+          return RouteErrors.notServed(known, activator);
         }
+        if (Activator.isInactive(known)) {
+          Attempt wake = new Attempt(true);
+          activator.hold(table, failure -> wake.answer.complete(Optional.ofNullable(failure)));
+          Reply failure = wake.await(waitMs + SLACK_MS);
+          if (failure != null) {
+            return failure;
+          }
+          continue;
+        }
+        long replyByMs = known.isServerless() ? timer.nowMs() + options.timeout().toMillis() : deadlineMs;
         Attempt attempt = new Attempt(reads);
         int slot = SlotHash.slot(key, known.slots());
         SlotRange range = known.range(slot);
-        send(known, slot, range, request, protocol, deadlineMs, attempt);
-        Reply reply = attempt.await(deadlineMs + SLACK_MS - timer.nowMs());
+        send(known, slot, range, request, protocol, replyByMs, attempt);
+        Reply reply = attempt.await(replyByMs + SLACK_MS - timer.nowMs());
         if (reply != null) {
           return reply;
         }

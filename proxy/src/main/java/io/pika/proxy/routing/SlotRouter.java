@@ -4,6 +4,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
+import io.pika.proxy.activation.Activator;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerTimer;
@@ -33,6 +34,7 @@ final class SlotRouter {
   private final PeerTimer timer;
   private final RouterOptions options;
   private final RouterStats stats;
+  private final Activator activator;
   private final SeveralSlots severalSlots;
   private final Lanes lanes = new Lanes();
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -63,7 +65,7 @@ final class SlotRouter {
 
   SlotRouter(int self, Topology topology, LocalExecutor local, Executor blocking, Upstream upstream,
       PeerTimer timer,
-      RouterOptions options, RouterStats stats, SeveralSlots severalSlots) {
+      RouterOptions options, RouterStats stats, SeveralSlots severalSlots, Activator activator) {
     this.self = self;
     this.topology = topology;
     this.local = local;
@@ -72,6 +74,7 @@ final class SlotRouter {
     this.timer = timer;
     this.options = options;
     this.stats = stats;
+    this.activator = activator;
     this.severalSlots = severalSlots;
     topology.listen(this::topologyChanged);
   }
@@ -96,13 +99,13 @@ final class SlotRouter {
     SlotRange range = table.range(slot);
     long nowMs = timer.nowMs();
     Routed routed = new Routed(this, table.id(), slot, request, protocol, sink,
-        before == null ? deadlineMs(nowMs) : before.deadlineMs, table.slots());
+        before == null ? deadlineMs(table, nowMs) : before.deadlineMs, table.slots());
     List<Runnable> after = new ArrayList<>(0);
     Lanes.Stripe stripe = lanes.of(table.id(), slot);
     synchronized (stripe) {
       Lane lane = stripe.open(table.id(), slot, options.firstBackOff().toMillis());
       routed.sequence = before == null ? lane.nextSequence++ : sequence(before, slot);
-      if (range.leader() != self && lane.admits(range)) {
+      if (range.leader() != self && lane.admits(range) && !Activator.isInactive(table)) {
         send(lane, routed, range, nowMs);
       } else {
         park(lane, routed, after);
@@ -133,7 +136,8 @@ final class SlotRouter {
 
   /** A request that a local batch took and found the slot not led here. */
   void refusedHere(int table, int slot, Request request, int protocol, ReplySink sink) {
-    Routed routed = new Routed(this, table, slot, request, protocol, sink, deadlineMs(timer.nowMs()), 0);
+    Routed routed = new Routed(this, table, slot, request, protocol, sink,
+        deadlineMs(topology.table(table), timer.nowMs()), 0);
     stats.retried().increment();
     List<Runnable> after = new ArrayList<>(1);
     Lanes.Stripe stripe = lanes.of(table, slot);
@@ -244,11 +248,15 @@ final class SlotRouter {
   /** What the caller has to {@link #leave} with; null: nothing. */
   private @Nullable Routed advanceUntilOneLeaves(Lanes.Stripe stripe, Lane lane, List<Runnable> after) {
     while (!lane.executing && dropDead(lane, after)) {
+      Table table = topology.table(lane.table);
+      if (table != null && Activator.isInactive(table)) {
+        hold(stripe, lane);
+        break;
+      }
       if (timer.nowMs() < lane.retryAtMs) {
         wakeAt(stripe, lane, lane.retryAtMs);
         break;
       }
-      Table table = topology.table(lane.table);
       SlotRange range = range(table, lane.slot);
       if (table == null || range == null || !lane.mayFollow(range)
           || lane.inFlight > 0 && range.leader() == self) {
@@ -272,6 +280,29 @@ final class SlotRouter {
     }
     stripe.closeIfIdle(lane);
     return null;
+  }
+
+  private void hold(Lanes.Stripe stripe, Lane lane) {
+    if (!lane.held) {
+      lane.held = true;
+      activator.holdQueue(lane.table, lane.waiting.element().deadlineMs, lane.waiting::size,
+          failure -> resume(stripe, lane, failure));
+    }
+  }
+
+  private void resume(Lanes.Stripe stripe, Lane lane, Reply.@Nullable Err failure) {
+    List<Runnable> after = new ArrayList<>(0);
+    synchronized (stripe) {
+      lane.held = false;
+      // The compute node may learn that it is active a moment later than this node.
+      lane.backOffMs = 1;
+      while (failure != null && !lane.waiting.isEmpty()) {
+        Routed failed = unpark(lane);
+        after.add(() -> failed.finish(failure));
+      }
+      advance(stripe, lane, after);
+    }
+    after.forEach(Runnable::run);
   }
 
   /** Whether the oldest of those who wait is for this slot still: the table may have got others since it came. */
@@ -364,7 +395,7 @@ final class SlotRouter {
       Reply.Err error = RouteErrors.ofTable(topology.table(lane.table));
       if (error == null && timer.nowMs() >= head.deadlineMs) {
         stats.notServed().increment();
-        error = RouteErrors.NOT_SERVED;
+        error = RouteErrors.notServed(topology.table(lane.table), activator);
       }
       if (error == null) {
         return true;
@@ -385,7 +416,11 @@ final class SlotRouter {
     routed.sentTo(range);
     lane.inFlight++;
     stats.forwarded().increment();
-    int timeoutMs = Math.toIntExact(Math.max(1, routed.deadlineMs - nowMs));
+    Table table = topology.table(lane.table);
+    // Time spent waiting for a compute node does not count against the request timeout.
+    int timeoutMs = Math.toIntExact(table != null && table.isServerless()
+        ? options.timeout().toMillis()
+        : Math.max(1, routed.deadlineMs - nowMs));
     upstream.send(range.leader(), new PeerRequest(lane.table, lane.slot, lane.slot, range.epoch(), order,
         routed.protocol, timeoutMs, routed.request().retainedRaw()), routed);
   }
@@ -487,7 +522,8 @@ final class SlotRouter {
     return known == null || slot >= known.slots() ? null : known.range(slot);
   }
 
-  private long deadlineMs(long nowMs) {
-    return nowMs + options.timeout().toMillis();
+  private long deadlineMs(@Nullable Table table, long nowMs) {
+    return nowMs
+        + (table != null && table.isServerless() ? activator.timeoutMs() : options.timeout().toMillis());
   }
 }

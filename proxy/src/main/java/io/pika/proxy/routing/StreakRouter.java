@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
+import io.pika.proxy.activation.Activator;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
@@ -40,8 +41,11 @@ public final class StreakRouter {
     this.stats = stats;
   }
 
-  /** Of what is at the reader index, which does not move. Null: there is none that is worth it, or all is led here. */
+  /** Of what is at the reader index, which does not move. Null: there is none that is worth it, all is led here, or the table must wake first. */
   public @Nullable SplitStreak cut(Table table, ByteBuf in, ByteBufAllocator allocator) {
+    if (Activator.isInactive(table)) {
+      return null;
+    }
     requests.keep(0);
     requests.open(in);
     List<SplitStreak.Part> parts = new ArrayList<>();

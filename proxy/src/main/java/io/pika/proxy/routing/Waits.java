@@ -1,19 +1,32 @@
 package io.pika.proxy.routing;
 
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.Serverless;
+import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
+import io.pika.proxy.activation.Activator;
+import io.pika.proxy.activation.IdleWaits;
+import io.pika.proxy.activation.TableWatches;
+import io.pika.proxy.activation.Waker;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.ProtocolException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.RequestLimits;
+import io.pika.proxy.protocol.RequestParser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A request that means the moment in which it comes (XREAD with {@code $}) is resolved first: the leader answers with
  * the same request that says what it means. So it means the same to a later leader, and misses nothing in between.
  *
+ * <p>A request that {@link IdleWaits} lists waits here while its serverless table is suspended; any other wakes the table. Such a table may have
+ * no leader for longer than a short timeout, so there a timeout ({@link Wait#expire}) ends a request only once it is known to find nothing.
+ *
  * <p><b>Never twice</b>, as {@link Router} says: a request whose leader was lost is not sent again if it may have taken
  * something.
  */
@@ -54,6 +70,8 @@ public final class Waits {
   private final Retries retries;
   private final RouterOptions options;
   private final RouterStats stats;
+  private final Activator activator;
+  private final TableWatches watches;
   private final long firstTicket;
   private final AtomicLong tickets = new AtomicLong();
 
@@ -63,6 +81,15 @@ public final class Waits {
    */
   public Waits(int self, Topology topology, LocalWaits local, Executor blocking, Upstream upstream,
       PeerTimer timer, RouterOptions options, RouterStats stats, long firstTicket) {
+    this(self, topology, local, blocking, upstream, timer, options, stats, firstTicket,
+        new Activator(topology, Waker.NONE, upstream, timer, options.timeout()));
+  }
+
+  /** @param activator wakes serverless tables */
+  public Waits(int self, Topology topology, LocalWaits local, Executor blocking, Upstream upstream,
+      PeerTimer timer, RouterOptions options, RouterStats stats, long firstTicket, Activator activator) {
+    this.activator = activator;
+    this.watches = new TableWatches(topology);
     this.self = self;
     this.topology = topology;
     this.local = local;
@@ -83,7 +110,7 @@ public final class Waits {
   public Wait begin(Table table, Request request, int protocol, ReplySink sink) {
     byte[] ticket = ByteBuffer.allocate(16).putInt(self).putInt(0)
         .putLong(firstTicket + tickets.incrementAndGet()).array();
-    Wait wait = new Wait(table.id(), Router.keys(request, sink), protocol, sink, ticket,
+    Wait wait = new Wait(table, Router.keys(request, sink), protocol, sink, ticket,
         ByteBufUtil.getBytes(request.raw()), Outcomes.reads(request));
     wait.resolved = !meansItsMoment(request);
     wait.start();
@@ -105,6 +132,15 @@ public final class Waits {
         what.getBytes(StandardCharsets.US_ASCII), ticket, request);
   }
 
+  private static Request parse(byte[] request) {
+    try {
+      return Objects.requireNonNull(
+          RequestParser.inPlace(RequestLimits.of(1 << 30)).next(Unpooled.wrappedBuffer(request)));
+    } catch (ProtocolException e) {
+      throw new IllegalStateException("a request that was parsed before is malformed", e);
+    }
+  }
+
   /** Whom a request was sent to, and for which slot. */
   private record At(int slot, SlotRange range) {}
 
@@ -116,18 +152,29 @@ public final class Waits {
     private final ReplySink sink;
     private final byte[] ticket;
     private final boolean reads;
+    private final boolean serverless;
+    private final Runnable onTableChange = this::again;
     /** As the client sent it, or as it was resolved. */
     private volatile byte[] request;
     private volatile boolean resolved;
     private long backOffMs = options.firstBackOff().toMillis();
     /** Who has it; null: nobody, it will be sent again. */
     private @Nullable At at;
+    /** It is not to wait any longer. */
     private boolean cancelled;
+    /** Nor is it to be sent again. */
+    private boolean abandoned;
+    /** After its timeout: when it fails if no compute node has taken it. */
+    private long giveUpAtMs = Long.MAX_VALUE;
+    /** It found nothing in the suspended table, which has not been active since. */
+    private boolean idle;
+    private Activator.@Nullable Hold hold;
     private boolean finished;
 
-    private Wait(int table, List<byte[]> keys, int protocol, ReplySink sink, byte[] ticket,
+    private Wait(Table table, List<byte[]> keys, int protocol, ReplySink sink, byte[] ticket,
         byte[] request, boolean reads) {
-      this.table = table;
+      this.table = table.id();
+      this.serverless = table.isServerless();
       this.keys = keys;
       this.protocol = protocol;
       this.sink = sink;
@@ -146,6 +193,14 @@ public final class Waits {
       int slot = SlotHash.common(keys, known.slots());
       if (slot == SlotHash.SEVERAL) {
         finish(RouteErrors.CROSS_SLOT);
+        return;
+      }
+      if (isOverdue()) {
+        finish(activator.timedOut(known));
+        return;
+      }
+      if (Activator.isInactive(known)) {
+        awaitCompute(known).run();
         return;
       }
       SlotRange range = known.range(slot);
@@ -175,6 +230,46 @@ public final class Waits {
       }
     }
 
+    /** Decides how to wait for a table that is not active. Returns what to do outside the monitor. */
+    private synchronized Runnable awaitCompute(Table known) {
+      Serverless.Activation state = Objects.requireNonNull(known.serverless()).activation();
+      at = null;
+      idle = state.phase() == Phase.SUSPENDED
+          ? resolveIfIdle(state.idleWaits())
+          : idle && state.phase() == Phase.WAKING;
+      if (abandoned || idle && cancelled) {
+        return () -> finish(Reply.NULL_ARRAY);
+      }
+      if (idle) {
+        return watches.add(known, onTableChange) ? () -> {} : onTableChange;
+      }
+      if (state.phase() == Phase.SUSPENDING) {
+        // Whether it must wake the table is known only after the suspend.
+        return this::later;
+      }
+      hold = activator.hold(table, failure -> {
+        if (failure == null) {
+          again();
+        } else {
+          finish(failure);
+        }
+      });
+      return () -> {};
+    }
+
+    private boolean resolveIfIdle(Bytes idleWaits) {
+      Optional<Request> found = IdleWaits.find(idleWaits, parse(request));
+      if (found.isPresent()) {
+        request = ByteBufUtil.getBytes(found.get().raw());
+        resolved = true;
+      }
+      return found.isPresent();
+    }
+
+    private synchronized boolean isOverdue() { return serverless && timer.nowMs() >= giveUpAtMs; }
+
+    private synchronized boolean isAbandoned() { return abandoned; }
+
     private PeerRequest peerRequest(At there, String what, byte[] content, int timeoutMs) {
       return new PeerRequest(table, there.slot, there.slot, there.range.epoch(), PeerRequest.Order.NONE,
           protocol, timeoutMs, wrapped(what, ticket, content).raw());
@@ -182,6 +277,7 @@ public final class Waits {
 
     private synchronized void sent(At there) {
       at = there;
+      idle = false;
     }
 
     private synchronized boolean isCancelled() { return cancelled; }
@@ -215,7 +311,7 @@ public final class Waits {
       synchronized (this) {
         asked = at == null ? null : at.range;
         at = null;
-        over = cancelled;
+        over = abandoned;
         delayMs = backOffMs;
         backOffMs = Math.min(2 * backOffMs, options.maxBackOff().toMillis());
       }
@@ -228,7 +324,7 @@ public final class Waits {
     }
 
     private void again() {
-      if (isCancelled()) {
+      if (isAbandoned()) {
         finish(Reply.NULL_ARRAY);
         return;
       }
@@ -236,6 +332,11 @@ public final class Waits {
     }
 
     private void startLate() {
+      if (serverless) {
+        // Its leader is another node, so this does not block, and requests keep their order.
+        start();
+        return;
+      }
       try {
         blocking.execute(this::start);
       } catch (RejectedExecutionException busy) {
@@ -256,18 +357,37 @@ public final class Waits {
 
     /** Ends the waiting soon: the sink is told nothing, or what there was just before. Any thread. */
     public void cancel() {
+      boolean wasHeld;
+      synchronized (this) {
+        abandoned = true;
+        wasHeld = hold != null && hold.cancel();
+      }
+      if (wasHeld) {
+        finish(Reply.NULL_ARRAY);
+      } else {
+        expire();
+      }
+    }
+
+    /** The client's timeout has passed. Like {@link #cancel}, except that a serverless table is still checked once. Any thread. */
+    public void expire() {
       At with;
+      boolean wasIdle;
       synchronized (this) {
         if (cancelled || finished) {
           return;
         }
         cancelled = true;
+        abandoned |= !serverless;
+        giveUpAtMs = timer.nowMs() + activator.timeoutMs();
         with = at;
+        wasIdle = idle && watches.remove(table, onTableChange);
       }
-      if (with == null) {
-        return;
+      if (wasIdle) {
+        finish(Reply.NULL_ARRAY);
+      } else if (with != null) {
+        unpark(with);
       }
-      unpark(with);
     }
 
     private void unpark(At there) {
