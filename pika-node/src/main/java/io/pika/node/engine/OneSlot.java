@@ -113,6 +113,39 @@ public final class OneSlot {
     }
   }
 
+  /**
+   * Tries a blocking command without effects, whether or not the slot is still served. Waits for the slot's lock.
+   *
+   * @return the command with explicit stream ids if it finds nothing until the next write; otherwise null
+   */
+  public @Nullable Request ifBlocked(int table, int slot, Park park) {
+    int stripe = store.locks().stripe(table, slot);
+    store.locks().lock(stripe);
+    Batch batch = store.batch();
+    try {
+      batch.bound(SlotExecutor.STEPS_AT_ONCE);
+      KeySpace keys = batch.begin(table, slot, batch.epoch(table, slot));
+      Waiting waiting = park.parse(keys);
+      Reply found = waiting.attempt(keys, waiting.keys());
+      if (found != null) {
+        found.release();
+        return null;
+      }
+      // A stream that expires loses its groups and its last id without a write.
+      boolean expires = waiting.keys().stream().map(keys::find)
+          .anyMatch(entry -> entry != null && entry.expireAtMs() != 0);
+      return expires ? null : waiting.exact(park.request());
+    } catch (RefusalException | TooMuchWorkException | TableGoneException | StoreException unknown) {
+      return null;
+    } finally {
+      try {
+        batch.undo();
+      } finally {
+        store.locks().unlock(stripe);
+      }
+    }
+  }
+
   private <T> T runAndCommit(int table, int slot, Batch batch, KeySpace keys, SlotWork<T> work) {
     boolean done = false;
     try {

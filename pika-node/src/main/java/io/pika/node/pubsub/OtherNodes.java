@@ -2,11 +2,15 @@ package io.pika.node.pubsub;
 
 import io.netty.buffer.ByteBuf;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
+import io.pika.node.gateway.ClientGate;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.Upstream;
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.ReplyReader;
@@ -92,19 +96,29 @@ public final class OtherNodes {
   }
 
   /**
-   * Sends a request to all other nodes; borrows it.
+   * Sends a request to all other nodes that take clients; borrows it.
    *
    * @param whenAll told once, on any thread, perhaps within the call, with the answers that came in time
    */
   public void ask(int table, Request request, Consumer<List<Reply>> whenAll) {
     Answers answers = new Answers(whenAll);
+    int compute = computeNode(table, request);
     for (NodeInfo node : topology.nodes()) {
-      if (node.id() != self) {
+      if (node.id() != self && (ClientGate.takesClients(node) || node.id() == compute)) {
         Other other = others.computeIfAbsent(node.id(), any -> new Other());
         send(node.id(), other, table, request, answers);
       }
     }
     answers.arrived();
+  }
+
+  /** A table's own compute node has no subscribers, but it caches and runs the table's scripts. */
+  private int computeNode(int id, Request request) {
+    Table table = topology.table(id);
+    boolean aboutScripts = request.command() == Command.SCRIPT || request.command() == Command.FUNCTION;
+    return aboutScripts && table != null && table.isServerless()
+        ? table.range(0).leader()
+        : SlotRange.NO_LEADER;
   }
 
   private void send(int node, Other other, int table, Request request, Answers answers) {

@@ -5,6 +5,7 @@ import io.pika.node.acl.Denial;
 import io.pika.node.acl.SortRights;
 import io.pika.node.acl.User;
 import io.pika.node.acl.UserReplies;
+import io.pika.node.gateway.ClientGate;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.CommandSpec;
 import io.pika.proxy.protocol.Flag;
@@ -37,16 +38,18 @@ final class CommandChecks {
   private final TableAccess access;
   private final TableUsers users;
   private final Denials denials;
+  private final ClientGate gate;
 
   /** Is told what was refused to users. */
   interface Denials {
     void denied(Session session, Request request, Denial denial);
   }
 
-  CommandChecks(TableAccess access, TableUsers users, Denials denials) {
+  CommandChecks(TableAccess access, TableUsers users, Denials denials, ClientGate gate) {
     this.access = access;
     this.users = users;
     this.denials = denials;
+    this.gate = gate;
   }
 
   boolean admits(Session session) {
@@ -57,7 +60,7 @@ final class CommandChecks {
   @Nullable
   Table tableIfUnchecked(Session session) {
     boolean isPlain = session.user() == null && session.queue() == null && !session.isSubscriber();
-    return isPlain && admits(session) ? access.find(session.table()) : null;
+    return isPlain && gate.isOpen() && admits(session) ? access.find(session.table()) : null;
   }
 
   /** Why the request is not carried out; null when nothing is against it. A hot path. */
@@ -71,6 +74,7 @@ final class CommandChecks {
     CommandSpec row = subCommand == null ? command.spec() : subCommand.spec();
     refusal = arity(request, row);
     refusal = refusal == null ? admitted(session, command) : refusal;
+    refusal = refusal == null ? gate.refusal(command) : refusal;
     refusal = refusal == null ? allowedInTransaction(session, row) : refusal;
     refusal = refusal == null ? permitted(session, request) : refusal;
     refusal = refusal == null ? subscriber(session, command, row) : refusal;

@@ -1,6 +1,7 @@
 package io.pika.node.server;
 
 import io.pika.core.model.Table;
+import io.pika.proxy.activation.Activator;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -51,7 +52,9 @@ final class InfoReport {
       return;
     }
     if (request.size() == 3 && request.argIs(1, "KEYSPACE") && request.argIs(2, "1")) {
-      byType.start(table);
+      if (!Activator.isInactive(table)) {
+        byType.start(table);
+      }
       asked.remove("1");
     }
     keys.get(table,

@@ -1,6 +1,8 @@
 package io.pika.node.server;
 
+import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
+import io.pika.proxy.activation.Activator;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.routing.ReplySink;
@@ -36,6 +38,12 @@ final class KeyCounts {
 
   /** Tells the count, or the last one that was known, or -1; once, on any thread. */
   void get(Table table, LongConsumer then) {
+    Serverless serverless = table.serverless();
+    if (serverless != null && Activator.isInactive(table)) {
+      forget(table.id());
+      then.accept(serverless.activation().keys());
+      return;
+    }
     Count last = known.get(table.id());
     if (last != null && timer.nowMs() - last.atMs < FRESH_MS) {
       then.accept(last.keys);

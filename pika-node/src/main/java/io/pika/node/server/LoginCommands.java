@@ -119,6 +119,7 @@ final class LoginCommands {
       Way way = ways.get(found);
       if (way.table != null) {
         connection.session().keep(given.password, way.user);
+        connection.session().databaseZero(way.table.isServerless() ? way.table.id() : Session.FIRST_TABLE);
         enter(connection, way.table, way.user);
       }
       done.accept(null);
@@ -160,7 +161,7 @@ final class LoginCommands {
   void select(ClientConnection connection, Request request, PendingReply reply) {
     Session session = connection.session();
     String name = request.text(1);
-    Table table = access.find(name);
+    Table table = access.selected(session, name);
     if (table != null && isProvenFor(session, table)) {
       reply.complete(Reply.OK);
       return;

@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.netty.channel.Channel;
 import io.netty.util.internal.PlatformDependent;
 import io.pika.core.bytes.Bytes;
@@ -25,6 +26,10 @@ import io.pika.node.engine.RangeExecutor;
 import io.pika.node.engine.SlotExecutor;
 import io.pika.node.engine.StreakExecutor;
 import io.pika.node.event.KeyEvents;
+import io.pika.node.gateway.ClientGate;
+import io.pika.node.gateway.GatewayMetrics;
+import io.pika.node.gateway.KeyCountProbe;
+import io.pika.node.idle.TableActivity;
 import io.pika.node.pubsub.OtherNodes;
 import io.pika.node.pubsub.PubSub;
 import io.pika.node.script.ScriptCache;
@@ -35,6 +40,8 @@ import io.pika.node.settings.OutputLimit;
 import io.pika.node.store.Announcement;
 import io.pika.node.store.KeyEvent;
 import io.pika.node.store.Store;
+import io.pika.proxy.activation.Activator;
+import io.pika.proxy.activation.Waker;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.PeerTransport;
@@ -69,10 +76,20 @@ public final class NodeServer implements AutoCloseable {
    *
    * @param self this node's id
    * @param nanoTime monotonic
+   * @param wakeTimeout how long a request may wait for the compute node of a serverless table
    */
   public record Parts(int self, Settings settings, Topology topology, Leadership leadership, Store store,
       SlotExecutor executor, PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
-      LongSupplier nanoTime, SecureRandom random, Attachments attachments) {}
+      LongSupplier nanoTime, SecureRandom random, Attachments attachments, Waker waker,
+      Duration wakeTimeout) {
+    /** For a node that cannot wake serverless tables. */
+    public Parts(int self, Settings settings, Topology topology, Leadership leadership, Store store,
+        SlotExecutor executor, PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
+        LongSupplier nanoTime, SecureRandom random, Attachments attachments) {
+      this(self, settings, topology, leadership, store, executor, transport, upstream, timer, clock, nanoTime,
+          random, attachments, Waker.NONE, settings.get(NodeSettings.REQUEST_TIMEOUT));
+    }
+  }
 
   /** Knows which copies of other nodes' slots are late. */
   public interface Freshness {
@@ -101,6 +118,8 @@ public final class NodeServer implements AutoCloseable {
   private final LongReplies longReplies;
   private final SlotJobs jobs;
   private final RangeCommands ranges;
+  private final Activator activator;
+  private final TableActivity activity;
   private final Router router;
   private final ThreadLocal<LoopStreaks> streaks;
   private final PubSub pubSub;
@@ -150,9 +169,12 @@ public final class NodeServer implements AutoCloseable {
     this.copyReads = new CopyReads(parts.self, parts.executor, jobs, statistics);
     this.ranges = new RangeCommands(new RangeExecutor(parts.executor, RouterOptions.DEFAULTS.maxReplyBytes()),
         pools.ranges, pools.counts, parts.random);
+    this.activator = new Activator(parts.topology, parts.waker, parts.upstream, parts.timer,
+        parts.wakeTimeout);
+    this.activity = new TableActivity(parts.topology, parts.executor.oneSlot());
     this.router = new Router(parts.self, parts.topology,
         new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
-        parts.upstream, parts.timer, parts.random, routerOptions(settings));
+        parts.upstream, parts.timer, parts.random, routerOptions(settings), activator);
     this.streaks = ThreadLocal
         .withInitial(() -> new LoopStreaks(new StreakExecutor(parts.self, parts.executor),
             router::streakRouter, new Tally(statistics, parts.nanoTime)));
@@ -240,11 +262,12 @@ public final class NodeServer implements AutoCloseable {
     LoginCommands login = new LoginCommands(access, users,
         new PasswordChecks(parts.random, pools.passwords, parts.nanoTime::getAsLong), statistics,
         pubSub.subscriptions(), accessLog);
-    CommandChecks checks = new CommandChecks(access, users, this::denied);
+    CommandChecks checks = new CommandChecks(access, users, this::denied,
+        new ClientGate(parts.self, parts.topology));
     ConnectionCommands basics = new ConnectionCommands(parts.clock, router);
     InfoReport info = new InfoSections(parts, statistics, connections, pubSub.subscriptions())
         .report(keyCounts, keyCountsByType);
-    Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec);
+    Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec, scripting);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics, this::route,
         transactions, new WaitingCommands(waits()), pubSub::isBusy, keyEvents::areOn);
     dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
@@ -280,7 +303,8 @@ public final class NodeServer implements AutoCloseable {
 
   private Waits waits() {
     return new Waits(parts.self, parts.topology, new WaitingHere(parts.executor, jobs), pools.late,
-        parts.upstream, parts.timer, routerOptions(parts.settings), router.stats(), parts.random.nextLong());
+        parts.upstream, parts.timer, routerOptions(parts.settings), router.stats(), parts.random.nextLong(),
+        activator);
   }
 
   private String tableName(int id) {
@@ -319,7 +343,11 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private void count(Table table, ReplySink sink) {
-    router.route(table, Request.of("DBSIZE"), 2, newBatch(Runnable::run), sink);
+    if (table.isServerless()) {
+      KeyCountProbe.send(parts.upstream, table, sink);
+    } else {
+      router.route(table, Request.of("DBSIZE"), 2, newBatch(Runnable::run), sink);
+    }
   }
 
   private void countByType(Table table, ReplySink sink) {
@@ -363,7 +391,7 @@ public final class NodeServer implements AutoCloseable {
   /** What other nodes ask for. */
   public PeerService peerService(Backing backing) {
     return new PeerRequests(parts.executor, jobs, ranges, parts.leadership, pubSub, scripting, backing,
-        () -> keyEvents.areOn() ? null : streaks.get(), parts.random.nextLong());
+        () -> keyEvents.areOn() ? null : streaks.get(), parts.random.nextLong(), activity);
   }
 
   /** Starts listening for clients. @throws IOException the address cannot be listened on */
@@ -424,6 +452,20 @@ public final class NodeServer implements AutoCloseable {
   /** How long clients' requests took since this was asked last; for one thread. */
   public CopyThrottle.Requests requestTimes() {
     return requestTimes.next();
+  }
+
+  /** Grows with the client commands that run here for a serverless table, except INFO and blocking commands that find nothing. */
+  public long activity(int table) {
+    return activity.count(table);
+  }
+
+  /** See {@link TableActivity#idleWaits}. */
+  public byte[] idleWaits(int table) {
+    return activity.idleWaits(table);
+  }
+
+  public MeterBinder gatewayMetrics() {
+    return new GatewayMetrics(activator);
   }
 
   /** What people can ask. */

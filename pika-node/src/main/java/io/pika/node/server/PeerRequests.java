@@ -14,6 +14,8 @@ import io.pika.node.engine.SlotTask;
 import io.pika.node.engine.TaskReply;
 import io.pika.node.engine.Unpark;
 import io.pika.node.engine.Verdict;
+import io.pika.node.gateway.KeyCountProbe;
+import io.pika.node.idle.TableActivity;
 import io.pika.node.pubsub.PubSub;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
@@ -30,6 +32,7 @@ import io.pika.proxy.protocol.RequestLimits;
 import io.pika.proxy.protocol.RequestParser;
 import io.pika.proxy.protocol.Scope;
 import io.pika.proxy.protocol.StreakFrame;
+import io.pika.proxy.routing.Waits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -75,6 +78,7 @@ final class PeerRequests implements PeerService {
   private final PubSub pubSub;
   private final Scripting scripting;
   private final Backing backing;
+  private final TableActivity activity;
   private final Supplier<@Nullable LoopStreaks> streaks;
   private final AtomicLong lastNumber;
 
@@ -84,7 +88,8 @@ final class PeerRequests implements PeerService {
    */
   PeerRequests(SlotExecutor executor, SlotJobs jobs, RangeCommands ranges, Leadership leadership,
       PubSub pubSub, Scripting scripting, Backing backing, Supplier<@Nullable LoopStreaks> streaks,
-      long firstNumber) {
+      long firstNumber, TableActivity activity) {
+    this.activity = activity;
     this.streaks = streaks;
     this.executor = executor;
     this.jobs = jobs;
@@ -123,6 +128,7 @@ final class PeerRequests implements PeerService {
     @Override
     public void request(PeerRequest forwarded, Answer answer) {
       if (StreakFrame.is(forwarded.command())) {
+        activity.touch(forwarded.table());
         runBatch();
         streakFrames.add(new Forwarded(forwarded, answer));
         return;
@@ -139,6 +145,7 @@ final class PeerRequests implements PeerService {
         return;
       }
       if (LongRepliesOut.isAbout(request)) {
+        activity.touch(forwarded.table());
         longReplies.goOn(request, forwarded.protocol(), answer);
         return;
       }
@@ -149,6 +156,9 @@ final class PeerRequests implements PeerService {
       }
       TaskReply reply = new PeerReply(forwarded, request, answer, longReplies);
       if (command.scope() == Scope.TABLE || RangeCommands.isWait(request)) {
+        if (!KeyCountProbe.is(request)) {
+          activity.touch(forwarded.table());
+        }
         ranges
             .run(new RangeTask(forwarded.table(), forwarded.slotFrom(), forwarded.slotTo(), forwarded.epoch(),
                 reply), request);
@@ -167,8 +177,18 @@ final class PeerRequests implements PeerService {
         reply.done(CommandBatch.NOT_BOUND);
         return;
       }
+      recordActivity(forwarded, request);
       batch.add(new SlotTask(forwarded.table(), forwarded.slotFrom(), forwarded.epoch(), request, job,
           inOrder(forwarded, reply)));
+    }
+
+    /** Resolving or cancelling a blocking command does not keep a table awake. */
+    private void recordActivity(PeerRequest forwarded, Request request) {
+      if (request.command() != Command.WAIT) {
+        activity.touch(forwarded.table());
+      } else if (request.argIs(1, Waits.RESOLVE)) {
+        activity.resolved(forwarded.table(), forwarded.slotFrom(), () -> jobs.park(request));
+      }
     }
 
     private void back(Answer answer) {
@@ -241,17 +261,23 @@ final class PeerRequests implements PeerService {
           new TaskReply() {
             @Override
             public void done(Reply answered) {
+              activity.unblocked(forwarded.table(), park);
+              if (!Reply.NULL_ARRAY.equals(answered)) {
+                activity.touch(forwarded.table());
+              }
               parked.remove(park.ticket());
               reply.done(answered);
             }
 
             @Override
             public void refused(Verdict why) {
+              activity.unblocked(forwarded.table(), park);
               parked.remove(park.ticket());
               reply.refused(why);
             }
           });
       parked.put(park.ticket(), task);
+      activity.blocked(task.table(), task.slot(), park);
       batch.add(task);
     }
 
@@ -340,6 +366,9 @@ final class PeerRequests implements PeerService {
     }
 
     private void drop(SlotTask task) {
+      if (task.job() instanceof Park park) {
+        activity.unblocked(task.table(), park);
+      }
       parked.values().remove(task);
       task.request().release();
     }

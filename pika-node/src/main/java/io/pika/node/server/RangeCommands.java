@@ -6,6 +6,7 @@ import io.pika.node.engine.RangeExecutor;
 import io.pika.node.engine.RangeTask;
 import io.pika.node.engine.ScanQuery;
 import io.pika.node.engine.Workers;
+import io.pika.node.gateway.KeyCountProbe;
 import io.pika.node.store.KeyRange.Order;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
@@ -48,7 +49,7 @@ final class RangeCommands {
     if (request.command() == Command.SCAN && scanNow(task, request)) {
       return;
     }
-    boolean isLong = request.command() == Command.DBSIZE && request.size() > 1;
+    boolean isLong = request.command() == Command.DBSIZE && request.size() > 1 && !KeyCountProbe.is(request);
     if (!(isLong ? longPool : pool).offer(task.table(), () -> runNow(task, request))) {
       task.reply().done(OVERLOADED);
     }
@@ -101,7 +102,7 @@ final class RangeCommands {
 
   /** Behind DBSIZE is a word only in what nodes ask of each other. */
   private void count(RangeTask task, Args args) {
-    if (args.hasNext()) {
+    if (args.hasNext() && !KeyCountProbe.is(args.request())) {
       executor.countByType(task);
     } else {
       executor.count(task);

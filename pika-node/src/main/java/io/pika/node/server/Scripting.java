@@ -1,7 +1,10 @@
 package io.pika.node.server;
 
+import io.netty.buffer.ByteBufUtil;
+import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Table;
 import io.pika.node.command.ScriptTable;
+import io.pika.node.engine.Transaction;
 import io.pika.node.pubsub.OtherNodes;
 import io.pika.node.script.RunningScripts;
 import io.pika.node.script.Script;
@@ -12,7 +15,9 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.SubCommand;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -133,6 +138,24 @@ final class Scripting {
       }
     }
     return request.retain();
+  }
+
+  /**
+   * Rewrites the commands of one transaction like {@link #forwarded}, because a new compute node knows no scripts. Each script's text is sent
+   * once.
+   */
+  List<byte[]> inTransaction(Table table, List<byte[]> commands) {
+    if (!table.isServerless()) {
+      return commands;
+    }
+    Set<Bytes> sent = new HashSet<>();
+    List<byte[]> rewritten = new ArrayList<>(commands.size());
+    for (byte[] command : commands) {
+      Request request = Transaction.parse(command);
+      boolean firstUse = SENT.contains(request.command()) && sent.add(Bytes.of(request.arg(1)));
+      rewritten.add(firstUse ? ByteBufUtil.getBytes(forwarded(table, request).raw()) : command);
+    }
+    return rewritten;
   }
 
   private void remember(int table, byte[] source) {

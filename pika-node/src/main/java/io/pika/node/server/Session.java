@@ -44,6 +44,8 @@ final class Session {
   private boolean unproven;
   private Replies replies = Replies.ON;
   private boolean readsCopies;
+  /** The table that SELECT 0 means: the serverless table that the login named, or else the first table. */
+  private int databaseZero = FIRST_TABLE;
   /** So many slots had the table by which the requests under way were routed. */
   private int routedSlots;
   private final OwnChannels channels = new OwnChannels();
@@ -59,6 +61,7 @@ final class Session {
 
   /** As when the connection was made; its name goes too. Its channels are left before, see {@link Subscribing}. */
   void reset() {
+    databaseZero = FIRST_TABLE;
     table = FIRST_TABLE;
     protocol = 2;
     name = "";
@@ -79,6 +82,14 @@ final class Session {
 
   void readsCopies(boolean content) {
     readsCopies = content;
+  }
+
+  int databaseZero() {
+    return databaseZero;
+  }
+
+  void databaseZero(int id) {
+    databaseZero = id;
   }
 
   int routedSlots() {

@@ -46,16 +46,21 @@ final class SlotJobs {
 
   /** As {@link Waits} wraps it. */
   private SlotJob wait(Request wrapped) {
-    Bytes ticket = Bytes.of(wrapped.arg(2));
     if (wrapped.argIs(1, Waits.UNPARK)) {
-      return new Unpark(ticket);
+      return new Unpark(Bytes.of(wrapped.arg(2)));
     }
+    Park park = park(wrapped);
+    return wrapped.argIs(1, Waits.RESOLVE) ? resolve(park.request(), park.parser()) : park;
+  }
+
+  /** The blocking command inside a PARK or RESOLVE request. */
+  Park park(Request wrapped) {
     Request request = Transaction.parse(wrapped.arg(3));
     Waiting.Parser parser = handlers.findWaiting(request);
     if (parser == null) {
       throw new IllegalArgumentException(request + " does not wait");
     }
-    return wrapped.argIs(1, Waits.RESOLVE) ? resolve(request, parser) : new Park(ticket, request, parser);
+    return new Park(Bytes.of(wrapped.arg(2)), request, parser);
   }
 
   private static KeyHandler resolve(Request request, Waiting.Parser parser) {

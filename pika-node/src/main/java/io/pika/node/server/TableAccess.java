@@ -81,6 +81,14 @@ final class TableAccess {
     return find(Integer.parseInt(nameOrIndex));
   }
 
+  /** The table that an argument of SELECT means. Some clients send SELECT 0 for a URL that ends in /0 or names no database. */
+  @Nullable
+  Table selected(Session session, String nameOrIndex) {
+    return nameOrIndex.equals("0") && session.databaseZero() != Session.FIRST_TABLE
+        ? find(session.databaseZero())
+        : find(nameOrIndex);
+  }
+
   private static @Nullable Table notDropping(@Nullable Table table) {
     return table == null || table.state() == TableState.DROPPING ? null : table;
   }

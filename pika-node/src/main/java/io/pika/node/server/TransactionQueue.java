@@ -117,9 +117,9 @@ final class TransactionQueue {
     return commands.stream().filter(each -> !each.onSession).map(Queued::bytes).toList();
   }
 
-  /** The same for a user, whose name goes with scripts. @param client as CLIENT INFO shows it */
-  List<byte[]> inSlotAs(String user, String client) {
-    return inSlot().stream().map(bytes -> {
+  /** The commands of a user, whose name goes with scripts. @param client as CLIENT INFO shows it */
+  static List<byte[]> asUser(List<byte[]> commands, String user, String client) {
+    return commands.stream().map(bytes -> {
       Request request = Transaction.parse(bytes);
       return UsersScript.isScript(request)
           ? ByteBufUtil.getBytes(new UsersScript(user, client, request).encode().raw())

@@ -54,11 +54,13 @@ final class Transactions {
 
   private final TableAccess access;
   private final SlotRoute route;
+  private final Scripting scripting;
   private final BiFunction<Session, Request, Reply.@Nullable Err> rights;
 
   /** @param rights what a session's user may not do any more, at EXEC */
   Transactions(TableAccess access, SlotRoute route,
-      BiFunction<Session, Request, Reply.@Nullable Err> rights) {
+      BiFunction<Session, Request, Reply.@Nullable Err> rights, Scripting scripting) {
+    this.scripting = scripting;
     this.access = access;
     this.route = route;
     this.rights = rights;
@@ -152,7 +154,7 @@ final class Transactions {
       return Reply.error("ERR '" + row.redisName() + "' cannot run in a transaction");
     }
     if (command == Command.SELECT) {
-      Table named = access.find(request.text(1));
+      Table named = access.selected(session, request.text(1));
       return named != null && named.id() == session.table() ? null : OTHER_TABLE;
     }
     return null;
@@ -240,8 +242,9 @@ final class Transactions {
     }
     int slot = watched == null ? Math.max(queue.slot(), 0) : watched.slot();
     String user = session.user();
+    List<byte[]> commands = scripting.inTransaction(table, queue.inSlot());
     Request transaction = Transaction.encode(watched == null ? new byte[0] : watched.encode(),
-        user == null ? queue.inSlot() : queue.inSlotAs(user, session.clientInfo()));
+        user == null ? commands : TransactionQueue.asUser(commands, user, session.clientInfo()));
     route.send(connection, table, slot, transaction,
         new KeyedSink(() -> keys(queue, watched), queue.runsOnSession() ? replies : reply));
   }

@@ -34,7 +34,7 @@ final class WaitingClient implements ReplySink {
   void begin(Waits.Wait begun, long timeoutMs) {
     wait = begun;
     if (!over && timeoutMs > 0) {
-      timeout = connection.channel().eventLoop().schedule(begun::cancel, timeoutMs, TimeUnit.MILLISECONDS);
+      timeout = connection.channel().eventLoop().schedule(begun::expire, timeoutMs, TimeUnit.MILLISECONDS);
     }
   }
 

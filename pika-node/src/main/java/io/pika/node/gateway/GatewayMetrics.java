@@ -1,0 +1,31 @@
+package io.pika.node.gateway;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.pika.proxy.activation.ActivationStats;
+import io.pika.proxy.activation.Activator;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The metrics of this node's activator. */
+public record GatewayMetrics(Activator activator) implements MeterBinder {
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    ActivationStats stats = activator.stats();
+    FunctionTimer
+        .builder("pika.gateway.wake", stats, each -> each.wakes().sum(), each -> each.wakeMs().doubleValue(),
+            TimeUnit.MILLISECONDS)
+        .description("Wakes that requests waited for, from the first held request until the table was active")
+        .register(registry);
+    FunctionCounter.builder("pika.gateway.wake.failures", stats.failures(), LongAdder::doubleValue)
+        .description("Times that a refusal or a wake error failed the held requests of a table")
+        .register(registry);
+    FunctionCounter.builder("pika.gateway.wake.timeouts", stats.timeouts(), LongAdder::doubleValue)
+        .description("Requests that no compute node took within wake-timeout").register(registry);
+    Gauge.builder("pika.gateway.held.requests", activator, Activator::heldRequests)
+        .description("Requests that are waiting for a table to wake").register(registry);
+  }
+}
