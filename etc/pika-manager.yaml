@@ -63,3 +63,17 @@ log-format: text
 
 # A Grafana with the board of etc/grafana, such as https://grafana.example: the console then has links to it.
 grafana-url: ""
+
+# Serverless tables (docs/serverless.md).
+# Raft groups of the WAL service. They are created once three nodes with the wal role run.
+wal-groups: 2
+# Silence after which an active table fails over to an idle compute node.
+compute-timeout: 1500ms
+# Who starts compute nodes: none (you or a service manager) or local (the leading manager, on its own machine).
+provisioner: none
+# Idle compute nodes that the provisioner keeps running, and its limit for idle and assigned ones together.
+pool-size: 2
+max-compute-nodes: 16
+# For local: the directory for data, logs and pid files, and a file with the node's command, one argument per line.
+provisioner-dir: data/pool
+provisioner-command-file: ""

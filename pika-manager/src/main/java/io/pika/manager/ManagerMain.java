@@ -10,9 +10,12 @@ import io.pika.core.tls.ClusterTls;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.manager.control.Leader;
 import io.pika.manager.control.NodeReports;
+import io.pika.manager.control.ServerlessControl;
 import io.pika.manager.control.Term;
 import io.pika.manager.history.Recorder;
 import io.pika.manager.plan.Planner;
+import io.pika.manager.provision.Provisioner;
+import io.pika.manager.provision.ProvisionerSettings;
 import io.pika.manager.rest.Entrance;
 import io.pika.manager.rest.RestServer;
 import io.pika.manager.rest.Standby;
@@ -115,11 +118,9 @@ public final class ManagerMain {
     CountDownLatch ended = new CountDownLatch(1);
     DirectoryDisk disk = DirectoryDisk.at(settings.get(ManagerSettings.DIR));
     boolean alone = settings.get(ManagerSettings.STORE) == MetadataStores.Kind.EMBEDDED;
-    if (!alone) {
-      warnOfUnusedMetadata(disk, log);
-    }
-    try (MetadataStore store = store(settings, disk);
-        Leader leader = leader(settings, store, why -> {
+    try (MetadataStore store = store(settings, disk, log);
+        Provisioner provisioner = provisioner(settings);
+        Leader leader = leader(settings, store, provisioner, why -> {
           fatal.set(why);
           end.countDown();
         })) {
@@ -171,8 +172,11 @@ public final class ManagerMain {
     return exitCode.get();
   }
 
-  private static MetadataStore store(Settings settings, DirectoryDisk disk)
+  private static MetadataStore store(Settings settings, DirectoryDisk disk, Logger log)
       throws IOException, UnsafeSettings {
+    if (settings.get(ManagerSettings.STORE) != MetadataStores.Kind.EMBEDDED) {
+      warnOfUnusedMetadata(disk, log);
+    }
     return MetadataStores.open(settings, disk, settings.get(ManagerSettings.ETCD_TIMEOUT));
   }
 
@@ -192,14 +196,26 @@ public final class ManagerMain {
         .withGrafana(settings.get(ManagerSettings.GRAFANA_URL));
   }
 
-  private static Leader leader(Settings settings, MetadataStore store,
+  private static Provisioner provisioner(Settings settings) throws UnsafeSettings {
+    try {
+      return ProvisionerSettings.open(settings, settings.get(ManagerSettings.POOL_SIZE));
+    } catch (IllegalArgumentException incomplete) {
+      throw new UnsafeSettings(String.valueOf(incomplete.getMessage()));
+    }
+  }
+
+  private static Leader leader(Settings settings, MetadataStore store, Provisioner provisioner,
       Consumer<String> fatal) {
     Planner.Rules rules = new Planner.Rules(settings.get(ManagerSettings.MIN_NODES),
         settings.get(ManagerSettings.DEFAULT_TABLE)
             ? Planner.DefaultTable.WANTED
             : Planner.DefaultTable.UNWANTED);
+    ServerlessControl.Options serverless = new ServerlessControl.Options(
+        settings.get(ManagerSettings.POOL_SIZE),
+        settings.get(ManagerSettings.MAX_COMPUTE_NODES), settings.get(ManagerSettings.WAL_GROUPS),
+        settings.get(ManagerSettings.COMPUTE_TIMEOUT), settings.get(ManagerSettings.HEARTBEAT), provisioner);
     Leader.Options options = new Leader.Options(url(settings), settings.get(ManagerSettings.ELECTION_LEASE),
-        silence(settings), rules);
+        silence(settings), rules, serverless);
     return new Leader(store, options,
         new Leader.Sources(System::currentTimeMillis, System::nanoTime, () -> UUID.randomUUID().toString()),
         fatal);

@@ -2,6 +2,7 @@ package io.pika.manager;
 
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.SettingsSpec;
+import io.pika.manager.provision.ProvisionerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -84,6 +85,20 @@ public final class ManagerSettings {
   public static final Setting<Duration> ELECTION_LEASE = Setting.duration("election-lease", "5s",
       "How long after the silence of the leading manager another one takes over.").between("2s", "5m");
 
+  public static final Setting<Integer> POOL_SIZE = Setting.integer("pool-size", 2,
+      "Idle compute nodes that the provisioner keeps running. With 0, every wake waits for a process to start.")
+      .between("0", "1000");
+  public static final Setting<Integer> MAX_COMPUTE_NODES = Setting.integer("max-compute-nodes", 16,
+      "The most compute nodes that the provisioner runs, idle and assigned together. Each active serverless table needs one.")
+      .between("1", "1000");
+  public static final Setting<Integer> WAL_GROUPS = Setting.integer("wal-groups", 2,
+      "Raft groups of the WAL service, with three members each. Raising it adds groups for new tables; lowering it removes none.")
+      .between("1", "64");
+  public static final Setting<Duration> COMPUTE_TIMEOUT = Setting.duration("compute-timeout", "1500ms",
+      "Silence after which an active serverless table fails over to an idle compute node. Values below three times"
+          + " heartbeat-interval count as that.")
+      .between("300ms", "5m");
+
   public static final Setting<LogFormat> LOG_FORMAT = Setting.choice("log-format", LogFormat.TEXT,
       "Lines for people, or one JSON object to a line.");
 
@@ -102,7 +117,9 @@ public final class ManagerSettings {
       BEHIND_PROXY, ALLOW_PLAIN_HTTP, DEFAULT_TABLE, MIN_NODES, HEARTBEAT, FAILOVER_AFTER, NODE_LEASE,
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,
-      ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, LOG_FORMAT, GRAFANA_URL);
+      ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, LOG_FORMAT, GRAFANA_URL,
+      POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, COMPUTE_TIMEOUT, ProvisionerSettings.PROVISIONER,
+      ProvisionerSettings.DIR, ProvisionerSettings.COMMAND_FILE);
 
   private ManagerSettings() {}
 }

@@ -1,6 +1,7 @@
 package io.pika.manager.control;
 
 import io.pika.core.meta.MetadataException;
+import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Failover;
 import io.pika.manager.plan.Plan;
@@ -11,6 +12,7 @@ import io.pika.manager.state.Decider;
 import io.pika.manager.state.Decision;
 import io.pika.manager.state.Draft;
 import io.pika.manager.state.JobRecord;
+import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Refusal;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.TableRecord;
@@ -25,6 +27,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +56,7 @@ public final class Controller {
   private final Nodes nodes;
   private final Withdrawals withdrawals;
   private final TwinOrders twins;
+  private final ServerlessControl serverless;
   private final Planner.Rules rules;
   private final LongSupplier nowMs;
   private final ArrayBlockingQueue<Submission> queue = new ArrayBlockingQueue<>(QUEUED_REQUESTS);
@@ -77,11 +81,17 @@ public final class Controller {
 
   public Controller(ClusterState state, StateStore store, Nodes nodes, Planner.Rules rules,
       LongSupplier nowMs) {
+    this(state, store, nodes, rules, ServerlessControl.Options.DEFAULT, nowMs);
+  }
+
+  public Controller(ClusterState state, StateStore store, Nodes nodes, Planner.Rules rules,
+      ServerlessControl.Options options, LongSupplier nowMs) {
     this.state = state;
     this.store = store;
     this.nodes = nodes;
     this.withdrawals = new Withdrawals(nodes.reports(), nodes.orders());
     this.twins = new TwinOrders(nodes.orders(), nodes.reports()::nowNanos, this::wake);
+    this.serverless = new ServerlessControl(state, nodes.reports(), nodes.orders(), options);
     this.rules = rules;
     this.nowMs = nowMs;
   }
@@ -105,7 +115,22 @@ public final class Controller {
 
   /** What an order would be answered with now; nothing is changed. Any thread may ask. */
   public Decision tryOut(Request.Order order) {
-    return Decider.decide(new Draft(state), order, nowMs.getAsLong());
+    return decide(new Draft(state), order);
+  }
+
+  private Decision decide(Draft draft, Request request) {
+    Decision decision = Decider.decide(draft, request, nowMs.getAsLong());
+    return decision instanceof Decision.Accepted accepted && !accepted.changes().isEmpty()
+        ? serverless.quorumRefusal(request).<Decision>map(Decision.Rejected::new).orElse(decision)
+        : decision;
+  }
+
+  ServerlessControl serverless() {
+    return serverless;
+  }
+
+  Upgrade upgrade() {
+    return new Upgrade(state, nodes.reports(), store);
   }
 
   /** Says that there may be something to plan. */
@@ -130,15 +155,25 @@ public final class Controller {
 
   /** Waits until a job is over, at most so long; null when there is no such job. */
   public @Nullable JobRecord await(long job, Duration timeout) throws InterruptedException {
+    await(() -> {
+      JobRecord now = state.job(job);
+      return now == null || !now.isRunning();
+    }, timeout);
+    return state.job(job);
+  }
+
+  /** Waits until a condition on the state holds, the time is over or the term ends; returns whether it holds. */
+  public boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
     long left = timeout.toNanos();
     jobsLock.lock();
     try {
-      JobRecord now = state.job(job);
-      while (now != null && now.isRunning() && left > 0 && !stopped) {
+      while (!condition.getAsBoolean()) {
+        if (left <= 0 || stopped) {
+          return false;
+        }
         left = jobsChanged.awaitNanos(left);
-        now = state.job(job);
       }
-      return now;
+      return true;
     } finally {
       jobsLock.unlock();
     }
@@ -208,9 +243,12 @@ public final class Controller {
     queue.drainTo(batch);
     boolean changed = carryOut(batch);
     changed |= failOver();
+    changed |= carryOut(
+        serverless.plan().stream().map(step -> new Submission(step, new CompletableFuture<>())).toList());
+    serverless.provision();
     nodes.orders().goOn();
     Plan plan = Planner.plan(state, state.runningJobs(), id -> state.tables().tailMap(id, false).values(),
-        twins.with(nodes.reports().now()), rules);
+        serverless.with(twins.with(nodes.reports().now())), rules);
     waiting = plan.waiting();
     twins.ask(plan.twins());
     plan.handOvers().forEach(nodes.orders()::handOver);
@@ -269,7 +307,7 @@ public final class Controller {
     try {
       while (next < submissions.size()) {
         Submission submission = submissions.get(next);
-        Decision decision = Decider.decide(draft, submission.request(), nowMs.getAsLong());
+        Decision decision = decide(draft, submission.request());
         boolean fits = draft.isEmpty() || fits(draft, decision);
         if (fits) {
           decided.add(new Decided(submission, decision));
@@ -306,6 +344,23 @@ public final class Controller {
     return draft.size() + accepted.changes().size() <= StateStore.MAX_CHANGES && bytes <= FULL_DRAFT_BYTES;
   }
 
+  /** Reacts to a durable change while the state still has the previous record. */
+  private void beforeApplying(Change change) {
+    serverless.beforeApplying(change);
+    if (change instanceof Change.NodeGone gone) {
+      retireIfDataNode(gone.id());
+    } else if (change instanceof Change.NodePut put && !put.node().has(NodeRole.DATA)) {
+      retireIfDataNode(put.node().id());
+    }
+  }
+
+  private void retireIfDataNode(int id) {
+    NodeRecord node = state.node(id);
+    if (node != null && node.has(NodeRole.DATA)) {
+      nodes.reports().retire(id);
+    }
+  }
+
   /** Durable first, known then. */
   private boolean write(Draft draft) throws StateStore.Deposed {
     if (draft.isEmpty()) {
@@ -315,6 +370,7 @@ public final class Controller {
     List<Change> changes = draft.changes();
     store.commit(changes);
     hasEra |= begins;
+    changes.forEach(this::beforeApplying);
     changes.forEach(state::evolve);
     for (Change change : changes) {
       switch (change) {
@@ -344,6 +400,8 @@ public final class Controller {
             put.entry().before(), put.entry().after());
         case Change.OfAccess about -> {
         }
+        case Change.ConfigPut put ->
+          LOG.info("feature level {}, WAL groups {}", put.config().featureLevel(), put.config().walGroups());
         case Change.ClusterPut put -> {
         }
         case Change.CountersPut put -> {

@@ -9,6 +9,7 @@ import io.pika.manager.plan.Planner;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Request;
 import io.pika.manager.store.Layout;
+import io.pika.manager.store.ManagerLevels;
 import io.pika.manager.store.StateStore;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -46,7 +47,11 @@ public final class Leader implements AutoCloseable {
    * @param electionLease how long after its silence somebody else may lead
    */
   public record Options(String name, Duration electionLease, NodeReports.Silence silence,
-      Planner.Rules rules) {}
+      Planner.Rules rules, ServerlessControl.Options serverless) {
+    public Options(String name, Duration electionLease, NodeReports.Silence silence, Planner.Rules rules) {
+      this(name, electionLease, silence, rules, ServerlessControl.Options.DEFAULT);
+    }
+  }
 
   /** Time and chance. */
   public record Sources(LongSupplier nowMs, LongSupplier nanoTime,
@@ -143,6 +148,7 @@ public final class Leader implements AutoCloseable {
     LeaseKeeper keeper = new LeaseKeeper(lease, options.electionLease(), sources.nanoTime(), begun);
     Thread keeping = Thread.ofVirtual().name("lease").start(keeper::keep);
     try {
+      ManagerLevels.publish(store, lease);
       Election.Leadership leadership = new Election(store, Layout.ELECTION).campaign(lease,
           Bytes.of(options.name()), leads -> follow(leads.utf8()));
       rival = "";
@@ -154,7 +160,7 @@ public final class Leader implements AutoCloseable {
           state.counters().topologyVersion());
       NodeOrders orders = new NodeOrders(sources.nanoTime(), NodeOrders.FIRST_PORTION);
       Controller controller = new Controller(state, states, new Controller.Nodes(feed, reports, orders,
-          new Overrides(sources.nanoTime())), options.rules(), sources.nowMs());
+          new Overrides(sources.nanoTime())), options.rules(), options.serverless(), sources.nowMs());
       keeper.whenLost(controller::stop);
       controller.submit(new Request.FoundCluster(sources.newId().get()));
       controller.pass();
@@ -167,6 +173,7 @@ public final class Leader implements AutoCloseable {
         controller.run();
       } finally {
         held = null;
+        controller.serverless().endTerm();
         feed.close();
         orders.close();
       }

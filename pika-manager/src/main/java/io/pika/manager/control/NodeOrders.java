@@ -115,6 +115,12 @@ public final class NodeOrders implements Ballot {
     }
   }
 
+  /** Whether the node had a control stream in this term and has none now. */
+  synchronized boolean hasDisconnected(int node) {
+    Attendant attendant = attendants.get(node);
+    return attendant != null && attendant.line == null;
+  }
+
   public synchronized void ask(int node, List<Asked> slots) {
     Attendant attendant = attendants.get(node);
     if (attendant == null || attendant.line == null) {

@@ -263,9 +263,13 @@ public final class NodeReports {
             : report);
   }
 
-  void forget(int node) {
+  /** A data node is removed or drops that role. It may extend the leases of others until its own ends. */
+  void retire(int node) {
     long until = mayBackUntil(node);
     forgottenUntilNanos = until - forgottenUntilNanos > 0 ? until : forgottenUntilNanos;
+  }
+
+  void forget(int node) {
     reports.remove(node);
     activities.forget(node);
   }

@@ -1,5 +1,6 @@
 package io.pika.manager.control;
 
+import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.OrderAnswer;
 import io.pika.manager.state.ClusterState;
@@ -16,8 +17,17 @@ public record Term(ClusterState state, Controller controller, TopologyFeed feed,
     return controller.submit(request);
   }
 
+  public ServerlessControl serverless() {
+    return controller.serverless();
+  }
+
+  public Upgrade upgrade() {
+    return controller.upgrade();
+  }
+
   /** Says whether the node's lease is renewed by it. */
   public boolean heard(int node, HeartbeatRequest heartbeat) {
+    serverless().heard(node);
     NodeReports.Heard heard = reports.heard(node, heartbeat);
     if (heard.isNews()) {
       controller.wake();
@@ -42,11 +52,14 @@ public record Term(ClusterState state, Controller controller, TopologyFeed feed,
 
   /** Waits until every node that is alive knows a topology version, at most so long; false when it took longer. */
   public boolean awaitNodes(long version, Duration patience) throws InterruptedException {
-    return reports.await(() -> state.nodes().stream().map(NodeRecord::id).map(reports::of)
+    return reports.await(() -> state.nodes().stream()
+        .filter(node -> !node.has(NodeRole.COMPUTE) || state.tableOfCompute(node.id()) != null)
+        .map(NodeRecord::id).map(reports::of)
         .allMatch(node -> !node.isAlive() || node.appliedVersion() >= version), patience);
   }
 
   public void registered(int node, NodeReports.Process process) {
+    serverless().heard(node);
     reports.registered(node, process);
     controller.wake();
   }

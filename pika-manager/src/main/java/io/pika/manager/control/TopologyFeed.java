@@ -2,10 +2,12 @@ package io.pika.manager.control;
 
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.rpc.AttachmentsEntry;
 import io.pika.core.rpc.TableEntry;
 import io.pika.core.rpc.TopologyUpdate;
+import io.pika.core.topology.ServerlessCodec;
 import io.pika.core.topology.TopologyCodec;
 import io.pika.manager.state.AttachmentKey;
 import io.pika.manager.state.Change;
@@ -39,6 +41,7 @@ public final class TopologyFeed {
   private final TreeMap<Integer, NodeInfo> nodes = new TreeMap<>();
   private final TreeMap<AttachmentKey, Attachment> attachments = new TreeMap<>();
   private final ArrayDeque<Kept> ring = new ArrayDeque<>();
+  private ClusterConfig config;
   private long ringBytes;
   private long version;
   private long era;
@@ -67,6 +70,7 @@ public final class TopologyFeed {
         .forEach(table -> tables.put(table.id(), table));
     state.nodes().forEach(node -> nodes.put(node.id(), node.info()));
     attachments.putAll(state.attachments());
+    config = state.config();
     version = state.counters().topologyVersion();
     era = state.cluster().eras().of(version);
   }
@@ -140,6 +144,10 @@ public final class TopologyFeed {
         nodes.remove(gone.id());
         update.addRemovedNodes(gone.id());
       }
+      case Change.ConfigPut put -> {
+        config = put.config();
+        update.setConfig(ServerlessCodec.encode(config));
+      }
       case Change.JobPut put -> {
       }
       case Change.JobGone gone -> {
@@ -203,7 +211,7 @@ public final class TopologyFeed {
 
   private Next.Snapshot snapshot() {
     return new Next.Snapshot(
-        new Chunks(version, era, List.copyOf(nodes.values()), List.copyOf(tables.values()),
+        new Chunks(version, era, config, List.copyOf(nodes.values()), List.copyOf(tables.values()),
             new TreeMap<>(attachments)),
         version);
   }
@@ -227,6 +235,7 @@ public final class TopologyFeed {
   private static final class Chunks implements Iterator<TopologyUpdate> {
     private final long version;
     private final long era;
+    private final ClusterConfig config;
     private final List<NodeInfo> nodes;
     private final List<TableRecord> tables;
     private final NavigableMap<AttachmentKey, Attachment> attachments;
@@ -235,11 +244,12 @@ public final class TopologyFeed {
     private boolean begun;
     private boolean ended;
 
-    Chunks(long version, long era, List<NodeInfo> nodes, List<TableRecord> tables,
+    Chunks(long version, long era, ClusterConfig config, List<NodeInfo> nodes, List<TableRecord> tables,
         NavigableMap<AttachmentKey, Attachment> attachments) {
       this.attachments = attachments;
       this.version = version;
       this.era = era;
+      this.config = config;
       this.nodes = nodes;
       this.tables = tables;
     }
@@ -272,6 +282,9 @@ public final class TopologyFeed {
         table.attached().forEach((kind, since) -> addPieces(table.id(), kind, since));
       }
       ended = attached.isEmpty() && next == tables.size();
+      if (ended && !config.equals(ClusterConfig.CLASSIC)) {
+        update.setConfig(ServerlessCodec.encode(config));
+      }
       return update.setComplete(ended).build();
     }
 

@@ -1,5 +1,6 @@
 package io.pika.manager.control;
 
+import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.Order;
 import io.pika.core.rpc.OrderAnswer;
 import io.pika.core.rpc.WithdrawOrder;
@@ -66,7 +67,8 @@ final class Withdrawals {
     Map<Integer, Question> asked = questions.computeIfAbsent(leader, any -> new HashMap<>());
     long last = later(heardNanos, reports.forgottenMayBackUntil());
     for (NodeRecord node : nodes) {
-      if (node.id() != leader && reports.mayBackUntil(node.id()) - heardNanos > 0) {
+      if (node.id() != leader && node.has(NodeRole.DATA)
+          && reports.mayBackUntil(node.id()) - heardNanos > 0) {
         last = later(last, backedLast(asked, leader, node.id(), heardNanos));
       }
     }

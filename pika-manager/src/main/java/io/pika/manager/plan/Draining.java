@@ -45,7 +45,7 @@ public final class Draining {
     Draining draining = new Draining(candidates, node, successor);
     for (TableRecord table : tables) {
       if (table.state() == TableState.READY) {
-        table.ranges().stream().filter(range -> range.replicas().contains(node))
+        table.dataRanges().stream().filter(range -> range.replicas().contains(node))
             .forEach(range -> draining.add(table.id(), range));
       }
       if (draining.moves.size() >= JobRecord.MOST_MOVES) {

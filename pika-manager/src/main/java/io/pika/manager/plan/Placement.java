@@ -36,7 +36,7 @@ public final class Placement {
 
   /** Nodes that slots may go to now, with what they have. */
   public static List<Candidate> candidates(StateView state, Observations observations) {
-    return state.nodes().stream().filter(node -> node.stays() && observations.of(node.id()).isAlive())
+    return state.nodes().stream().filter(node -> node.takesSlots() && observations.of(node.id()).isAlive())
         .map(node -> new Candidate(node.id(), state.slotsLed(node.id()), state.replicasHeld(node.id()),
             node.info().zone()))
         .toList();

@@ -1,11 +1,15 @@
 package io.pika.manager.plan;
 
+import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
+import io.pika.core.model.WalGroup;
 import io.pika.manager.plan.Placement.Candidate;
+import io.pika.manager.plan.serverless.StoragePlanner;
+import io.pika.manager.plan.serverless.WalPlanner;
 import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobStep;
 import io.pika.manager.state.JobStatus;
+import io.pika.manager.state.JobStep;
 import io.pika.manager.state.Move;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Request;
@@ -16,9 +20,11 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +39,7 @@ public final class Planner {
   private final Observations observations;
   private final Rules rules;
   private final List<NodeRecord> nodes;
+  private final WalPlanner wal;
   /** Grows while this plan places tables, so that two of them do not choose the same empty node. */
   private final Map<Integer, Long> plannedSlots = new HashMap<>();
   private final Map<Integer, Long> plannedReplicas = new HashMap<>();
@@ -65,6 +72,7 @@ public final class Planner {
     this.observations = observations;
     this.rules = rules;
     this.nodes = state.nodes();
+    this.wal = new WalPlanner(state, observations::status);
   }
 
   public static Plan plan(StateView state, Collection<JobRecord> runningJobs, Tables tables,
@@ -181,8 +189,7 @@ public final class Planner {
 
   /** Nodes that are not alive hear of it when they come back, before they serve. */
   private void announce(JobRecord job) {
-    List<Integer> late = nodes.stream().map(NodeRecord::id)
-        .filter(node -> observations.of(node).isAlive() && !hasApplied(node, job.version())).toList();
+    List<Integer> late = nodes.stream().filter(node -> hasYetToLearn(node, job)).map(NodeRecord::id).toList();
     if (late.isEmpty()) {
       steps.add(new Request.FinishJob(job.id()));
     } else {
@@ -190,10 +197,28 @@ public final class Planner {
     }
   }
 
-  /** Also a node that is dead has data, until the operator says that it is gone for good. */
+  /** Compute nodes come and go, so no job waits for them. */
+  private boolean hasYetToLearn(NodeRecord node, JobRecord job) {
+    return !node.has(NodeRole.COMPUTE) && observations.of(node.id()).isAlive()
+        && !hasApplied(node.id(), job.version());
+  }
+
   private void purge(JobRecord job) {
-    List<Integer> late = nodes.stream().map(NodeRecord::id)
-        .filter(node -> !observations.of(node).purged().contains(job.subject())).toList();
+    TableRecord table = state.table(job.subject());
+    if (table != null && table.isServerless()) {
+      new StoragePlanner(state, observations::status).pendingDeletion(table).ifPresentOrElse(
+          what -> waiting.put(job.id(), "waiting for " + what),
+          () -> purge(job, node -> hasYetToLearn(node, job)));
+    } else {
+      purge(job, node -> node.has(NodeRole.DATA)
+          ? !observations.of(node.id()).purged().contains(job.subject())
+          : hasYetToLearn(node, job));
+    }
+  }
+
+  /** Also a node that is dead has data, until the operator says that it is gone for good. */
+  private void purge(JobRecord job, Predicate<NodeRecord> isLate) {
+    List<Integer> late = nodes.stream().filter(isLate).map(NodeRecord::id).toList();
     if (late.isEmpty()) {
       steps.add(new Request.RemoveTable(job.id()));
     } else {
@@ -334,8 +359,11 @@ public final class Planner {
     String missing = observed.isAlive()
         ? Restarting.missing(tables.after(-1), observations, node.id())
         : null;
+    Optional<WalGroup> degraded = isNew ? wal.laggingOn(node.id()) : wal.dependingOn(node.id());
     if (missing != null) {
       waiting.put(job.id(), "waiting for " + missing);
+    } else if (observed.isAlive() && degraded.isPresent()) {
+      waiting.put(job.id(), "waiting for WAL group " + degraded.get().id() + " to be healthy");
     } else if (isNew && observed.serves()) {
       steps.add(new Request.NodeIsBack(job.id()));
     } else {
@@ -371,6 +399,9 @@ public final class Planner {
   private void endMoves(JobRecord job, String leftOver, Tables tables) {
     boolean drains = job.kind().emptiesANode() && job.status() != JobStatus.CANCELLING;
     boolean isEmpty = state.slotsLed(job.subject()) + state.replicasHeld(job.subject()) == 0;
+    if (drains && isEmpty && waitsForOtherRoles(job)) {
+      return;
+    }
     if (!drains || isEmpty) {
       steps.add(new Request.EndMoves(job.id(), drains ? "" : leftOver));
       return;
@@ -385,6 +416,18 @@ public final class Planner {
     } else {
       steps.add(new Request.MoreMoves(job.id(), moves));
     }
+  }
+
+  /** Whether a node that is being drained still works as a WAL or storage server. */
+  private boolean waitsForOtherRoles(JobRecord job) {
+    int node = job.subject();
+    Optional<WalGroup> group = wal.stillUsing(node);
+    if (group.isEmpty() && state.serverless().countOfStorage(node) == 0) {
+      return false;
+    }
+    waiting.put(job.id(), "waiting for another node to replace node " + node
+        + group.map(each -> " in WAL group " + each.id()).orElse(" as a storage server"));
+    return true;
   }
 
   /** A table that is being dropped elects no leaders any more: there it does not matter who else had a replica. */

@@ -92,7 +92,7 @@ public final class Rebalancing {
     Rebalancing plan = new Rebalancing(candidates, slotBytes);
     for (TableRecord table : tables) {
       if (table.state() == TableState.READY) {
-        table.ranges().forEach(range -> plan.add(table, range));
+        table.dataRanges().forEach(range -> plan.add(table, range));
       }
     }
     plan.level(plan.replicas());

@@ -124,7 +124,7 @@ final class Relocation {
 
   private boolean isLost(int node) {
     NodeRecord known = state.node(node);
-    return known == null || !known.stays() || observations.of(node).health() == Health.DEAD;
+    return known == null || !known.takesSlots() || observations.of(node).health() == Health.DEAD;
   }
 
   /** The moves of one table's slots. */

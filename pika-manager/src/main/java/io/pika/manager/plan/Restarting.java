@@ -43,7 +43,7 @@ public final class Restarting {
   }
 
   private static Collection<SlotRange> ready(TableRecord table) {
-    return table.state() == TableState.READY ? table.ranges() : List.of();
+    return table.state() == TableState.READY ? table.dataRanges() : List.of();
   }
 
   /**

@@ -8,9 +8,13 @@ import io.pika.core.bytes.Bytes;
 import io.pika.core.meta.MetadataException;
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.NodeProfile;
 import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
+import io.pika.core.rpc.ComputeReport;
+import io.pika.core.rpc.ComputeReportReply;
 import io.pika.core.rpc.HeartbeatReply;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.NodeDirectoryGrpc;
@@ -20,7 +24,10 @@ import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
 import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.TopologyUpdate;
+import io.pika.core.rpc.WakeTableReply;
+import io.pika.core.rpc.WakeTableRequest;
 import io.pika.core.rpc.WatchTopologyRequest;
+import io.pika.core.topology.ServerlessCodec;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
 import io.pika.manager.plan.Observed;
@@ -90,10 +97,12 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       refuseASecondOne(term, request);
       NodeReports.Process process = process(term, request);
       NodeInfo info = new NodeInfo(request.getNodeId(), request.getHost(), request.getClientPort(),
-          request.getTlsPort(), request.getPeerPort(), request.getAdminPort(), request.getZone());
+          request.getTlsPort(), request.getPeerPort(), request.getAdminPort(), request.getZone(),
+          profile(request));
       Decision decision = await(term,
           new Request.RegisterNode(info, request.getClusterId(), request.getStoreId(),
-              request.getSoftwareVersion(), request.getStartedAtMs()));
+              request.getSoftwareVersion(), request.getStartedAtMs(), request.getMinFeatureLevel(),
+              Math.max(FeatureLevel.CLASSIC, request.getMaxFeatureLevel())));
       int id = switch (decision) {
         case Decision.Accepted accepted -> (int) accepted.answer();
         case Decision.Rejected rejected -> throw refused(rejected.refusal());
@@ -103,9 +112,17 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       return RegisterReply.newBuilder().setClusterId(term.state().cluster().clusterId()).setNodeId(id)
           .setHeartbeatMs((int) beat.heartbeat().toMillis())
           .setLeaseMs(process == NodeReports.Process.NEW ? beat.leaseMs() : 0).setBackedMs(beat.backedMs())
-          .setFirstLostTable(firstLostTable)
+          .setFirstLostTable(firstLostTable).setFeatureLevel(term.state().config().featureLevel())
           .setTopologyVersion(node == null ? term.feed().version() : node.registeredVersion()).build();
     });
+  }
+
+  private static NodeProfile profile(RegisterRequest request) {
+    try {
+      return ServerlessCodec.decode(request.getProfile());
+    } catch (IllegalArgumentException unknown) {
+      throw Status.FAILED_PRECONDITION.withDescription(unknown.getMessage()).asRuntimeException();
+    }
   }
 
   /** A process that does not say when it was started leads no slots with several replicas, and is always taken for new. */
@@ -207,6 +224,35 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     });
   }
 
+  @Override
+  public void wakeTable(WakeTableRequest request, StreamObserver<WakeTableReply> out) {
+    answer(out, () -> {
+      Term term = term();
+      check(term, request.getClusterId(), request.getNodeId(), "");
+      if (!(await(term,
+          term.serverless().wakeRequest(request.getTable())) instanceof Decision.Rejected rejected)) {
+        return WakeTableReply.getDefaultInstance();
+      }
+      Refusal refusal = rejected.refusal();
+      return WakeTableReply.newBuilder().setRefusal(refusal.message())
+          .setRetry(refusal.kind() == Refusal.Kind.UNAVAILABLE && term.serverless().expectsRefill()).build();
+    });
+  }
+
+  @Override
+  public void reportCompute(ComputeReport report, StreamObserver<ComputeReportReply> out) {
+    answer(out, () -> {
+      Term term = term();
+      // A repeated report may come from a node that the first one removed.
+      checkCluster(term, report.getClusterId());
+      Optional<Request> request = term.serverless().requestFor(report);
+      if (request.isPresent() && await(term, request.get()) instanceof Decision.Rejected rejected) {
+        throw refused(rejected.refusal());
+      }
+      return ComputeReportReply.getDefaultInstance();
+    });
+  }
+
   /** Which user of the table it was stays with the node. */
   private static Request.Author client(Term term, int id) {
     NodeRecord node = term.state().node(id);
@@ -269,12 +315,16 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     }
   }
 
-  private static void check(Term term, String clusterId, int nodeId, String storeId) {
+  private static void checkCluster(Term term, String clusterId) {
     String ours = term.state().cluster().clusterId();
     if (!clusterId.equals(ours)) {
       throw Status.FAILED_PRECONDITION.withDescription("the node is of cluster " + clusterId
           + ", this manager is of cluster " + ours).asRuntimeException();
     }
+  }
+
+  private static void check(Term term, String clusterId, int nodeId, String storeId) {
+    checkCluster(term, clusterId);
     NodeRecord node = term.state().node(nodeId);
     if (node == null) {
       throw Status.FAILED_PRECONDITION.withDescription("node " + nodeId

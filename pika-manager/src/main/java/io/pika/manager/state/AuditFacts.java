@@ -2,6 +2,7 @@ package io.pika.manager.state;
 
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.StoredUser;
 import java.time.Instant;
 import java.util.List;
@@ -56,6 +57,7 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       case Change.OfAccess about -> of(state, about);
       case Change.JobGone gone -> NONE;
       case Change.ClusterPut put -> NONE;
+      case Change.ConfigPut put -> difference("cluster", facts(state.config()), facts(put.config()));
       case Change.CountersPut put -> NONE;
     };
   }
@@ -107,6 +109,10 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
           ? "majority"
           : Integer.toString(table.replication().acks().followers()));
       facts.put(PASSWORD, table.passwordHash());
+      if (table.isServerless()) {
+        facts.put("serverless", word(table.asServerless().phase()));
+        facts.put("suspendAfterMs", Long.toString(table.asServerless().suspendAfterMs()));
+      }
     }
     return facts;
   }
@@ -118,6 +124,10 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       facts.put("leaving", Boolean.toString(node.leaving()));
     }
     return facts;
+  }
+
+  private static SortedMap<String, String> facts(ClusterConfig config) {
+    return new TreeMap<>(Map.of("featureLevel", Integer.toString(config.featureLevel())));
   }
 
   private static SortedMap<String, String> facts(TokenRecord token) {

@@ -1,6 +1,7 @@
 package io.pika.manager.state;
 
 import io.pika.core.model.Attachment;
+import io.pika.core.model.ClusterConfig;
 
 /** One event: what a record is from now on, or that it is gone. All durable state comes from these. */
 public sealed interface Change {
@@ -73,6 +74,9 @@ public sealed interface Change {
   }
 
   record ClusterPut(ClusterRecord cluster) implements Change {}
+
+  /** Never at feature level 1, whose managers refuse the key. */
+  record ConfigPut(ClusterConfig config) implements Change {}
 
   record CountersPut(Counters counters) implements Change {}
 }

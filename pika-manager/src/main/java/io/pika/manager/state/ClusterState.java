@@ -2,6 +2,7 @@ package io.pika.manager.state;
 
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import java.util.Collection;
@@ -47,6 +48,8 @@ public final class ClusterState implements StateView {
   /** Most tables are placed alike: equal placements are kept once. Used by the evolving thread only. */
   private final Map<List<SlotRange>, List<SlotRange>> placements = new HashMap<>();
   private final AccessState access = new AccessState();
+  private final ServerlessIndex serverless = new ServerlessIndex();
+  private volatile ClusterConfig config = ClusterConfig.CLASSIC;
   private volatile ClusterRecord cluster = ClusterRecord.NONE;
   private volatile Counters counters = Counters.FIRST;
 
@@ -83,6 +86,7 @@ public final class ClusterState implements StateView {
       }
       case Change.OfAccess about -> access.evolve(about);
       case Change.ClusterPut put -> cluster = put.cluster();
+      case Change.ConfigPut put -> config = put.config();
       case Change.CountersPut put -> counters = put.counters();
     }
   }
@@ -96,8 +100,10 @@ public final class ClusterState implements StateView {
         changed.blocked(), changed.passwordHash(), changed.crossSlot(), changed.replication(),
         interned(changed.ranges()),
         changed.createdAtMs(),
-        changed.changedVersion(), changed.attached(), changed.earlier(), changed.coming());
+        changed.changedVersion(), changed.attached(), changed.earlier(), changed.coming(),
+        changed.serverless());
     TableRecord before = tables.put(table.id(), table);
+    serverless.update(before, table);
     if (table.state() != TableState.DROPPING) {
       tablesByName.put(table.name(), table);
     }
@@ -105,9 +111,9 @@ public final class ClusterState implements StateView {
       if (table.state() == TableState.DROPPING || !before.name().equals(table.name())) {
         tablesByName.remove(before.name(), before);
       }
-      count(before.ranges(), -1);
+      count(before.dataRanges(), -1);
     }
-    count(table.ranges(), 1);
+    count(table.dataRanges(), 1);
     if (table.isReplicated()) {
       replicated.add(table.id());
     } else {
@@ -118,9 +124,10 @@ public final class ClusterState implements StateView {
   private void removeTable(int id) {
     replicated.remove(id);
     TableRecord before = tables.remove(id);
+    serverless.update(before, null);
     if (before != null) {
       tablesByName.remove(before.name(), before);
-      count(before.ranges(), -1);
+      count(before.dataRanges(), -1);
     }
   }
 
@@ -179,6 +186,21 @@ public final class ClusterState implements StateView {
   @Override
   public Counters counters() {
     return counters;
+  }
+
+  @Override
+  public ClusterConfig config() {
+    return config;
+  }
+
+  @Override
+  public ServerlessIndex serverless() {
+    return serverless;
+  }
+
+  @Override
+  public @Nullable TableRecord tableOfCompute(int node) {
+    return serverless.tableOfCompute(node);
   }
 
   @Override

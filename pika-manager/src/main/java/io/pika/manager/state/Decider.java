@@ -1,10 +1,16 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.NodeRole;
+import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.WalGroup;
 import io.pika.manager.state.JobRecord.Origin;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +27,12 @@ public final class Decider {
       case Request.Order order -> decideOrder(state, order, nowMs);
       case Request.Step step -> JobSteps.decide(state, step, nowMs);
       case Request.RegisterNode register -> Registration.decide(state, register, nowMs);
+      case Request.OfServerless change -> ServerlessTables.change(state, change);
+      case Request.AssignStorage assign -> ServerlessTables.assignStorage(state, assign);
+      case Request.AdvanceActivation advance -> Activations.advance(state, advance);
+      case Request.RemoveCompute remove -> Activations.removeCompute(state, remove);
+      case Request.PutWalGroup put -> putWalGroup(state, put.group());
+      case Request.FinalizeUpgrade upgrade -> FeatureLevels.finalizeUpgrade(state, upgrade);
       case Request.Depose depose -> Elections.depose(state, depose);
       case Request.Elect elect -> Elections.elect(state, elect);
       case Request.HandOver handOver -> HandOvers.decide(state, handOver);
@@ -57,6 +69,7 @@ public final class Decider {
     }
     return switch (order) {
       case Request.CreateTable create -> create(state, create, nowMs);
+      case Request.CreateServerlessTable create -> ServerlessTables.create(state, create, nowMs);
       case Request.TableOrder table -> changeTable(state, table, nowMs);
       case Request.RemoveNode remove -> removeNode(state, remove, nowMs);
       case Request.MoveSlots move -> Moving.order(state, move, nowMs);
@@ -77,6 +90,10 @@ public final class Decider {
     Refusal impossible = refusal(state, create.replication());
     if (impossible != null) {
       return rejected(impossible);
+    }
+    if (!state.nodes().isEmpty() && state.nodes().stream().noneMatch(node -> node.has(NodeRole.DATA))) {
+      return rejected(Refusal.conflict("no_data_nodes", "a classic table needs a node with the data role",
+          "start one, or create the table with --serverless"));
     }
     if (state.table(create.name()) != null) {
       return rejected(nameTaken(create.name()));
@@ -100,7 +117,7 @@ public final class Decider {
           + " followers: with " + replicas + (replicas == 1 ? " replica" : " replicas") + " there are "
           + (replicas - 1), "fewer acks, or more replicas");
     }
-    long nodes = state.nodes().stream().filter(NodeRecord::stays).count();
+    long nodes = state.nodes().stream().filter(NodeRecord::takesSlots).count();
     return replicas == 1 || replicas <= nodes
         ? null
         : Refusal.conflict("too_few_nodes",
@@ -146,6 +163,10 @@ public final class Decider {
     TableRecord table = state.table(order.table());
     if (table == null || table.state() == TableState.DROPPING) {
       return rejected(Refusal.notFound("table_not_found", "there is no table with id " + order.table(), ""));
+    }
+    if (table.isServerless()
+        && (order instanceof Request.SetReplication || order instanceof Request.DoubleSlots)) {
+      return rejected(ServerlessTables.classicOnly(table));
     }
     long version = state.nextVersion();
     return switch (order) {
@@ -216,7 +237,10 @@ public final class Decider {
     JobRecord job = JobRecord.begun(state.counters().nextJob(), JobKind.DROP_TABLE, table.id(), table.name(),
         state.nextVersion(), drop.origin(), nowMs);
     if (table.isPlaced()) {
-      changes.add(new Change.TablePut(table.withState(TableState.DROPPING, state.nextVersion())));
+      TableRecord dropping = table.withState(TableState.DROPPING, state.nextVersion());
+      changes.addAll(table.computeNode() == SlotRange.NO_LEADER
+          ? List.of(new Change.TablePut(dropping))
+          : Activations.abort(state, dropping, ""));
       changes.add(new Change.JobPut(job));
     } else {
       changes.add(new Change.TableGone(table.id()));
@@ -258,7 +282,18 @@ public final class Decider {
       return new Decision.Accepted(List.of(), 0);
     }
     return new Decision.Accepted(
-        List.of(new Change.ClusterPut(new ClusterRecord(found.clusterId(), nowMs, false, Eras.NONE))), 0);
+        List.of(new Change.ClusterPut(new ClusterRecord(found.clusterId(), nowMs, false, Eras.NONE)),
+            new Change.ConfigPut(new ClusterConfig(FeatureLevel.MAX, List.of()))),
+        0);
+  }
+
+  private static Decision putWalGroup(StateView state, WalGroup group) {
+    List<WalGroup> groups = new ArrayList<>(state.config().walGroups());
+    groups.removeIf(other -> other.id() == group.id());
+    groups.add(group);
+    groups.sort(Comparator.comparingInt(WalGroup::id));
+    return new Decision.Accepted(
+        List.of(new Change.ConfigPut(new ClusterConfig(state.config().featureLevel(), groups))), group.id());
   }
 
   private static Decision createToken(StateView state, Request.CreateToken create, long nowMs) {
@@ -296,14 +331,14 @@ public final class Decider {
     return new Decision.Accepted(changes, revoke.token());
   }
 
-  private static Refusal invalidName(String name) {
+  static Refusal invalidName(String name) {
     String hint = name.chars().allMatch(Character::isDigit)
         ? Names.RULE + "; SELECT takes digits for an index"
         : Names.RULE;
     return Refusal.invalid("invalid_name", "a table cannot be called so", hint);
   }
 
-  private static Refusal nameTaken(String name) {
+  static Refusal nameTaken(String name) {
     return Refusal.conflict("table_exists", "there is a table " + name + " already", "");
   }
 

@@ -1,8 +1,8 @@
 package io.pika.manager.state;
 
-import java.util.stream.Stream;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import java.util.ArrayList;
@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ public final class Draft implements StateView {
   private long bytes;
   private ClusterRecord cluster;
   private Counters counters;
+  private ClusterConfig config;
 
   /** The key under which a later change of the same record replaces an earlier one. */
   private record RecordKey(String kind, long id) {}
@@ -44,6 +46,7 @@ public final class Draft implements StateView {
     this.access = new AccessDraft(base.access());
     this.cluster = base.cluster();
     this.counters = base.counters();
+    this.config = base.config();
     this.nextVersion = base.counters().topologyVersion() + 1;
   }
 
@@ -123,8 +126,18 @@ public final class Draft implements StateView {
         cluster = put.cluster();
         note("cluster", 0, change);
       }
+      case Change.ConfigPut put -> configure(put);
       case Change.CountersPut put -> counters = put.counters();
     }
+  }
+
+  private void configure(Change.ConfigPut put) {
+    config = put.config();
+    // A cluster that is being founded has no node to tell.
+    if (!base.cluster().clusterId().isEmpty()) {
+      topologyChanged();
+    }
+    note("config", 0, put);
   }
 
   private void note(String kind, long id, Change change) {
@@ -142,14 +155,15 @@ public final class Draft implements StateView {
   private void table(int id, @Nullable TableRecord after) {
     TableRecord before = table(id);
     if (before != null) {
-      count(before.ranges(), -1);
+      count(before.dataRanges(), -1);
       if (before.equals(table(before.name()))) {
         names.put(before.name(), Optional.empty());
       }
     }
     tables.put(id, Optional.ofNullable(after));
     if (after != null) {
-      count(after.ranges(), 1);
+      count(after.dataRanges(), 1);
+      bytes += after.isServerless() ? after.asServerless().activation().idleWaits().size() : 0;
       if (after.state() != TableState.DROPPING) {
         names.put(after.name(), Optional.of(after));
       }
@@ -178,7 +192,7 @@ public final class Draft implements StateView {
 
   public boolean isEmpty() { return changes.isEmpty(); }
 
-  /** Bytes of attachments that would be written, at most; other records are small. */
+  /** Bytes of attachments and idle waits that would be written, at most; other records are small. */
   public long bytes() {
     return bytes;
   }
@@ -201,6 +215,25 @@ public final class Draft implements StateView {
   @Override
   public Counters counters() {
     return counters;
+  }
+
+  @Override
+  public ClusterConfig config() {
+    return config;
+  }
+
+  @Override
+  public ServerlessIndex serverless() {
+    return base.serverless();
+  }
+
+  @Override
+  public @Nullable TableRecord tableOfCompute(int node) {
+    TableRecord durable = base.tableOfCompute(node);
+    return durable != null && !tables.containsKey(durable.id())
+        ? durable
+        : tables.values().stream().flatMap(Optional::stream).filter(table -> table.computeNode() == node)
+            .findAny().orElse(null);
   }
 
   @Override

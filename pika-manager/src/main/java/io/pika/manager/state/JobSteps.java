@@ -71,7 +71,7 @@ final class JobSteps {
 
   static boolean stays(StateView state, int nodeId) {
     NodeRecord node = state.node(nodeId);
-    return node != null && node.stays();
+    return node != null && node.takesSlots();
   }
 
   private static Decision makeReady(StateView state, JobRecord job, long nowMs) {

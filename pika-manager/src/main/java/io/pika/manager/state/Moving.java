@@ -1,5 +1,6 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.NodeRole;
 import io.pika.core.model.TableState;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,8 @@ final class Moving {
           "node " + node.id() + " is being drained already",
           "see its job; a node that was drained stays empty until you take that back"));
     }
-    if (state.nodes().stream().noneMatch(other -> other.id() != drain.node() && other.stays())) {
+    if (node != null && node.has(NodeRole.DATA)
+        && !RoleRules.hasSpare(state, NodeRole.DATA, List.of(node.id()))) {
       return new Decision.Rejected(Refusal.conflict("too_few_nodes",
           "there is no other node that could take what node " + drain.node() + " has",
           "start another one first"));
@@ -39,10 +41,17 @@ final class Moving {
 
   /** Also of a node that was drained before. */
   static Decision replace(StateView state, Request.ReplaceNode replace, long nowMs) {
-    if (replace.successor() == replace.node() || !JobSteps.stays(state, replace.successor())) {
+    NodeRecord node = state.node(replace.node());
+    NodeRecord successor = state.node(replace.successor());
+    if (replace.successor() == replace.node() || successor == null || !successor.stays()) {
       return new Decision.Rejected(Refusal.conflict("no_successor",
           "node " + replace.successor() + " cannot take the place of node " + replace.node(),
           "it has to be another node of the cluster that is not being drained or removed"));
+    }
+    if (node != null && !successor.info().profile().roles().containsAll(node.info().profile().roles())) {
+      return new Decision.Rejected(Refusal.conflict("no_successor",
+          "node " + successor.id() + " does not have all roles of node " + node.id(),
+          "start it with the same roles, or drain node " + node.id() + " instead"));
     }
     return emptied(state, JobKind.REPLACE_NODE, replace.node(), replace.successor(), replace.moves(),
         replace.origin(), nowMs);
@@ -59,7 +68,8 @@ final class Moving {
       return new Decision.Rejected(Refusal.conflict("node_leaving", "node " + id + " is being "
           + (node.leaving() ? "removed" : "emptied") + " already", "see its job"));
     }
-    Refusal impossible = refusal(state, moves);
+    Refusal needed = RoleRules.ofDrain(state, node);
+    Refusal impossible = needed != null ? needed : refusal(state, moves);
     if (impossible != null) {
       return new Decision.Rejected(impossible);
     }
@@ -91,6 +101,14 @@ final class Moving {
       if (table == null || table.state() != TableState.READY) {
         return Refusal.conflict("table_not_ready", "table " + (table == null ? move.table() : table.name())
             + " is not ready", "wait until it is");
+      }
+      if (table.isServerless()) {
+        return ServerlessTables.classicOnly(table);
+      }
+      NodeRecord target = state.node(move.target());
+      if (target != null && !target.has(NodeRole.DATA)) {
+        return Refusal.conflict("not_a_data_node", "node " + target.id() + " does not have the data role",
+            "choose another one");
       }
       if (!JobSteps.stays(state, move.target())) {
         return Refusal.conflict("node_leaving", "node " + move.target() + " gets nothing any more",

@@ -1,6 +1,7 @@
 package io.pika.manager.state;
 
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.NodeRole;
 
 /**
  * A node that has registered.
@@ -22,6 +23,15 @@ public record NodeRecord(NodeInfo info, String storeId, String softwareVersion, 
   /** Whether it keeps what it has, and may get more. */
   public boolean stays() {
     return !leaving && !draining;
+  }
+
+  public boolean has(NodeRole role) {
+    return info.has(role);
+  }
+
+  /** Whether slots of classic tables may be placed on it. */
+  public boolean takesSlots() {
+    return stays() && has(NodeRole.DATA);
   }
 
   NodeRecord asLeaving() {

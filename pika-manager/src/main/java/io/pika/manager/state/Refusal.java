@@ -27,7 +27,7 @@ public record Refusal(Kind kind, String code, String message, String hint) {
     return new Refusal(Kind.NOT_FOUND, code, message, hint);
   }
 
-  static Refusal conflict(String code, String message, String hint) {
+  public static Refusal conflict(String code, String message, String hint) {
     return new Refusal(Kind.CONFLICT, code, message, hint);
   }
 }

@@ -1,12 +1,14 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.NodeProfile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A node's first word after each start: who it is, and whether this cluster knows it as that. */
 final class Registration {
-  private static final int MAX_TEXT = 253;
+  static final int MAX_TEXT = 253;
 
   private Registration() {}
 
@@ -25,12 +27,17 @@ final class Registration {
       return new Decision.Rejected(
           Refusal.invalid("invalid_node", "a node registers with a host, three ports and a store id", ""));
     }
+    Refusal unsupported = FeatureLevels.refusal(state, request);
+    Refusal refusal = unsupported != null ? unsupported : RoleRules.ofProfile(info);
+    if (refusal != null) {
+      return new Decision.Rejected(refusal);
+    }
     NodeRecord sameStore = state.nodeOfStore(request.storeId());
     int id = info.id() != 0 || sameStore == null ? info.id() : sameStore.id();
     if (id == 0) {
       int fresh = state.counters().nextNode();
       return new Decision.Accepted(List.of(new Change.CountersPut(state.counters().nodeTaken()),
-          new Change.NodePut(record(request, fresh, nowMs, null, state.nextVersion()))), fresh);
+          new Change.NodePut(record(request, fresh, nowMs, null, state))), fresh);
     }
     NodeRecord known = state.node(id);
     if (known == null) {
@@ -42,25 +49,33 @@ final class Registration {
           + ", this one is " + request.storeId() + ")",
           "two directories never share a node id: was one copied? start this one with an empty directory");
     }
-    NodeRecord now = record(request, id, known.registeredAtMs(), known, state.nextVersion());
+    NodeRecord now = record(request, id, known.registeredAtMs(), known, state);
+    Refusal inUse = RoleRules.ofChange(state, known, now);
+    if (inUse != null) {
+      return new Decision.Rejected(inUse);
+    }
     return new Decision.Accepted(now.equals(known) ? List.of() : List.of(new Change.NodePut(now)), id);
   }
 
   /** Another process begins anew: it does not lead by what was decided before. */
   private static NodeRecord record(Request.RegisterNode request, int id, long registeredAtMs,
-      @Nullable NodeRecord known, long version) {
+      @Nullable NodeRecord known, StateView state) {
+    long version = state.nextVersion();
     NodeInfo info = request.info();
+    NodeProfile profile = state.config().featureLevel() < FeatureLevel.SERVERLESS
+        ? NodeProfile.CLASSIC
+        : info.profile();
     NodeRecord same = known != null && known.startedAtMs() == request.process() ? known : null;
     return new NodeRecord(
         new NodeInfo(id, info.host(), info.clientPort(), info.tlsPort(), info.peerPort(), info.adminPort(),
-            info.zone()),
+            info.zone(), profile),
         request.storeId(), request.softwareVersion(), registeredAtMs, known != null && known.leaving(),
         known != null && known.draining(),
         request.process(), same == null ? version : same.registeredVersion(),
         same == null ? version : same.leadsAfter());
   }
 
-  private static boolean isPort(int port) {
+  static boolean isPort(int port) {
     return port > 0 && port <= 65535;
   }
 

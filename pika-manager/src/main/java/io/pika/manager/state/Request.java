@@ -1,12 +1,16 @@
 package io.pika.manager.state;
 
-import io.pika.core.model.CrossSlot;
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.CrossSlot;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.SlotRange;
+import io.pika.core.model.WalGroup;
 import io.pika.manager.state.JobRecord.Origin;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Something that wants to change the state. */
@@ -32,6 +36,75 @@ public sealed interface Request {
     /** A table with nothing special about it. */
     public CreateTable(String name, int slots, String passwordHash, Origin origin) {
       this(name, slots, passwordHash, CrossSlot.REFUSE, Replication.NONE, origin);
+    }
+  }
+
+  /** @param suspendAfterMs 0: never */
+  record CreateServerlessTable(String name, int slots, String passwordHash, CrossSlot crossSlot,
+      long suspendAfterMs, Backends backends, Origin origin) implements Order {}
+
+  /** The servers for a new serverless table, chosen from what nodes report. */
+  sealed interface Backends {
+    record Chosen(int walGroup, int storageNode) implements Backends {}
+
+    record Missing(Refusal refusal) implements Backends {}
+  }
+
+  /** Changes a serverless table in one transaction, without a job. */
+  sealed interface OfServerless extends Request {
+    int table();
+  }
+
+  /**
+   * Does nothing unless the table is suspended.
+   *
+   * @param pool healthy compute nodes; the first that is still unassigned gets the table
+   * @param shortage the cause to name if there is none
+   */
+  record WakeTable(int table, List<Integer> pool, String shortage) implements OfServerless {
+    public WakeTable {
+      pool = List.copyOf(pool);
+    }
+  }
+
+  record SuspendTable(int table) implements OfServerless {}
+
+  /** @param suspendAfterMs 0: never */
+  record SetSuspendAfter(int table, long suspendAfterMs) implements OfServerless {}
+
+  /** Another storage server takes a table over. */
+  record AssignStorage(int table, int node) implements Request {}
+
+  /**
+   * A compute node reports the state that its table has reached. Ignored unless the table is one step before it.
+   */
+  record AdvanceActivation(int node, Activation reached) implements Request {}
+
+  /**
+   * Removes a compute node from the cluster. If its table is active it fails over, else it is suspended.
+   *
+   * @param pool as in {@link WakeTable}
+   * @param error recorded if the table was still waking; may be empty
+   */
+  record RemoveCompute(int node, List<Integer> pool, String error) implements Request {
+    public RemoveCompute {
+      pool = List.copyOf(pool);
+    }
+  }
+
+  /** Creates a WAL group or changes its members. */
+  record PutWalGroup(WalGroup group) implements Request {}
+
+  /**
+   * Raises the feature level to the highest that this build supports.
+   *
+   * @param nodeLevels the highest level that each node process has reported
+   * @param oldManagers running managers that do not support the new level
+   */
+  record FinalizeUpgrade(Map<Voter, Integer> nodeLevels, List<String> oldManagers) implements Request {
+    public FinalizeUpgrade {
+      nodeLevels = Map.copyOf(nodeLevels);
+      oldManagers = List.copyOf(oldManagers);
     }
   }
 
@@ -122,7 +195,13 @@ public sealed interface Request {
    * @param process when it was started: another number is another process; 0: it did not say
    */
   record RegisterNode(NodeInfo info, String clusterId, String storeId, String softwareVersion,
-      long process) implements Request {}
+      long process, int minLevel, int maxLevel) implements Request {
+    /** A node that supports the same feature levels as this build. */
+    public RegisterNode(NodeInfo info, String clusterId, String storeId, String softwareVersion,
+        long process) {
+      this(info, clusterId, storeId, softwareVersion, process, FeatureLevel.MIN, FeatureLevel.MAX);
+    }
+  }
 
   /** The lease of a process is over, for sure: it leads no slots with several replicas by what was decided so far. */
   record Depose(int node, long process) implements Request {}

@@ -1,5 +1,6 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.NodeRole;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,9 @@ final class Restarts {
     if (node == null) {
       return new Decision.Rejected(
           Refusal.notFound("node_not_found", "there is no node " + restart.node(), ""));
+    }
+    if (node.has(NodeRole.COMPUTE)) {
+      return new Decision.Rejected(RoleRules.managedByPool(node));
     }
     JobRecord other = running(state);
     if (other != null) {

@@ -2,6 +2,7 @@ package io.pika.manager.state;
 
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.ClusterConfig;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,15 @@ public interface StateView {
   ClusterRecord cluster();
 
   Counters counters();
+
+  ClusterConfig config();
+
+  /** The table that a compute node is assigned to. */
+  @Nullable
+  TableRecord tableOfCompute(int node);
+
+  /** Covers durable changes only. */
+  ServerlessIndex serverless();
 
   @Nullable
   TableRecord table(int id);
@@ -37,7 +47,7 @@ public interface StateView {
   @Nullable
   NodeRecord nodeOfStore(String storeId);
 
-  /** Slots that the node leads, over all tables. */
+  /** Slots that the node leads, over all classic tables. */
   long slotsLed(int node);
 
   /** Slots with several replicas of which the node has one, over all tables. */

@@ -2,13 +2,16 @@ package io.pika.manager.state;
 
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table as the manager keeps it.
@@ -20,11 +23,20 @@ import java.util.TreeMap;
  * @param attached topology version of the last change of its attachments, by kind; none: there never was one
  * @param earlier empty, but while its replicas or acks change
  * @param coming slots that are about to be added: see {@link Table#isClosed}
+ * @param serverless null for a classic table
  */
 public record TableRecord(int id, String name, int slots, TableState state, boolean blocked,
     String passwordHash, CrossSlot crossSlot, Replication replication, List<SlotRange> ranges,
     long createdAtMs, long changedVersion, Map<AttachmentKind, Long> attached, List<Earlier> earlier,
-    int coming) {
+    int coming, @Nullable Serverless serverless) {
+  /** A classic table. */
+  public TableRecord(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
+      CrossSlot crossSlot, Replication replication, List<SlotRange> ranges, long createdAtMs,
+      long changedVersion, Map<AttachmentKind, Long> attached, List<Earlier> earlier, int coming) {
+    this(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges, createdAtMs,
+        changedVersion, attached, earlier, coming, null);
+  }
+
   /** A table that gets no more slots now. */
   public TableRecord(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
       CrossSlot crossSlot, Replication replication, List<SlotRange> ranges, long createdAtMs,
@@ -41,6 +53,28 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
 
   public boolean isPlaced() { return !ranges.isEmpty(); }
 
+  public boolean isServerless() { return serverless != null; }
+
+  /** For callers that know the table to be serverless. */
+  public Serverless asServerless() {
+    return Objects.requireNonNull(serverless, "not a serverless table");
+  }
+
+  /** {@link SlotRange#NO_LEADER} for a classic or suspended table. */
+  public int computeNode() {
+    return isServerless() ? ranges.getFirst().leader() : SlotRange.NO_LEADER;
+  }
+
+  /** The epoch of a serverless table's latest activation. */
+  public long epoch() {
+    return ranges.getFirst().epoch();
+  }
+
+  /** The ranges that are stored on data nodes: none of a serverless table. */
+  public List<SlotRange> dataRanges() {
+    return isServerless() ? List.of() : ranges;
+  }
+
   /** Whether some of its slots have several replicas, and matter. */
   public boolean isReplicated() {
     return state != TableState.DROPPING && ranges.stream().anyMatch(SlotRange::isReplicated);
@@ -49,70 +83,75 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
   /** As nodes know it; only of a placed one. */
   public Table table() {
     return new Table(id, name, slots, state, blocked, passwordHash, crossSlot, replication.acks(), ranges,
-        coming);
+        coming, serverless);
   }
 
   TableRecord withName(String newName, long version) {
     return new TableRecord(id, newName, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs,
-        version, attached, earlier, coming);
+        version, attached, earlier, coming, serverless);
   }
 
   TableRecord withState(TableState newState, long version) {
     return new TableRecord(id, name, slots, newState, blocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs,
-        version, attached, earlier, coming);
+        version, attached, earlier, coming, serverless);
   }
 
   TableRecord withBlocked(boolean nowBlocked, long version) {
     return new TableRecord(id, name, slots, state, nowBlocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs,
-        version, attached, earlier, coming);
+        version, attached, earlier, coming, serverless);
   }
 
   TableRecord withPasswordHash(String newHash, long version) {
     return new TableRecord(id, name, slots, state, blocked, newHash, crossSlot, replication, ranges,
-        createdAtMs, version, attached, earlier, coming);
+        createdAtMs, version, attached, earlier, coming, serverless);
   }
 
   TableRecord withCrossSlot(CrossSlot now, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, now, replication, ranges,
-        createdAtMs, version, attached, earlier, coming);
+        createdAtMs, version, attached, earlier, coming, serverless);
   }
 
   TableRecord withRanges(List<SlotRange> newRanges, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, newRanges,
         createdAtMs,
-        version, attached, earlier, coming);
+        version, attached, earlier, coming, serverless);
   }
 
   /** @param before by what leaders answer until they know of this */
   TableRecord withReplication(Replication wanted, List<Earlier> before, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, wanted, ranges,
         createdAtMs,
-        version, attached, before, coming);
+        version, attached, before, coming, serverless);
   }
 
   TableRecord reshaped(List<SlotRange> newRanges, List<Earlier> before, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, newRanges,
-        createdAtMs, version, attached, before, coming);
+        createdAtMs, version, attached, before, coming, serverless);
+  }
+
+  TableRecord with(Serverless changed, long version) {
+    return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
+        createdAtMs, version, attached, earlier, coming, changed);
   }
 
   TableRecord withComing(int more, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
-        createdAtMs, version, attached, earlier, more);
+        createdAtMs, version, attached, earlier, more, serverless);
   }
 
   TableRecord withMoreSlots(int more, List<SlotRange> newRanges, long version) {
     return new TableRecord(id, name, slots + more, state, blocked, passwordHash, crossSlot, replication,
-        newRanges, createdAtMs, version, attached, earlier, 0);
+        newRanges, createdAtMs, version, attached, earlier, 0, serverless);
   }
 
   /** All leaders go by what is written here. */
   TableRecord settled() {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs,
-        changedVersion, attached, List.of(), coming);
+        changedVersion, attached, List.of(), coming, serverless);
   }
 
   TableRecord withAttached(AttachmentKind kind, long version) {
@@ -120,7 +159,7 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
     after.put(kind, version);
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs,
-        changedVersion, after, earlier, coming);
+        changedVersion, after, earlier, coming, serverless);
   }
 
   /**
@@ -130,7 +169,7 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
   public long settingsVersion() {
     String settings = name + '\n' + blocked + '\n' + passwordHash + '\n' + crossSlot.name() + '\n'
         + replication.replicas() + '\n' + replication.acks().followers() + '\n'
-        + replication.acks().majority();
+        + replication.acks().majority() + (serverless == null ? "" : "\n" + serverless.suspendAfterMs());
     long hash = 0;
     for (int i = 0; i < settings.length(); i++) {
       hash = (hash ^ settings.charAt(i)) * 0x9E3779B97F4A7C15L;

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * pika/0/moved              another store has it now, which the value names: no manager goes on with this one
  * pika/0/unfinished         metadata is being written here, or was, and is not whole
  * pika/1/cluster            what there is one of
+ * pika/1/config             feature level and WAL groups; absent at level 1, whose managers refuse the key
  * pika/1/counters           versions and next ids; written and compared by every transaction
  * pika/1/table/000000a1     a table with all its ranges
  * pika/1/attachment/000000a1/user/ann
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * pika/1/login/9f86d0...    who has
  * pika/1/audit/00000000000003e9
  * pika/1/election/...       candidates (see {@link io.pika.core.meta.Election}); not part of the state
+ * pika/1/election-level/... see {@link ManagerLevels}; not part of the state
  * </pre>
  *
  * The 1 is the version of the layout: another layout has another number, and finds the older one by it. Below 0 are marks, which
@@ -35,6 +37,7 @@ public final class Layout {
   public static final String ELECTION = "pika/1/election";
   static final String PREFIX = "pika/1/";
   static final Bytes CLUSTER = Bytes.of(PREFIX + "cluster");
+  static final Bytes CONFIG = Bytes.of(PREFIX + "config");
   static final Bytes COUNTERS = Bytes.of(PREFIX + "counters");
   static final String TABLE = PREFIX + "table/";
   static final String ATTACHMENT = PREFIX + "attachment/";
@@ -58,6 +61,7 @@ public final class Layout {
   static Write write(Change change) {
     return switch (change) {
       case Change.ClusterPut put -> new Write.Put(CLUSTER, Records.write(put.cluster()));
+      case Change.ConfigPut put -> new Write.Put(CONFIG, Records.write(put.config()));
       case Change.CountersPut put -> new Write.Put(COUNTERS, Records.write(put.counters()));
       case Change.TablePut put -> new Write.Put(key(TABLE, put.table().id()), Records.write(put.table()));
       case Change.TableGone gone -> new Write.Delete(key(TABLE, gone.id()));

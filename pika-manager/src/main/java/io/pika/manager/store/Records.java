@@ -5,10 +5,18 @@ import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Acks;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.NodeProfile;
+import io.pika.core.model.NodeRole;
+import io.pika.core.model.Serverless;
+import io.pika.core.model.Serverless.Activation;
+import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
+import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.AttachmentEntry;
 import io.pika.core.topology.TopologyCodec;
 import io.pika.manager.state.AccountRecord;
@@ -31,10 +39,13 @@ import io.pika.manager.state.Role;
 import io.pika.manager.state.TableRecord;
 import io.pika.manager.state.TokenRecord;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -51,6 +62,7 @@ import tools.jackson.databind.node.ObjectNode;
  * x: what becomes of commands over several slots, where they are served
  * rs, acks: copies and followers that writes wait for, -1: a majority; where a table has more than one replica
  * range [from, to, epoch, leader], with several replicas [from, to, epoch, leader, [replicas], [learners], since]
+ * sl: only in serverless tables. Like a node's profile, it is versioned by the feature level in the config record
  * </pre>
  */
 final class Records {
@@ -74,6 +86,27 @@ final class Records {
         .map(era -> new Eras.Era(era.get(0).asLong(), era.get(1).asLong(), era.get(2).asInt())).toList();
     return new ClusterRecord(text(json, "id"), json.path("at").asLong(), json.path("default").asBoolean(),
         new Eras(eras));
+  }
+
+  static Bytes write(ClusterConfig config) {
+    ObjectNode json = JSON.createObjectNode().put("level", config.featureLevel());
+    for (WalGroup group : config.walGroups()) {
+      ObjectNode entry = json.withArrayProperty("wal").addObject().put("id", group.id());
+      group.founders().forEach(entry.putArray("founders")::add);
+      group.members().forEach(entry.putArray("members")::add);
+    }
+    return bytes(json);
+  }
+
+  static ClusterConfig config(Bytes value) {
+    JsonNode json = read(value);
+    int level = json.path("level").asInt();
+    if (level > FeatureLevel.MAX) {
+      throw new StateStore.UnknownLayout(level);
+    }
+    return new ClusterConfig(level,
+        json.path("wal").valueStream().map(group -> new WalGroup(group.path("id").asInt(),
+            numbers(group.path("founders")), numbers(group.path("members")))).toList());
   }
 
   static Bytes write(Counters counters) {
@@ -108,11 +141,32 @@ final class Records {
           .forEach(
               earlier.addArray().add(each.from()).add(each.to()).add(number(each.acks())).addArray()::add));
     }
+    if (table.isServerless()) {
+      write(table.asServerless(), json.putObject("sl"));
+    }
     ArrayNode ranges = json.putArray("r");
     table.ranges().forEach(range -> write(range, ranges.addArray()));
     ObjectNode attached = json.putObject("a");
     table.attached().forEach((kind, version) -> attached.put(kind.word(), version));
     return bytes(json);
+  }
+
+  private static void write(Serverless table, ObjectNode json) {
+    Activation activation = table.activation();
+    json.put("wal", table.walGroup()).put("storage", table.storage().node())
+        .put("generation", table.storage().generation()).put("prefix", table.storage().prefix())
+        .put("suspendAfter", table.suspendAfterMs()).put("phase", activation.phase().name())
+        .put("error", activation.error()).put("keys", activation.keys())
+        .put("waits", Base64.getEncoder().encodeToString(activation.idleWaits().array()));
+  }
+
+  private static Serverless serverless(JsonNode json) {
+    return new Serverless(json.path("wal").asInt(),
+        new Serverless.Storage(json.path("storage").asInt(), json.path("generation").asLong(),
+            text(json, "prefix")),
+        json.path("suspendAfter").asLong(),
+        new Activation(Phase.valueOf(text(json, "phase")), text(json, "error"), json.path("keys").asLong(),
+            Bytes.of(Base64.getDecoder().decode(text(json, "waits")))));
   }
 
   private static void write(SlotRange range, ArrayNode json) {
@@ -182,24 +236,41 @@ final class Records {
         TableState.valueOf(text(json, "st")), json.path("b").asBoolean(), text(json, "p"),
         CrossSlot.valueOf(json.path("x").asString(CrossSlot.REFUSE.name())), replication(json), ranges,
         json.path("at").asLong(), json.path("v").asLong(), attached(json.path("a")),
-        json.path("e").valueStream().map(Records::earlier).toList(), json.path("c").asInt());
+        json.path("e").valueStream().map(Records::earlier).toList(), json.path("c").asInt(),
+        json.has("sl") ? serverless(json.get("sl")) : null);
   }
 
   static Bytes write(NodeRecord node) {
     NodeInfo info = node.info();
-    return bytes(JSON.createObjectNode().put("id", info.id()).put("host", info.host())
+    ObjectNode json = JSON.createObjectNode().put("id", info.id()).put("host", info.host())
         .put("client", info.clientPort()).put("tls", info.tlsPort()).put("peer", info.peerPort())
         .put("admin", info.adminPort())
         .put("zone", info.zone()).put("store", node.storeId()).put("software", node.softwareVersion())
         .put("at", node.registeredAtMs()).put("leaving", node.leaving()).put("draining", node.draining())
         .put("started", node.startedAtMs())
-        .put("registered", node.registeredVersion()).put("leads", node.leadsAfter()));
+        .put("registered", node.registeredVersion()).put("leads", node.leadsAfter());
+    NodeProfile profile = info.profile();
+    if (!profile.equals(NodeProfile.CLASSIC)) {
+      ArrayNode roles = json.putObject("profile").put("name", profile.name())
+          .put("service", profile.servicePort())
+          .put("raft", profile.raftPort()).putArray("roles");
+      profile.roles().forEach(role -> roles.add(role.name()));
+    }
+    return bytes(json);
+  }
+
+  private static NodeProfile profile(JsonNode json) {
+    Set<NodeRole> roles = json.path("roles").valueStream().map(role -> NodeRole.valueOf(role.asString()))
+        .collect(Collectors.toSet());
+    return new NodeProfile(text(json, "name"), roles, json.path("service").asInt(),
+        json.path("raft").asInt());
   }
 
   static NodeRecord node(Bytes value) {
     JsonNode json = read(value);
     NodeInfo info = new NodeInfo(json.path("id").asInt(), text(json, "host"), json.path("client").asInt(),
-        json.path("tls").asInt(), json.path("peer").asInt(), json.path("admin").asInt(), text(json, "zone"));
+        json.path("tls").asInt(), json.path("peer").asInt(), json.path("admin").asInt(), text(json, "zone"),
+        json.has("profile") ? profile(json.get("profile")) : NodeProfile.CLASSIC);
     return new NodeRecord(info, text(json, "store"), text(json, "software"), json.path("at").asLong(),
         json.path("leaving").asBoolean(), json.path("draining").asBoolean(), json.path("started").asLong(),
         json.path("registered").asLong(),

@@ -9,6 +9,7 @@ import io.pika.core.meta.MetadataStore;
 import io.pika.core.meta.Transaction;
 import io.pika.core.meta.TransactionResult;
 import io.pika.core.meta.Write;
+import io.pika.core.model.FeatureLevel;
 import io.pika.manager.state.AttachmentKey;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
@@ -47,6 +48,11 @@ public final class StateStore {
           + ", which only a newer version of the manager can have written; start that version");
     }
 
+    UnknownLayout(int featureLevel) {
+      super("the cluster is at feature level " + featureLevel + ", and this manager supports levels up to "
+          + FeatureLevel.MAX + "; start a newer version");
+    }
+
     UnknownLayout(Bytes mark, Bytes said) {
       super(mark.equals(Layout.MOVED)
           ? "this metadata was moved to " + said.utf8()
@@ -72,6 +78,11 @@ public final class StateStore {
       evolve(entry.key(), entry.value(), state::evolve);
     });
     return state;
+  }
+
+  /** See {@link ManagerLevels#tooOld}. Any thread may call it. */
+  public List<String> oldManagers() {
+    return ManagerLevels.tooOld(store);
   }
 
   /** The tokens alone, for a manager that does not lead and has no state. */
@@ -112,6 +123,8 @@ public final class StateStore {
       state.accept(new Change.AuditPut(Records.audit(value)));
     } else if (name.equals(Layout.CLUSTER)) {
       state.accept(new Change.ClusterPut(Records.cluster(value)));
+    } else if (name.equals(Layout.CONFIG)) {
+      state.accept(new Change.ConfigPut(Records.config(value)));
     } else if (name.equals(Layout.COUNTERS)) {
       state.accept(new Change.CountersPut(Records.counters(value)));
     } else if (!key.startsWith(Layout.ELECTION)) {

@@ -9,16 +9,14 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import io.pika.core.tls.ClusterTls;
-import io.pika.core.tls.ServerIdentity;
-import io.pika.testkit.tls.TestCertificate;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.pika.core.meta.EmbeddedMetadataStore;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.AttachmentEntry;
 import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
@@ -35,6 +33,8 @@ import io.pika.core.rpc.RegisterRequest;
 import io.pika.core.rpc.ReplicaPosition;
 import io.pika.core.rpc.TopologyUpdate;
 import io.pika.core.rpc.WatchTopologyRequest;
+import io.pika.core.tls.ClusterTls;
+import io.pika.core.tls.ServerIdentity;
 import io.pika.manager.control.Leader;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
@@ -44,6 +44,7 @@ import io.pika.manager.state.JobRecord.Origin;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.TableRecord;
 import io.pika.testkit.disk.FakeDisk;
+import io.pika.testkit.tls.TestCertificate;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -317,7 +318,8 @@ final class RpcServerTest {
   }
 
   private static RegisterRequest.Builder node(String storeId, int port) {
-    return RegisterRequest.newBuilder().setStoreId(storeId).setHost("127.0.0.1").setClientPort(port)
+    return RegisterRequest.newBuilder().setMaxFeatureLevel(FeatureLevel.MAX).setStoreId(storeId)
+        .setHost("127.0.0.1").setClientPort(port)
         .setPeerPort(2)
         .setAdminPort(3).setSoftwareVersion("1");
   }

@@ -1,0 +1,100 @@
+package io.pika.manager.control;
+
+import io.pika.core.model.Serverless.Phase;
+import io.pika.manager.provision.Provisioner;
+import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.TableRecord;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** Tells the provisioner how many compute processes to run, and explains an empty pool. Thread-safe. */
+final class PoolSizer {
+  /** Gateways repeat a wake several times a second for as long as clients wait. */
+  private static final long WAKE_EXPIRY_MS = 2_000;
+  /** A removed process gets this long to send its last replies and exit by itself. */
+  private static final long KILL_DELAY_MS = 2_000;
+  /** Without a provisioner, a service manager is expected to restart a removed process within this time. */
+  private static final long RESTART_MS = 30_000;
+
+  private final ClusterState state;
+  private final ServerlessControl.Options options;
+  private final LongSupplier nowMs;
+  /** Time of the latest wake request, by table; at most max-compute-nodes entries. */
+  private final Map<Integer, Long> requestedAtMs = new HashMap<>();
+  private final ArrayDeque<Removed> toKill = new ArrayDeque<>();
+  private long lastRemovalMs;
+
+  private record Removed(NodeRecord node, long atMs) {}
+
+  PoolSizer(ClusterState state, ServerlessControl.Options options, LongSupplier nowMs) {
+    this.state = state;
+    this.options = options;
+    this.nowMs = nowMs;
+    // The previous term may have just removed one.
+    this.lastRemovalMs = nowMs.getAsLong();
+  }
+
+  synchronized void requested(int table) {
+    if (requestedAtMs.size() < options.maxComputeNodes()) {
+      requestedAtMs.put(table, nowMs.getAsLong());
+    }
+  }
+
+  synchronized void removed(NodeRecord node) {
+    lastRemovalMs = nowMs.getAsLong();
+    toKill.add(new Removed(node, lastRemovalMs));
+  }
+
+  /** When more tables wait than pool-size, their processes start together. None starts before there is a WAL to serve from. */
+  synchronized void reconcile() {
+    long now = nowMs.getAsLong();
+    while (!toKill.isEmpty() && now - toKill.getFirst().atMs() >= KILL_DELAY_MS) {
+      NodeRecord node = toKill.remove().node();
+      options.provisioner().replace(node.info().profile().name(), node.startedAtMs());
+    }
+    requestedAtMs.entrySet()
+        .removeIf(each -> now - each.getValue() > WAKE_EXPIRY_MS || !isSuspended(each.getKey()));
+    int wanted = assigned() + Math.max(options.poolSize(), requestedAtMs.size());
+    options.provisioner()
+        .scaleTo(state.config().walGroups().isEmpty() ? 0 : Math.min(options.maxComputeNodes(), wanted));
+  }
+
+  synchronized boolean expectsRefill() {
+    if (state.serverless().assigned().stream()
+        .anyMatch(table -> table.asServerless().phase() == Phase.SUSPENDING)) {
+      return true;
+    }
+    return hasProvisioner()
+        ? assigned() < options.maxComputeNodes() && options.provisioner().error().isEmpty()
+        : nowMs.getAsLong() - lastRemovalMs < RESTART_MS;
+  }
+
+  /** Why there is no idle node, if there is none. Clients see it, so the provisioner's paths and log lines stay out. */
+  String shortage() {
+    if (!hasProvisioner()) {
+      return "no compute node is idle; start more nodes with the compute role";
+    }
+    if (assigned() >= options.maxComputeNodes()) {
+      return "max-compute-nodes (" + options.maxComputeNodes() + ") is reached";
+    }
+    return options.provisioner().error().isEmpty()
+        ? "new compute nodes are still starting"
+        : "compute nodes fail to start; ./pika serverless shows the error";
+  }
+
+  private boolean hasProvisioner() {
+    return !(options.provisioner() instanceof Provisioner.None);
+  }
+
+  private int assigned() {
+    return state.serverless().assigned().size();
+  }
+
+  private boolean isSuspended(int id) {
+    TableRecord table = state.table(id);
+    return table != null && table.isServerless() && table.asServerless().phase() == Phase.SUSPENDED;
+  }
+}

@@ -1,0 +1,208 @@
+package io.pika.manager.control;
+
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.NodeRole;
+import io.pika.core.model.Serverless;
+import io.pika.core.model.Serverless.Activation;
+import io.pika.core.model.Serverless.Phase;
+import io.pika.core.rpc.ComputeReport;
+import io.pika.manager.plan.Observations;
+import io.pika.manager.plan.Observed;
+import io.pika.manager.plan.TwinsSaid;
+import io.pika.manager.plan.TwinsWanted;
+import io.pika.manager.plan.serverless.ComputePlanner;
+import io.pika.manager.plan.serverless.NodeStatus;
+import io.pika.manager.plan.serverless.StoragePlanner;
+import io.pika.manager.plan.serverless.WalPlanner;
+import io.pika.manager.provision.Provisioner;
+import io.pika.manager.state.Change;
+import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.Refusal;
+import io.pika.manager.state.Request;
+import io.pika.manager.state.TableRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the serverless planners to one term's observations. Public methods are thread-safe; the controller's loop calls the rest. */
+public final class ServerlessControl {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerlessControl.class);
+
+  private final ClusterState state;
+  private final Options options;
+  private final FailureDetector detector;
+  private final ComputePlanner compute;
+  private final WalPlanner wal;
+  private final StoragePlanner storage;
+  private final PoolSizer sizer;
+  /** By compute node: when its table entered its phase or first failed to wake. A new term starts the times again. */
+  private final Map<Integer, Long> phaseSinceMs = new HashMap<>();
+
+  /** @param poolSize idle compute nodes to keep */
+  public record Options(int poolSize, int maxComputeNodes, int walGroups, Duration computeTimeout,
+      Duration heartbeat, Provisioner provisioner) {
+    public static final Options DEFAULT = new Options(2, 16, 2, Duration.ofMillis(1500),
+        Duration.ofMillis(500),
+        new Provisioner.None());
+  }
+
+  /**
+   * @param idle ids of the nodes that can take a table now
+   * @param error why the provisioner cannot start processes; empty if it can
+   */
+  public record Pool(int target, int max, List<Integer> idle, String error) {}
+
+  ServerlessControl(ClusterState state, NodeReports reports, NodeOrders orders, Options options) {
+    this.state = state;
+    this.options = options;
+    this.detector = new FailureDetector(reports, orders, options);
+    this.compute = new ComputePlanner(state, this::status);
+    this.wal = new WalPlanner(state, this::status);
+    this.storage = new StoragePlanner(state, this::status);
+    this.sizer = new PoolSizer(state, options, detector::nowMs);
+  }
+
+  public Pool pool() {
+    return new Pool(options.poolSize(), options.maxComputeNodes(), compute.idle(),
+        options.provisioner().error());
+  }
+
+  /** For a new table. */
+  public Request.Backends backends() {
+    return storage.backendsForNewTable();
+  }
+
+  /** Also counts the table as waiting for a compute node. */
+  public Request.WakeTable wakeRequest(int table) {
+    sizer.requested(table);
+    return new Request.WakeTable(table, compute.idle(), sizer.shortage());
+  }
+
+  /** Whether a wake that found the pool empty is worth repeating. */
+  public boolean expectsRefill() {
+    return sizer.expectsRefill() || !compute.unassigned().isEmpty();
+  }
+
+  /** Empty if the node no longer has the table at that epoch, or the event is unknown. */
+  public Optional<Request> requestFor(ComputeReport report) {
+    int node = report.getNodeId();
+    TableRecord table = state.tableOfCompute(node);
+    if (table == null || table.id() != report.getTable() || table.epoch() != report.getEpoch()) {
+      return Optional.empty();
+    }
+    String error = report.getError().isEmpty() ? "see the log of compute node " + node : report.getError();
+    return Optional.ofNullable(switch (report.getEvent()) {
+      case COMPUTE_SERVING -> new Request.AdvanceActivation(node, Activation.of(Phase.ACTIVE, 0));
+      case COMPUTE_WAKE_ERROR ->
+        new Request.AdvanceActivation(node, new Activation(Phase.WAKING, error, 0, Bytes.EMPTY));
+      case COMPUTE_IDLE -> new Request.AdvanceActivation(node, Activation.of(Phase.SUSPENDING, 0));
+      case COMPUTE_RELEASED -> new Request.AdvanceActivation(node,
+          new Activation(Phase.SUSPENDED, "", report.getKeys(),
+              Bytes.of(report.getIdleWaits().toByteArray())));
+      case COMPUTE_FAILED -> new Request.RemoveCompute(node, compute.idle(), error);
+      case COMPUTE_UNSPECIFIED, UNRECOGNIZED -> null;
+    });
+  }
+
+  public NodeStatus status(int node) {
+    return detector.status(state, node);
+  }
+
+  /** Thread-safe. */
+  void heard(int node) {
+    detector.heard(node);
+  }
+
+  /** A removed node can never return, so one that a WAL group may need is removed only with force. Thread-safe. */
+  Optional<Refusal> quorumRefusal(Request request) {
+    if (request instanceof Request.Recorded recorded) {
+      return quorumRefusal(recorded.request());
+    }
+    if (!(request instanceof Request.RemoveNode remove) || remove.loss() == Request.Loss.ACCEPTED) {
+      return Optional.empty();
+    }
+    return wal.dependingOn(remove.node()).map(group -> Refusal.conflict("wal_quorum",
+        "WAL group " + group.id() + " has no quorum without node " + remove.node(),
+        "start the group's members again first: " + group.members()));
+  }
+
+  List<Request> plan() {
+    detector.tick(state);
+    long nowMs = detector.nowMs();
+    List<Request> steps = new ArrayList<>();
+    for (Request.RemoveCompute remove : compute.plan(detector.computeTimeoutMs(),
+        node -> nowMs - phaseSinceMs.computeIfAbsent(node, first -> nowMs))) {
+      NodeStatus status = status(remove.node());
+      LOG.warn("removing compute node {}: contact {}, silent for {} ms", remove.node(), status.contact(),
+          status.silentMs());
+      steps.add(remove);
+    }
+    wal.plan(options.walGroups()).ifPresent(steps::add);
+    steps.addAll(storage.plan());
+    return steps;
+  }
+
+  void provision() {
+    sizer.reconcile();
+  }
+
+  void endTerm() {
+    options.provisioner().scaleTo(0);
+  }
+
+  void beforeApplying(Change change) {
+    if (change instanceof Change.TablePut put && put.table().isServerless()) {
+      TableRecord before = state.table(put.table().id());
+      if (before != null) {
+        tableChanged(before.asServerless(), put.table());
+      }
+    } else if (change instanceof Change.NodeGone gone) {
+      NodeRecord node = state.node(gone.id());
+      if (node != null && node.has(NodeRole.COMPUTE)) {
+        phaseSinceMs.remove(node.id());
+        sizer.removed(node);
+      }
+    }
+  }
+
+  private void tableChanged(Serverless before, TableRecord table) {
+    Serverless after = table.asServerless();
+    String error = after.activation().error();
+    if (before.phase() != after.phase() || before.activation().error().isEmpty() != error.isEmpty()) {
+      phaseSinceMs.remove(table.computeNode());
+      LOG.info("table {} is {} (epoch {}, compute node {}) {}", table.name(), after.phase(), table.epoch(),
+          table.computeNode(), error);
+    }
+    if (!before.storage().equals(after.storage())) {
+      LOG.info("table {} moves from storage server {} to {}", table.name(), before.storage().node(),
+          after.storage().node());
+    }
+  }
+
+  /** Adds the failure detector's verdicts to what the job planner sees. */
+  Observations with(Observations others) {
+    return new Observations() {
+      @Override
+      public Observed of(int node) {
+        return others.of(node);
+      }
+
+      @Override
+      public @Nullable TwinsSaid twins(TwinsWanted wanted) {
+        return others.twins(wanted);
+      }
+
+      @Override
+      public NodeStatus status(int node) {
+        return detector.status(state, node);
+      }
+    };
+  }
+}

@@ -1,0 +1,138 @@
+package io.pika.manager.plan.serverless;
+
+import io.pika.core.model.NodeRole;
+import io.pika.core.model.WalGroup;
+import io.pika.core.rpc.WalGroupStatus;
+import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.Request;
+import io.pika.manager.state.StateView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the members of the WAL groups. A member is replaced only while the group has a leader and both other members are working
+ * voters. That one rule keeps the quorum and allows one change at a time, because a new member is no voter until it has caught up.
+ */
+public final class WalPlanner {
+  private static final int GROUP_SIZE = 3;
+  /** Members report at different moments, so under load their indexes never match exactly. */
+  private static final long MAX_LAG_ENTRIES = 1000;
+
+  private final StateView state;
+  private final IntFunction<NodeStatus> statuses;
+
+  public WalPlanner(StateView state, IntFunction<NodeStatus> statuses) {
+    this.state = state;
+    this.statuses = statuses;
+  }
+
+  /** At most one step, so that each choice sees the load of the previous one. Groups are never deleted. */
+  public Optional<Request.PutWalGroup> plan(int wantedGroups) {
+    List<WalGroup> groups = state.config().walGroups();
+    if (groups.size() < wantedGroups && candidates().count() >= GROUP_SIZE) {
+      List<Integer> members = new ArrayList<>();
+      for (int i = 0; i < GROUP_SIZE; i++) {
+        choose(members).ifPresent(members::add);
+      }
+      return members.size() < GROUP_SIZE
+          ? Optional.empty()
+          : Optional.of(new Request.PutWalGroup(new WalGroup(groups.size() + 1, members, members)));
+    }
+    return groups.stream().flatMap(group -> repair(group).stream()).findFirst().map(Request.PutWalGroup::new);
+  }
+
+  private Optional<WalGroup> repair(WalGroup group) {
+    for (int member : group.members()) {
+      if (mustLeave(member) && worksWithout(group, member)) {
+        return choose(others(group, member)).map(spare -> new WalGroup(group.id(), group.founders(),
+            group.members().stream().map(id -> id == member ? spare : id).toList()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean mustLeave(int member) {
+    NodeRecord node = state.node(member);
+    NodeStatus.Contact contact = statuses.apply(member).contact();
+    return node == null || !node.stays() || !node.has(NodeRole.WAL) || contact == NodeStatus.Contact.DEAD
+        || contact == NodeStatus.Contact.REPLACED;
+  }
+
+  private Stream<NodeRecord> candidates() {
+    return state.nodes().stream()
+        .filter(node -> node.has(NodeRole.WAL) && node.stays() && statuses.apply(node.id()).isReady());
+  }
+
+  /** Prefers a zone that the members are not in, then the node with the fewest groups. */
+  private Optional<Integer> choose(List<Integer> members) {
+    List<String> zones = state.nodes().stream().filter(node -> members.contains(node.id()))
+        .map(node -> node.info().zone()).toList();
+    return candidates().filter(node -> !members.contains(node.id()))
+        .min(Comparator.comparingInt((NodeRecord node) -> Collections.frequency(zones, node.info().zone()))
+            .thenComparingLong(node -> groupsOf(node.id()).count()))
+        .map(NodeRecord::id);
+  }
+
+  /** The group for a new table: one with a leader if possible, then the one with the fewest tables. */
+  public Optional<WalGroup> groupForNewTable() {
+    return state.config().walGroups().stream()
+        .min(Comparator.comparing((WalGroup group) -> leader(group).isEmpty())
+            .thenComparingInt(group -> state.serverless().countOfWalGroup(group.id())));
+  }
+
+  /** A group that is not known to keep its quorum if the node stops. */
+  public Optional<WalGroup> dependingOn(int node) {
+    return groupsOf(node).filter(group -> !worksWithout(group, node)).findFirst();
+  }
+
+  /** A group in which the node is a member that has not caught up with the leader. */
+  public Optional<WalGroup> laggingOn(int node) {
+    return groupsOf(node).filter(group -> !mustLeave(node) && !hasCaughtUp(group, node)).findFirst();
+  }
+
+  /** A group that the node may still be a voter of. */
+  public Optional<WalGroup> stillUsing(int node) {
+    return groupsOf(node).findFirst();
+  }
+
+  /** Includes groups that the node is leaving, until their leader confirms the change. */
+  private Stream<WalGroup> groupsOf(int node) {
+    NodeRecord record = state.node(node);
+    boolean isWalServer = record != null && record.has(NodeRole.WAL);
+    return state.config().walGroups().stream().filter(group -> group.members().contains(node)
+        || leader(group).map(leader -> leader.getVotersList().contains(node))
+            .orElse(isWalServer && mustLeave(node)));
+  }
+
+  private boolean hasCaughtUp(WalGroup group, int node) {
+    return leader(group).flatMap(leader -> statuses.apply(node).walGroup(group.id())
+        .filter(own -> own.getTerm() == leader.getTerm()
+            && own.getAppliedIndex() + MAX_LAG_ENTRIES >= leader.getAppliedIndex()))
+        .isPresent();
+  }
+
+  private boolean worksWithout(WalGroup group, int node) {
+    List<Integer> voters = leader(group).map(WalGroupStatus::getVotersList).orElse(List.of());
+    long working = others(group, node).stream().filter(voters::contains)
+        .flatMap(id -> statuses.apply(id).walGroup(group.id()).stream())
+        .filter(status -> status.getLeader() || status.getError().isEmpty()).count();
+    return working > GROUP_SIZE / 2;
+  }
+
+  private static List<Integer> others(WalGroup group, int node) {
+    return group.members().stream().filter(id -> id != node).toList();
+  }
+
+  /** The leader may be a node that is no longer a member. */
+  private Optional<WalGroupStatus> leader(WalGroup group) {
+    return state.nodes().stream().filter(node -> node.has(NodeRole.WAL))
+        .flatMap(node -> statuses.apply(node.id()).walGroup(group.id()).stream())
+        .filter(WalGroupStatus::getLeader)
+        .max(Comparator.comparingLong(WalGroupStatus::getTerm));
+  }
+}
