@@ -1,8 +1,11 @@
 package io.pika.proxy.routing;
 
+import io.pika.core.model.Table;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.Request;
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How long requests wait inside the cluster, and how many.
@@ -30,6 +33,17 @@ public record RouterOptions(Duration timeout, Duration broadcastTimeout, int max
     if (!sound) {
       throw new IllegalArgumentException("router limits must be positive");
     }
+  }
+
+  /**
+   * How long to wait for a leader's reply. On a serverless table, time spent waking does not count against {@link #timeout}, and a read waits
+   * for all of its remaining time, so that it is retried when an unresponsive compute node is replaced.
+   */
+  int attemptMs(@Nullable Table table, Request request, long remainingMs) {
+    long ms = table != null && table.isServerless()
+        ? Math.max(timeout.toMillis(), Outcomes.reads(request) ? remainingMs : 0)
+        : remainingMs;
+    return Math.clamp(ms, 1, Integer.MAX_VALUE);
   }
 
   /** What MGET answers when there is more than {@code maxValuesBytes}, at a leader or merged. */

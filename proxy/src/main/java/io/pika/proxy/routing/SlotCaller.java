@@ -120,7 +120,7 @@ final class SlotCaller {
           }
           continue;
         }
-        long replyByMs = known.isServerless() ? timer.nowMs() + options.timeout().toMillis() : deadlineMs;
+        long replyByMs = timer.nowMs() + options.attemptMs(known, request, deadlineMs - timer.nowMs());
         Attempt attempt = new Attempt(reads);
         int slot = SlotHash.slot(key, known.slots());
         SlotRange range = known.range(slot);

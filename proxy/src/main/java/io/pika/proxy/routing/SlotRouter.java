@@ -416,11 +416,8 @@ final class SlotRouter {
     routed.sentTo(range);
     lane.inFlight++;
     stats.forwarded().increment();
-    Table table = topology.table(lane.table);
-    // Time spent waiting for a compute node does not count against the request timeout.
-    int timeoutMs = Math.toIntExact(table != null && table.isServerless()
-        ? options.timeout().toMillis()
-        : Math.max(1, routed.deadlineMs - nowMs));
+    int timeoutMs = options.attemptMs(topology.table(lane.table), routed.request(),
+        routed.deadlineMs - nowMs);
     upstream.send(range.leader(), new PeerRequest(lane.table, lane.slot, lane.slot, range.epoch(), order,
         routed.protocol, timeoutMs, routed.request().retainedRaw()), routed);
   }

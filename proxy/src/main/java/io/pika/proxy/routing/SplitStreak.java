@@ -3,6 +3,7 @@ package io.pika.proxy.routing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.pika.core.model.Table;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerStatus;
 import io.pika.proxy.peer.Upstream;
@@ -13,6 +14,7 @@ import io.pika.proxy.protocol.StreakFrame;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** A streak that the {@link StreakRouter} has cut, and what came of its parts. */
 public final class SplitStreak {
@@ -21,6 +23,7 @@ public final class SplitStreak {
   /** What a leader has left undone, it has refused. */
   private static final PeerOutcome LEFT = new PeerOutcome.Refused(PeerStatus.NOT_LEADER, 0);
 
+  private final boolean serverless;
   private final List<Part> parts;
   private final List<Part> partOf;
   private final Command[] commands;
@@ -106,7 +109,9 @@ public final class SplitStreak {
     void left(int from, int to);
   }
 
-  SplitStreak(List<Part> parts, List<Part> partOf, Command[] commands, int[] requestEnds, RouterStats stats) {
+  SplitStreak(Table table, List<Part> parts, List<Part> partOf, Command[] commands, int[] requestEnds,
+      RouterStats stats) {
+    this.serverless = table.isServerless();
     this.parts = parts;
     this.partOf = partOf;
     this.commands = commands;
@@ -147,7 +152,7 @@ public final class SplitStreak {
       }
       Reply reply = part.hasReply()
           ? new Reply.Raw(part.replies.retainedSlice(part.from(), part.length()))
-          : Outcomes.lastWord(part.others, commands[i].access() == Access.READ, stats);
+          : unanswered(commands[i], part.others);
       part.next++;
       if (reply == null) {
         gathering.left(from(i), from(++i));
@@ -155,6 +160,14 @@ public final class SplitStreak {
         gathering.failed(from(i), from(++i), reply);
       }
     }
+  }
+
+  /** Null: the command is routed again. That includes a read that timed out at a compute node, which is about to be replaced. */
+  private @Nullable Reply unanswered(Command command, PeerOutcome outcome) {
+    boolean reads = command.access() == Access.READ;
+    return serverless && reads && outcome instanceof PeerOutcome.Unknown
+        ? null
+        : Outcomes.lastWord(outcome, reads, stats);
   }
 
   /** Returns the first command that has none. */

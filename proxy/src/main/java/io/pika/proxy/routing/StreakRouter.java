@@ -67,7 +67,7 @@ public final class StreakRouter {
         || parts.size() == 1 && parts.getFirst().node == self) {
       return null;
     }
-    return encode(parts, partOf, allocator);
+    return encode(table, parts, partOf, allocator);
   }
 
   /** The part of the newest request, which is added if it is new; null: its keys go different ways. */
@@ -98,7 +98,7 @@ public final class StreakRouter {
     return parts.getLast();
   }
 
-  private SplitStreak encode(List<SplitStreak.Part> parts, List<SplitStreak.Part> partOf,
+  private SplitStreak encode(Table table, List<SplitStreak.Part> parts, List<SplitStreak.Part> partOf,
       ByteBufAllocator allocator) {
     int count = partOf.size();
     try {
@@ -123,7 +123,7 @@ public final class StreakRouter {
       ends[i] = requests.from(row);
       part.frame.writeBytes(requests.bytes(), from, ends[i] - from);
     }
-    return new SplitStreak(parts, partOf, commands, ends, stats);
+    return new SplitStreak(table, parts, partOf, commands, ends, stats);
   }
 
   /**

@@ -1,0 +1,306 @@
+package io.pika.proxy.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.Acks;
+import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Serverless;
+import io.pika.core.model.Serverless.Phase;
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.Table;
+import io.pika.core.model.TableState;
+import io.pika.core.rpc.WakeTableReply;
+import io.pika.core.topology.Topology;
+import io.pika.core.topology.TopologyChange;
+import io.pika.proxy.activation.Activator;
+import io.pika.proxy.activation.IdleWaits;
+import io.pika.proxy.peer.PeerOutcome;
+import io.pika.proxy.peer.PeerRequest;
+import io.pika.proxy.peer.PeerStatus;
+import io.pika.proxy.peer.Upstream;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.Request;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A gateway's router on simulated time. The test plays the manager and the compute nodes. */
+class ServerlessRoutingTest implements Upstream {
+  private static final int TABLE = 7;
+  private static final PeerOutcome REFUSED = new PeerOutcome.Refused(PeerStatus.NOT_LEADER, 0);
+
+  private final Topology topology = new Topology();
+  private final SimTimer timer = new SimTimer();
+  private final List<Sent> sent = new ArrayList<>();
+  private final Set<Integer> preconnected = new HashSet<>();
+  private final List<Reply> replies = new ArrayList<>();
+  private final Activator activator = new Activator(topology, this::wake, this, timer,
+      Duration.ofSeconds(30));
+  private final FakeTable local = new FakeTable();
+  private final Router router = new Router(1, topology, local, Runnable::run, Runnable::run, this, timer,
+      new Random(1), RouterOptions.DEFAULTS, activator);
+  private final Waits waits = new Waits(1, topology, (_, _, _, _, answer) -> answer.refused(), Runnable::run,
+      this, timer, RouterOptions.DEFAULTS, router.stats(), 0, activator);
+  private CompletableFuture<WakeTableReply> managerReply = CompletableFuture
+      .completedFuture(WakeTableReply.getDefaultInstance());
+  private int wakeCalls;
+  private int compute = 10;
+
+  private record Sent(int node, String words, int timeoutMs, Callback callback) {
+    void answer(String resp) {
+      callback.done(new PeerOutcome.Answered(Unpooled.copiedBuffer(resp, StandardCharsets.US_ASCII)));
+    }
+  }
+
+  @Override
+  public void send(int node, PeerRequest request, Callback callback) {
+    String words = request.command().toString(StandardCharsets.ISO_8859_1).replaceAll("[*$]\\d+\r\n", "")
+        .replace("\r\n", " ").strip();
+    request.command().release();
+    sent.add(new Sent(node, words, request.timeoutMs(), callback));
+  }
+
+  @Override
+  public void expect(int node) {
+    preconnected.add(node);
+  }
+
+  private CompletableFuture<WakeTableReply> wake(int table) {
+    assertThat(table).isEqualTo(TABLE);
+    wakeCalls++;
+    return managerReply;
+  }
+
+  @BeforeEach
+  void createSuspended() {
+    publish(Phase.SUSPENDED);
+  }
+
+  private void publish(Phase... phases) {
+    Stream.of(phases).forEach(phase -> publish(Serverless.Activation.of(phase, 0)));
+  }
+
+  private void publish(Serverless.Activation state) {
+    compute += state.phase() == Phase.WAKING ? 1 : 0;
+    int leader = state.phase() == Phase.SUSPENDED ? SlotRange.NO_LEADER : compute;
+    Table table = new Table(TABLE, "shop", 2, TableState.READY, false, "", CrossSlot.REFUSE, Acks.NONE,
+        List.of(new SlotRange(0, 1, compute, leader, List.of(leader))), 0,
+        new Serverless(1, new Serverless.Storage(2, 1, "shop/"), 0, state));
+    topology.apply(
+        new TopologyChange(topology.version() + 1, false, List.of(), List.of(table), List.of(), List.of()));
+  }
+
+  private void suspendWithIdle(String asked, String resolved) {
+    IdleWaits idle = new IdleWaits();
+    idle.add(request(asked), request(resolved));
+    publish(new Serverless.Activation(Phase.SUSPENDED, "", 0, Bytes.of(idle.encode())));
+  }
+
+  private static Request request(String line) {
+    return Request.of(line.split(" ", -1));
+  }
+
+  private Table table() {
+    return Objects.requireNonNull(topology.table(TABLE));
+  }
+
+  private void route(String... lines) {
+    Stream.of(lines).forEach(line -> router.route(table(), request(line), 2, local, replies::add));
+  }
+
+  private Waits.Wait block(String line) {
+    return waits.begin(table(), request(line), 2, replies::add);
+  }
+
+  private void pass(long ms) {
+    AtomicBoolean passed = new AtomicBoolean();
+    timer.after(ms, () -> passed.set(true));
+    while (!passed.get()) {
+      timer.step();
+    }
+  }
+
+  private void useEveryRoute() {
+    route("SET a 1", "GET a", "MGET a b c d", "DBSIZE", "SCAN 0");
+    block("BLPOP q 0");
+  }
+
+  private void assertEveryRouteFailed(String error) {
+    assertThat(replies).hasSize(6)
+        .allSatisfy(reply -> assertThat(((Reply.Err) reply).text()).startsWith(error));
+    assertThat(sent).isEmpty();
+    assertThat(activator.heldRequests()).isZero();
+  }
+
+  @Test
+  void heldRequestsOutlastTheRequestTimeoutAndLeaveInOrderWhenTheTableIsActive() {
+    route("SET a 1", "SET a 2", "GET a", "DBSIZE");
+    pass(1);
+    assertThat(wakeCalls).isOne();
+    publish(Phase.WAKING);
+    pass(29_000);
+    assertThat(preconnected).containsExactly(compute);
+    assertThat(sent).isEmpty();
+    assertThat(activator.heldRequests()).isEqualTo(4);
+    publish(Phase.ACTIVE);
+    assertThat(sent).extracting(Sent::words).containsExactly("SET a 1", "SET a 2", "GET a", "DBSIZE");
+    assertThat(sent.getFirst().timeoutMs).isEqualTo(5_000);
+    assertThat(activator.stats().wakes().sum()).isOne();
+  }
+
+  @Test
+  void finalRefusalFailsEveryRouteAtOnce() {
+    managerReply = CompletableFuture
+        .completedFuture(WakeTableReply.newBuilder().setRefusal("no pool").build());
+    useEveryRoute();
+    pass(1);
+    assertEveryRouteFailed("CLUSTERDOWN table 'shop' cannot wake: no pool");
+  }
+
+  @Test
+  void wakeErrorFailsHeldAndLaterRequestsAtOnce() {
+    useEveryRoute();
+    publish(new Serverless.Activation(Phase.WAKING, "damaged object", 0, Bytes.EMPTY));
+    assertEveryRouteFailed("CLUSTERDOWN table 'shop' cannot wake: damaged object");
+    replies.clear();
+    useEveryRoute();
+    pass(1);
+    assertEveryRouteFailed("CLUSTERDOWN table 'shop' cannot wake: damaged object");
+  }
+
+  @Test
+  void timeoutNamesTheLastCause() {
+    managerReply = CompletableFuture.failedFuture(new IOException());
+    useEveryRoute();
+    timer.runAll();
+    assertEveryRouteFailed("CLUSTERDOWN table 'shop' cannot wake: the manager is unreachable");
+    replies.clear();
+    useEveryRoute();
+    pass(10_000);
+    managerReply = CompletableFuture
+        .completedFuture(WakeTableReply.newBuilder().setRefusal("the pool is empty").setRetry(true).build());
+    pass(19_000);
+    assertThat(replies).isEmpty();
+    timer.runAll();
+    assertEveryRouteFailed("CLUSTERDOWN table 'shop' cannot wake: the pool is empty");
+  }
+
+  @Test
+  void dropEndsHeldRequests() {
+    useEveryRoute();
+    topology.apply(
+        new TopologyChange(topology.version() + 1, false, List.of(), List.of(), List.of(), List.of(TABLE)));
+    assertEveryRouteFailed("ERR this table was dropped");
+  }
+
+  @Test
+  void heldRequestsAreBounded() {
+    IntStream.rangeClosed(0, 16_384).forEach(_ -> route("GET a"));
+    IntStream.range(0, 16_384).forEach(_ -> route("DBSIZE"));
+    pass(1);
+    assertThat(replies).extracting(Reply::errorCode).containsExactly("TRYAGAIN", "TRYAGAIN");
+  }
+
+  @Test
+  void writesRefusedByASuspendGoToTheSuccessorBeforeLaterOnes() {
+    publish(Phase.WAKING, Phase.ACTIVE);
+    route("SET a 1", "SET a 2");
+    publish(Phase.SUSPENDING);
+    route("SET a 3");
+    sent.removeFirst().answer("+OK\r\n");
+    publish(Phase.SUSPENDED, Phase.WAKING, Phase.ACTIVE);
+    sent.removeFirst().callback.done(REFUSED);
+    assertThat(sent).allMatch(each -> each.node == compute).extracting(Sent::words).containsExactly("SET a 2",
+        "SET a 3");
+  }
+
+  @Test
+  void afterACrashOnlyWritesThatWereSentFail() {
+    publish(Phase.WAKING, Phase.ACTIVE);
+    route("SET a 1", "GET a", "SET a 2");
+    assertThat(sent).extracting(Sent::timeoutMs).containsExactly(5_000, 30_000, 5_000);
+    PeerOutcome lost = new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.CONNECTION_LOST);
+    List.of(lost, lost, new PeerOutcome.NotSent(PeerOutcome.NotSent.Cause.UNREACHABLE))
+        .forEach(outcome -> sent.removeFirst().callback.done(outcome));
+    publish(Phase.WAKING);
+    pass(10_000);
+    publish(Phase.ACTIVE);
+    assertThat(replies).containsExactly(RouteErrors.WRITE_LOST);
+    assertThat(sent).extracting(Sent::words).containsExactly("GET a", "SET a 2");
+  }
+
+  @Test
+  void idlePopSurvivesASuspendAndTimesOutWithoutAWakeOrATimer() {
+    publish(Phase.WAKING, Phase.ACTIVE);
+    Waits.Wait old = block("BLPOP q 9");
+    publish(Phase.SUSPENDING);
+    sent.removeFirst().callback.done(REFUSED);
+    pass(1_000);
+    suspendWithIdle("BLPOP q 9", "BLPOP q 9");
+    pass(1_000);
+    assertThat(timer.step()).isFalse();
+    assertThat(replies).isEmpty();
+    old.expire();
+    block("BLPOP q 1").expire();
+    assertThat(replies).containsExactly(Reply.NULL_ARRAY, Reply.NULL_ARRAY);
+    assertThat(wakeCalls).isZero();
+  }
+
+  @Test
+  void idleReadResumesFromTheLastIdOfTheSuspendedStream() {
+    suspendWithIdle("XREAD BLOCK 0 STREAMS s $", "XREAD BLOCK 0 STREAMS s 7-1");
+    block("XREAD BLOCK 0 STREAMS s $");
+    publish(Phase.WAKING);
+    pass(60_000);
+    publish(Phase.ACTIVE);
+    assertThat(sent).hasSize(1);
+    assertThat(sent.getFirst().words).contains(" PARK ").endsWith("STREAMS s 7-1");
+    assertThat(wakeCalls).isZero();
+  }
+
+  @Test
+  void popThatTimesOutDuringTheWakeStillChecksTheTable() {
+    block("BLPOP q 0.001").expire();
+    pass(1_000);
+    publish(Phase.WAKING, Phase.ACTIVE);
+    sent.getFirst().callback.done(REFUSED);
+    sent.clear();
+    pass(100);
+    assertThat(replies).isEmpty();
+    assertThat(sent).extracting(each -> each.words.split(" ", -1)[1]).containsExactly(Waits.PARK,
+        Waits.UNPARK);
+  }
+
+  @Test
+  void expiredPopFailsIfASuspendNeverFinishes() {
+    publish(Phase.WAKING, Phase.ACTIVE, Phase.SUSPENDING);
+    block("BLPOP q 1").expire();
+    pass(31_000);
+    assertThat(replies).extracting(Reply::errorCode).containsExactly("CLUSTERDOWN");
+  }
+
+  @Test
+  void popOfADisconnectedClientIsNeverSent() {
+    Waits.Wait wait = block("BLPOP q 1");
+    wait.expire();
+    wait.cancel();
+    publish(Phase.WAKING, Phase.ACTIVE);
+    timer.runAll();
+    assertThat(replies).containsExactly(Reply.NULL_ARRAY);
+    assertThat(sent).isEmpty();
+  }
+}
