@@ -14,13 +14,32 @@ paths:
     get: {summary: The cluster as a whole, x-role: viewer, responses: {"200": {description: Counts and versions}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/version:
     get: {summary: Which version this is, x-role: viewer, responses: {"200": {description: The version}, default: {$ref: "#/components/responses/Error"}}}
+  /api/v1/upgrade:
+    get:
+      summary: The cluster's feature level and the highest level that each node supports
+      x-role: viewer
+      responses: {"200": {$ref: "#/components/responses/Upgrade"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/upgrade/finalize:
+    post:
+      summary: Raise the feature level to the highest that this manager supports
+      description: Idempotent. Refused while a node does not support the level. Cannot be undone.
+      x-role: admin
+      responses: {"200": {$ref: "#/components/responses/Upgrade"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/serverless:
+    get:
+      summary: The compute pool, WAL groups, storage servers and gateways
+      x-role: viewer
+      responses:
+        "200": {description: The status as of the last heartbeats, content: {application/json: {schema: {$ref: "#/components/schemas/ServerlessStatus"}}}}
+        default: {$ref: "#/components/responses/Error"}
   /api/v1/events:
     get:
       summary: The cluster as it changes, as server-sent events
       description: |
         First the whole picture (of tables, the first thousand by name), then what has changed, each thing at most twice a second.
-        `event` is `cluster`, `node`, `job`, `table`, `alert` or `occurrence`, `data` the same JSON as the route of that thing gives; what is
-        gone has none. `ping` comes every ten seconds. A stream ends after some minutes: open it again, with `Last-Event-ID`
+        `event` is `cluster`, `node`, `job`, `table`, `alert` or `occurrence`, `data` the same JSON as the route of that thing gives.
+        `node-gone` has the `id` of a removed node; other removals have no event.
+        `ping` comes every ten seconds. A stream ends after some minutes: open it again, with `Last-Event-ID`
         so that no occurrence is missed.
       x-role: viewer
       responses: {"200": {description: The stream, content: {text/event-stream: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Error"}}
@@ -113,7 +132,9 @@ paths:
               required: [name]
               properties:
                 name: {type: string, pattern: "^[A-Za-z_][A-Za-z0-9_.-]{0,62}$"}
-                slots: {type: integer, minimum: 1, maximum: 16384, default: 64, description: A power of two}
+                slots: {type: integer, minimum: 1, maximum: 16384, description: "A power of two. Default: 64. For a serverless table at most 1024, default 1"}
+                serverless: {type: boolean, default: false, description: "Create a serverless table, initially suspended. Needs feature level 2; cannot be combined with replicas or acks"}
+                suspendAfter: {$ref: "#/components/schemas/SuspendAfter"}
                 password: {type: string, minLength: 1, maxLength: 512, description: "Without one the table is open, to clients on the node's own machine only"}
                 crossSlot: {type: string, enum: [refuse, serve], default: refuse, description: What becomes of commands whose keys lie in several slots}
                 replicas: {type: integer, minimum: 1, maximum: 7, default: 1, description: "Copies of every slot, each on another node"}
@@ -193,6 +214,36 @@ paths:
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {replicas: {type: integer, minimum: 1, maximum: 7, description: "Copies of every slot, each on another node; as it is when missing"}, acks: {type: string, pattern: "^([0-9]|majority)$", description: "Followers that must have a write before it is answered; as it is when missing"}}}}}}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/suspend:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Suspend a serverless table and release its compute node
+      description: |
+        Done when the current activation has ended, even if a client has woken the table again. Does nothing to a suspended table.
+        After a 202, read the table until `serverless.state` is `suspended` or `serverless.epoch` has grown.
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}]
+      responses: {"200": {$ref: "#/components/responses/Activation"}, "202": {$ref: "#/components/responses/Activation"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/wake:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Wake a serverless table
+      description: |
+        Done when the table is active. Idempotent; repeat it after a 202. The response is 503 with the cause if no compute node can be
+        expected, or if the table has a wake error at the end of the wait (`wake_failed`).
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}]
+      responses: {"200": {$ref: "#/components/responses/Activation"}, "202": {$ref: "#/components/responses/Activation"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/suspend-after:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    put:
+      summary: Set the idle time before a serverless table is suspended
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/match"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [suspendAfter], properties: {suspendAfter: {$ref: "#/components/schemas/SuspendAfter"}}}}}}
+      responses:
+        "200": {description: The table, content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}
+        default: {$ref: "#/components/responses/Error"}
   /api/v1/tables/{table}/accept-loss:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
@@ -517,7 +568,87 @@ components:
     Job: {description: The job, content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}}
     Error: {description: Why not, content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
     Verification: {description: What was found so far, content: {application/json: {schema: {$ref: "#/components/schemas/Verification"}}}}
+    Upgrade: {description: The feature levels, content: {application/json: {schema: {$ref: "#/components/schemas/Upgrade"}}}}
+    Activation:
+      description: The table; 200 if the change is complete, 202 if not
+      content:
+        application/json:
+          schema:
+            allOf:
+              - {$ref: "#/components/schemas/Table"}
+              - {type: object, properties: {done: {type: boolean}, waiting: {type: string, description: What it waits for; empty when done}}}
   schemas:
+    SuspendAfter: {type: string, default: 5m, description: "Idle time before a serverless table is suspended: a duration such as 30s, 5m or 2h, or never"}
+    ServerlessTable:
+      type: object
+      description: Present on serverless tables only. Each server reports its 100 largest backlogs; smaller ones read as 0.
+      properties:
+        state: {type: string, enum: [suspended, waking, active, suspending]}
+        epoch: {type: integer, description: Grows with every assignment of a compute node}
+        error: {type: string, description: Why it does not wake; may be empty}
+        computeNode: {type: integer, description: Node id; missing while suspended}
+        computeName: {type: string}
+        storageNode: {type: integer}
+        walGroup: {type: integer}
+        objectPrefix: {type: string}
+        suspendAfter: {$ref: "#/components/schemas/SuspendAfter"}
+        suspendAfterMs: {type: integer, description: "0: never"}
+        retainedWalBytes: {type: integer, description: Committed and not yet trimmed}
+        uploadLagBytes: {type: integer}
+        uploadLagMs: {type: integer, description: Age of the oldest record that is not in the object store}
+        uploadError: {type: string}
+        url: {type: string, example: "redis://shop:PASSWORD@127.0.0.1:9220", description: "Through a gateway, or a data node if there is none. PASSWORD is a placeholder"}
+    ServerlessStatus:
+      type: object
+      properties:
+        tables: {type: object, description: Number of serverless tables by state, additionalProperties: {type: integer}}
+        pool:
+          type: object
+          properties:
+            target: {type: integer, description: The setting pool-size}
+            max: {type: integer, description: The setting max-compute-nodes}
+            idle: {type: integer}
+            starting: {type: integer, description: Registered and not yet ready}
+            assigned: {type: integer}
+            silent: {type: integer}
+            error: {type: string, description: Why the pool is not refilled; may be empty}
+            nodes: {type: array, items: {type: object, properties: {id: {type: integer}, name: {type: string}, state: {type: string, enum: [idle, starting, assigned, silent]}, table: {type: string}}}}
+        walGroups:
+          type: array
+          items:
+            type: object
+            properties:
+              id: {type: integer}
+              state: {type: string, enum: [healthy, degraded, unavailable]}
+              leader: {type: integer, description: Node id; missing if there is none}
+              members: {type: array, items: {type: integer}, description: The nodes that should vote}
+              voters: {type: array, items: {type: integer}, description: The raft configuration that the leader reports}
+              retainedBytes: {type: integer}
+              tables: {type: integer}
+              error: {type: string}
+        storage:
+          type: array
+          items:
+            type: object
+            properties:
+              id: {type: integer}
+              name: {type: string}
+              state: {type: string, enum: [alive, suspect, dead]}
+              objectStore: {type: string}
+              error: {type: string}
+              tables: {type: integer}
+              uploadLagBytes: {type: integer}
+              uploadLagMs: {type: integer}
+        gateways: {type: array, items: {type: object, properties: {id: {type: integer}, name: {type: string}, state: {type: string}, host: {type: string}, clientPort: {type: integer}, tlsPort: {type: integer}, connections: {type: integer}}}}
+    Upgrade:
+      type: object
+      properties:
+        featureLevel: {type: integer}
+        maxFeatureLevel: {type: integer, description: The highest that this manager supports}
+        finalized: {type: boolean}
+        canFinalize: {type: boolean}
+        reason: {type: string, description: What blocks finalizing; may be empty}
+        nodes: {type: array, items: {type: object, properties: {id: {type: integer}, name: {type: string}, state: {type: string}, softwareVersion: {type: string}, featureLevel: {type: integer}}}}
     Account:
       type: object
       properties:
@@ -577,7 +708,7 @@ components:
         from: {type: integer}
         to: {type: integer, description: Inclusive}
         epoch: {type: integer}
-        leader: {type: integer, description: Node id}
+        leader: {type: integer, description: Node id; 0 while a serverless table is suspended}
         replicas: {type: array, items: {type: integer}, description: "Node ids, with the leader"}
         learners: {type: array, items: {type: integer}, description: "Those of the replicas that do not count yet, or no more"}
         inStep: {type: array, items: {type: integer}, description: "Followers that had, at the leader's last report, all that there was at the one before; missing while it has not reported"}
@@ -607,10 +738,17 @@ components:
         aloneMs: {type: integer, description: "Age of the oldest of them, at most"}
         ranges: {type: array, description: Only of one table, items: {$ref: "#/components/schemas/SlotRange"}}
         job: {$ref: "#/components/schemas/Job"}
+        serverless: {$ref: "#/components/schemas/ServerlessTable"}
     Node:
       type: object
       properties:
         id: {type: integer}
+        name: {type: string, description: May be empty}
+        roles: {type: array, items: {type: string, enum: [data, gateway, compute, wal, storage]}}
+        table: {type: string, description: The table that a compute node is assigned to}
+        featureLevel: {type: integer, description: The highest that it supports; 0 until it has reported}
+        servicePort: {type: integer, description: "WAL and storage services; 0: none"}
+        raftPort: {type: integer}
         host: {type: string}
         clientPort: {type: integer}
         tlsPort: {type: integer, description: "Clients with TLS; 0: none"}

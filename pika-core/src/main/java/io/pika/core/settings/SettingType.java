@@ -39,7 +39,7 @@ public record SettingType<T>(String name, String allowed, Function<String, T> pa
   public static final SettingType<Long> BYTES = new SettingType<>("bytes",
       "a size such as 4096, 512kb, 64mb or 2gb",
       text -> withUnit(text, BYTE_UNITS), SettingType::formatBytes);
-  static final SettingType<Duration> DURATION = new SettingType<>("duration",
+  public static final SettingType<Duration> DURATION = new SettingType<>("duration",
       "a time with its unit such as 500ms, 5s, 10m, 2h or 1d",
       SettingType::parseDuration, SettingType::formatDuration);
   static final SettingType<List<HostPort>> ADDRESSES = new SettingType<>("host:port, ...",

@@ -1,5 +1,6 @@
 package io.pika.manager.history;
 
+import io.pika.core.model.NodeRole;
 import io.pika.manager.plan.Health;
 import io.pika.manager.plan.Observations;
 import io.pika.manager.plan.Observed;
@@ -29,6 +30,9 @@ record Look(SortedMap<Integer, Seen> nodes, SortedMap<Integer, TableRecord> repl
   static Look at(ClusterState state, Observations observations) {
     SortedMap<Integer, Seen> nodes = new TreeMap<>();
     for (NodeRecord node : state.nodes()) {
+      if (node.info().has(NodeRole.COMPUTE)) {
+        continue; // one is replaced at every suspend; ServerlessEvents reports what matters
+      }
       Observed observed = observations.of(node.id());
       nodes.put(node.id(), new Seen(node, observed.health(), observed.silentMs()));
     }

@@ -15,7 +15,8 @@ public record Occurrence(long id, long atMs, Kind kind, Alert.Severity severity,
   /** What happened. Names stay as they are: they stand on the disk, and programs read them. */
   public enum Kind {
     MANAGER_LEADS, NODE_JOINED, NODE_DEAD, NODE_BACK, NODE_RESTARTED, NODE_REMOVED, FAILOVER, TABLE_CREATED,
-    TABLE_DROPPED, JOB_DONE, JOB_FAILED, ALERT_BEGAN, ALERT_ENDED
+    TABLE_DROPPED, JOB_DONE, JOB_FAILED, ALERT_BEGAN, ALERT_ENDED, TABLE_WOKE, TABLE_SUSPENDED,
+    COMPUTE_FAILOVER, WAL_MEMBERS_CHANGED, UPGRADE_FINALIZED
   }
 
   static Occurrence of(Kind kind, Alert.Severity severity, String text) {

@@ -1,6 +1,7 @@
 package io.pika.manager.history;
 
 import io.pika.core.journal.Disk;
+import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.manager.control.Activities;
 import io.pika.manager.control.Activity;
@@ -10,8 +11,11 @@ import io.pika.manager.plan.Alert;
 import io.pika.manager.plan.Alerts;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.status.ServerlessAlerts;
+import io.pika.manager.status.ServerlessStatus;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -50,6 +54,7 @@ public final class Recorder implements AutoCloseable {
   private volatile List<AlertBook.Standing> alerts = List.of();
   private @Nullable Term lookedAt;
   private @Nullable Look last;
+  private @Nullable ServerlessEvents serverless;
 
   /** @param disk where figures and occurrences are kept; what cannot be read of them is left out */
   public Recorder(Disk disk, Supplier<@Nullable Term> terms, LongSupplier nowMs) throws IOException {
@@ -83,6 +88,7 @@ public final class Recorder implements AutoCloseable {
     if (term == null) {
       lookedAt = null;
       last = null;
+      serverless = null;
       alerts = List.of();
       return;
     }
@@ -95,6 +101,10 @@ public final class Recorder implements AutoCloseable {
       occurrences.add(Occurrence.of(Occurrence.Kind.MANAGER_LEADS, Alert.Severity.INFO,
           "this manager leads the cluster from now on"), now);
     }
+    if (serverless == null || !term.equals(lookedAt)) {
+      serverless = new ServerlessEvents(term.feed());
+    }
+    serverless.poll(now).forEach(event -> occurrences.add(event, now));
     lookedAt = term;
     last = look;
     tellAlerts(term, now);
@@ -102,9 +112,11 @@ public final class Recorder implements AutoCloseable {
 
   private void tellAlerts(Term term, long now) {
     List<AlertBook.Standing> before = alerts;
-    List<AlertBook.Standing> after = book.next(Alerts.of(term.state(), new Alerts.Sources(term.reports()::of,
+    List<Alert> found = new ArrayList<>(Alerts.of(term.state(), new Alerts.Sources(term.reports()::of,
         node -> vitals(term, node), alone(term), term.controller().failover(), term.state().runningJobs(),
-        term.controller()::waiting)), now);
+        term.controller()::waiting)));
+    found.addAll(ServerlessAlerts.of(term.state(), ServerlessStatus.of(term)));
+    List<AlertBook.Standing> after = book.next(found, now);
     differ(after, before)
         .forEach(each -> occurrences.add(occurrence(each, Occurrence.Kind.ALERT_BEGAN), now));
     differ(before, after)
@@ -156,7 +168,8 @@ public final class Recorder implements AutoCloseable {
           && term.reports().of(node.id()).isAlive()) {
         Figures one = figures(activities.node(node.id()), report.heartbeat());
         all = all.plus(one);
-        if (nodes++ < NODES) {
+        // Compute nodes are short-lived: each would leave a series behind.
+        if (!node.info().has(NodeRole.COMPUTE) && nodes++ < NODES) {
           figures.put(Subject.node(node.id()), one);
         }
       }

@@ -26,7 +26,14 @@ public record Alert(Code code, String text, String hint, int node, int table) {
     REPLICAS_DIFFER(Severity.ERROR, 0),
     REPLICAS_BEHIND(Severity.WARNING, 30_000),
     WRITES_ON_ONE_NODE(Severity.WARNING, 10_000),
-    JOB_WAITS(Severity.WARNING, 30_000);
+    JOB_WAITS(Severity.WARNING, 30_000),
+    POOL_EMPTY(Severity.WARNING, 30_000),
+    WAL_QUORUM_LOST(Severity.ERROR, 10_000),
+    WAL_MEMBER_DOWN(Severity.WARNING, 30_000),
+    OBJECT_STORE_FAILING(Severity.ERROR, 5_000),
+    UPLOAD_LAGGING(Severity.WARNING, 0),
+    UPLOAD_FAILED(Severity.ERROR, 10_000),
+    WAKE_FAILED(Severity.ERROR, 0);
 
     private final Severity severity;
     private final long patienceMs;

@@ -1,5 +1,6 @@
 package io.pika.manager.plan;
 
+import io.pika.core.model.NodeRole;
 import io.pika.manager.plan.Alert.Code;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.NodeRecord;
@@ -70,6 +71,10 @@ public final class Alerts {
 
   private void lookAt(NodeRecord node) {
     Observed observed = sources.observations.of(node.id());
+    if (node.info().has(NodeRole.COMPUTE)
+        && (!observed.isAlive() || state.tableOfCompute(node.id()) == null)) {
+      return; // the manager replaces these by itself; POOL_EMPTY reports when it cannot
+    }
     String name = "node " + node.id() + " at " + node.info().host() + ":" + node.info().clientPort();
     String silent = name + " has been silent for " + observed.silentMs() / 1000 + " s";
     switch (observed.health()) {

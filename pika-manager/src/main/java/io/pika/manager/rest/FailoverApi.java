@@ -50,7 +50,7 @@ final class FailoverApi {
   private static void acceptLoss(Call call) throws InterruptedException {
     call.allowQuery();
     call.refuseFields();
-    TableRecord table = TablesApi.find(call);
+    TableRecord table = TablesApi.requireClassic(TablesApi.find(call));
     Orders.decide(call, new Request.Note("accept-loss", "table " + table.name(), AuditRecord.DONE));
     call.term().controller().overrides().acceptLoss(table.id());
     allowed(call);

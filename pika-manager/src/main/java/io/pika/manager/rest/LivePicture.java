@@ -5,6 +5,7 @@ import io.pika.manager.history.Occurrence;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.status.Backlog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ final class LivePicture {
   /** Of what was shown, by kind and id. */
   private final Map<String, Integer> hashes = new HashMap<>();
   private Set<Integer> busy = Set.of();
+  private Set<Integer> nodes = Set.of();
   private Set<Long> running = Set.of();
   private long newestJob;
   /** Topology versions of the last look and the one before: a change may be seen a moment after its version. */
@@ -81,9 +83,18 @@ final class LivePicture {
   }
 
   private void lookAtNodes(List<Event> events) {
+    Set<Integer> now = new TreeSet<>();
     for (NodeRecord node : term.state().nodes()) {
+      now.add(node.id());
       add(events, "node", node.id(), Views.node(term, node));
     }
+    for (int id : nodes) {
+      if (!now.contains(id)) {
+        hashes.remove("node" + id);
+        events.add(new Event("node-gone", Call.object().put("id", id).toString(), toldUpTo));
+      }
+    }
+    nodes = now;
   }
 
   /** Those that run, those that ran at the last look, and those that came and went since then. */
@@ -112,6 +123,7 @@ final class LivePicture {
 
   private void lookAtTables(List<Event> events) {
     Set<Integer> busyNow = busiest();
+    busyNow.addAll(Backlog.tables(term));
     Set<Integer> shown = new TreeSet<>(busyNow);
     shown.addAll(busy);
     busy = busyNow;

@@ -13,6 +13,7 @@ import io.pika.manager.control.Term;
 import io.pika.manager.history.AlertBook;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.plan.Health;
+import io.pika.manager.status.ServerlessStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -37,6 +38,8 @@ final class ManagerMetrics {
     gauge("pika_jobs_running", "Jobs that are not over", term -> term.state().runningJobs().size());
     gauge("pika_topology_version", "Version of the newest topology change",
         term -> term.state().counters().topologyVersion());
+    gauge("pika_feature_level", "The cluster's finalized feature level",
+        term -> term.state().config().featureLevel());
     gauge("pika_slots_without_leader", "Slots with several replicas that nobody leads",
         term -> term.controller().failover().stuck().stream().mapToInt(each -> each.to() - each.from() + 1)
             .sum());
@@ -67,7 +70,9 @@ final class ManagerMetrics {
   }
 
   String text() {
-    return registry.scrape() + cluster.scrape();
+    Term term = terms.get();
+    return registry.scrape() + cluster.scrape()
+        + (term == null ? "" : ServerlessMetrics.text(ServerlessStatus.of(term)));
   }
 
   /** @param leader empty: nobody leads, or it is not known */

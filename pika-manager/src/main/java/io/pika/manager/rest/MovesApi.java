@@ -1,5 +1,6 @@
 package io.pika.manager.rest;
 
+import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.control.Activities;
 import io.pika.manager.control.NodeReports;
@@ -44,7 +45,7 @@ final class MovesApi {
   private static void move(Call call) throws InterruptedException {
     call.allowQuery("wait", DRY_RUN);
     JsonFields body = call.body();
-    TableRecord table = TablesApi.find(call.term(), body.text("table"));
+    TableRecord table = TablesApi.requireClassic(TablesApi.find(call.term(), body.text("table")));
     Spans slots = Spans.of(body.optionalText("slots"), table.slots());
     int source = body.integer("from", 0);
     int target = body.integer("to", 0);
@@ -93,7 +94,8 @@ final class MovesApi {
     Term term = call.term();
     Collection<TableRecord> tables = names.isEmpty()
         ? term.state().tables().values()
-        : names.stream().map(name -> TablesApi.find(call.term(), name)).toList();
+        : names.stream().map(name -> TablesApi.find(call.term(), name)).map(TablesApi::requireClassic)
+            .toList();
     List<Move> moves = Rebalancing.plan(tables, candidates(term), table -> slotBytes(term, table));
     if (call.flag(DRY_RUN)) {
       call.answer(200, plan(term, moves));
@@ -248,6 +250,9 @@ final class MovesApi {
     json.put("slots", slots).put("bytes", bytes);
     ArrayNode nodes = json.putArray("nodes");
     for (NodeRecord node : term.state().nodes()) {
+      if (!node.info().has(NodeRole.DATA)) {
+        continue;
+      }
       long before = term.state().slotsLed(node.id());
       nodes.addObject().put("node", node.id()).put("slotsBefore", before)
           .put("slotsAfter", before + led.getOrDefault(node.id(), 0))

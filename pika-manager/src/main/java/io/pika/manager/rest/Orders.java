@@ -55,11 +55,16 @@ final class Orders {
 
   /** The same, if the table's settings are still those that the caller has seen. */
   static void carryOut(Call call, Request.Order order, int table) throws InterruptedException {
-    Expected expected = call.expected();
     call.patience();
-    awaitJob(call, expected.any()
-        ? decide(call, order)
-        : await(call, new Request.IfSettings(table, expected, recorded(call, order))));
+    awaitJob(call, decideIfUnchanged(call, order, table));
+  }
+
+  /** Like {@link #decide}, but honors If-Match on the table's settings. */
+  static long decideIfUnchanged(Call call, Request request, int table) throws InterruptedException {
+    Expected expected = call.expected();
+    return expected.any()
+        ? decide(call, request)
+        : await(call, new Request.IfSettings(table, expected, recorded(call, request)));
   }
 
   private static Request recorded(Call call, Request request) {

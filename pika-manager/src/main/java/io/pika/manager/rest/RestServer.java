@@ -99,6 +99,8 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new KeysApi().routes());
     Passwords passwords = new Passwords(random, options.hashesAtATime(), options.hashIterations());
     all.addAll(new TablesApi(passwords).routes());
+    all.addAll(new ServerlessApi().routes());
+    all.addAll(new UpgradeApi().routes());
     all.addAll(new UsersApi(passwords).routes());
     all.addAll(new FailoverApi().routes());
     all.addAll(new VerificationApi(nowMs).routes());

@@ -1,9 +1,11 @@
 package io.pika.manager.rest;
 
+import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.Decision;
+import io.pika.manager.state.JobRecord.Origin;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.TableRecord;
@@ -18,11 +20,15 @@ import tools.jackson.databind.node.ObjectNode;
 final class TablePreview {
   private TablePreview() {}
 
-  static ObjectNode of(Term term, Request.CreateTable create) {
-    if (term.controller().tryOut(create) instanceof Decision.Rejected rejected) {
+  static ObjectNode of(Term term, NewTable create) {
+    Request.Order order = create.order(term, "", Origin.MANAGER);
+    if (term.controller().tryOut(order) instanceof Decision.Rejected rejected) {
       throw ApiError.of(rejected.refusal());
     }
-    List<SlotRange> ranges = term.controller().placement(create.slots(), create.replication().replicas());
+    boolean serverless = order instanceof Request.CreateServerlessTable;
+    List<SlotRange> ranges = serverless
+        ? List.of()
+        : term.controller().placement(create.slots(), create.replication().replicas());
     ObjectNode json = Call.object().put("table", create.name()).put("slots", create.slots());
     ArrayNode list = json.putArray("ranges");
     Map<Integer, Integer> led = new TreeMap<>();
@@ -35,7 +41,9 @@ final class TablePreview {
     }
     putNodes(term, json, led, held);
     ArrayNode notes = json.putArray("notes");
-    if (ranges.isEmpty()) {
+    if (serverless) {
+      notes.add("the table can be created; it starts suspended and puts no slots on data nodes");
+    } else if (ranges.isEmpty()) {
       notes.add("too few nodes are alive now; the table would wait for them");
     }
     return json;
@@ -76,6 +84,9 @@ final class TablePreview {
       Map<Integer, Integer> held) {
     ArrayNode nodes = json.putArray("nodes");
     for (NodeRecord node : term.state().nodes()) {
+      if (!node.info().has(NodeRole.DATA)) {
+        continue;
+      }
       long before = term.state().slotsLed(node.id());
       nodes.addObject().put("node", node.id()).put("slotsBefore", before)
           .put("slotsAfter", before + led.getOrDefault(node.id(), 0))

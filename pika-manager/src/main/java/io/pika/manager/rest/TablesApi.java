@@ -14,6 +14,7 @@ import io.pika.manager.state.JobRecord.Origin;
 import io.pika.manager.state.Replication;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
+import io.pika.manager.state.ServerlessTables;
 import io.pika.manager.state.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +31,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** Tables: what there is, and orders about them, each of which becomes a job. */
 final class TablesApi {
   private static final String TABLE = "/api/v1/tables/{table}";
-  private static final int DEFAULT_SLOTS = 64;
   private static final int MOST_A_PAGE = 1000;
   private static final int USUAL_A_PAGE = 1000;
 
@@ -121,41 +121,25 @@ final class TablesApi {
 
   private void create(Call call) throws InterruptedException {
     call.allowQuery("wait", "dry-run");
-    JsonFields body = call.body();
-    String name = body.text("name");
-    int slots = body.integer("slots", DEFAULT_SLOTS);
-    String password = body.optionalText("password");
-    CrossSlot crossSlot = crossSlot(body.optionalText("crossSlot"));
-    Replication replication = new Replication(body.integer("replicas", 1), acks(body.optionalText("acks")));
-    body.end();
+    NewTable table = NewTable.parse(call.body());
     call.patience();
     if (call.flag("dry-run")) {
-      call.answer(200,
-          TablePreview.of(call.term(), new Request.CreateTable(name, slots, "", crossSlot, replication,
-              Origin.MANAGER)));
+      call.answer(200, TablePreview.of(call.term(), table));
       return;
     }
-    if (answeredForTheSame(call, name, slots, password, crossSlot, replication)) {
+    if (answeredForTheSame(call, table)) {
       return;
     }
-    String hash = password == null ? "" : passwords.hash(password);
-    String what = "create " + name + " " + slots + " " + (password == null ? "open" : "password")
-        + (crossSlot == CrossSlot.REFUSE ? "" : " cross-slot")
-        + (replication.equals(Replication.NONE)
-            ? ""
-            : " replicas " + replication.replicas() + " acks " + Views.acks(replication.acks()));
-    Orders.carryOut(call,
-        new Request.CreateTable(name, slots, hash, crossSlot, replication, Orders.origin(call, what)));
+    String hash = table.password() == null ? "" : passwords.hash(table.password());
+    Orders.carryOut(call, table.order(call.term(), hash, Orders.origin(call, table.fingerprint())));
   }
 
   /** A table that is exactly what is asked for already is shown, not refused: asking twice is asking once. */
-  private boolean answeredForTheSame(Call call, String name, int slots, @Nullable String password,
-      CrossSlot crossSlot, Replication replication)
-      throws InterruptedException {
+  private boolean answeredForTheSame(Call call, NewTable wanted) throws InterruptedException {
+    String name = wanted.name();
+    String password = wanted.password();
     TableRecord known = call.term().state().table(name);
-    if (known == null || !call.header("Idempotency-Key").isEmpty() || known.slots() != slots
-        || known.crossSlot() != crossSlot || !known.replication().equals(replication)
-        || known.passwordHash().isEmpty() != (password == null)
+    if (known == null || !call.header("Idempotency-Key").isEmpty() || !wanted.hasSettingsOf(known)
         || password != null && (password.length() > Passwords.MAX_CHARS
             || !passwords.matches(password, known.passwordHash()))) {
       return false;
@@ -271,7 +255,7 @@ final class TablesApi {
     call.answer(200, json);
   }
 
-  private static Acks acks(@Nullable String word) {
+  static Acks acks(@Nullable String word) {
     if (word == null) {
       return Acks.NONE;
     }
@@ -284,7 +268,7 @@ final class TablesApi {
     return Acks.of(Integer.parseInt(word));
   }
 
-  private static CrossSlot crossSlot(@Nullable String word) {
+  static CrossSlot crossSlot(@Nullable String word) {
     if (word == null) {
       return CrossSlot.REFUSE;
     }
@@ -320,6 +304,14 @@ final class TablesApi {
 
   static TableRecord find(Call call) {
     return find(call.term(), call.path("table"));
+  }
+
+  /** For operations on replicas or slot placement. */
+  static TableRecord requireClassic(TableRecord table) {
+    if (table.isServerless()) {
+      throw ApiError.of(ServerlessTables.classicOnly(table));
+    }
+    return table;
   }
 
   /** By name, or by id: no name is all digits. */

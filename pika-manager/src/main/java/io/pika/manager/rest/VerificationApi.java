@@ -36,7 +36,7 @@ final class VerificationApi {
   private void begin(Call call) {
     call.allowQuery();
     call.refuseFields();
-    TableRecord table = TablesApi.find(call);
+    TableRecord table = TablesApi.requireClassic(TablesApi.find(call));
     if (table.ranges().stream().noneMatch(SlotRange::isReplicated)) {
       throw new ApiError(409, "one_replica", "table " + table.name() + " has one copy of each slot",
           "there is nothing to compare; PUT .../replication makes more copies");

@@ -1,6 +1,9 @@
 package io.pika.manager.rest;
 
 import io.pika.core.model.Acks;
+import io.pika.core.model.NodeProfile;
+import io.pika.core.model.NodeRole;
+import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.manager.control.Activities;
@@ -37,6 +40,7 @@ final class Views {
         .put("version", table.changedVersion()).put("etag", Call.etag(table.settingsVersion()));
     Map<Integer, Integer> led = new TreeMap<>();
     table.ranges().forEach(range -> led.merge(range.leader(), range.slots(), Integer::sum));
+    led.remove(SlotRange.NO_LEADER);
     ArrayNode leaders = json.putArray("leaders");
     led.forEach((node, slots) -> leaders.addObject().put("node", node).put("slots", slots));
     put(json, term.reports().activities().table(table.id()));
@@ -47,6 +51,13 @@ final class Views {
     Activities.Size size = term.reports().activities().size(table);
     if (size != null) {
       json.put("keys", size.keys()).put("bytes", size.bytes());
+    }
+    Serverless serverless = table.serverless();
+    if (serverless != null) {
+      if (size == null) {
+        json.put("keys", serverless.activation().keys());
+      }
+      json.set("serverless", ServerlessViews.table(term, table, serverless));
     }
     return json;
   }
@@ -73,7 +84,8 @@ final class Views {
     for (SlotRange range : table.ranges()) {
       ObjectNode json = ranges.addObject().put("from", range.from()).put("to", range.to())
           .put("epoch", range.epoch()).put("leader", range.leader());
-      range.replicas().forEach(json.putArray("replicas")::add);
+      range.replicas().stream().filter(node -> node != SlotRange.NO_LEADER)
+          .forEach(json.putArray("replicas")::add);
       if (!range.learners().isEmpty()) {
         range.learners().forEach(json.putArray("learners")::add);
       }
@@ -99,6 +111,15 @@ final class Views {
         .put("softwareVersion", node.softwareVersion()).put("storeId", node.storeId())
         .put("registeredAt", time(node.registeredAtMs())).put("slots", term.state().slotsLed(node.id()))
         .put("silentMs", observed.silentMs()).put("appliedVersion", observed.appliedVersion());
+    NodeProfile profile = node.info().profile();
+    json.put("name", profile.name()).put("servicePort", profile.servicePort())
+        .put("raftPort", profile.raftPort())
+        .put("featureLevel", term.upgrade().levelOf(node.id()));
+    profile.roles().stream().map(NodeRole::word).forEach(json.putArray("roles")::add);
+    TableRecord assigned = term.state().tableOfCompute(node.id());
+    if (assigned != null) {
+      json.put("table", assigned.name()).put("slots", assigned.slots());
+    }
     if (report != null && report.heartbeat().getStartedAtMs() != 0) {
       HeartbeatRequest heartbeat = report.heartbeat();
       json.put("startedAt", time(heartbeat.getStartedAtMs())).put("keys", heartbeat.getKeys())

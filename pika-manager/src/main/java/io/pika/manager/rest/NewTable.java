@@ -1,0 +1,75 @@
+package io.pika.manager.rest;
+
+import io.pika.core.model.CrossSlot;
+import io.pika.manager.control.Term;
+import io.pika.manager.state.JobRecord.Origin;
+import io.pika.manager.state.Replication;
+import io.pika.manager.state.Request;
+import io.pika.manager.state.TableRecord;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of a request to create a table.
+ *
+ * @param suspendAfterMs null for a classic table; 0: never
+ */
+record NewTable(String name, int slots, @Nullable String password, CrossSlot crossSlot,
+    Replication replication,
+    @Nullable Long suspendAfterMs) {
+  private static final int DEFAULT_CLASSIC_SLOTS = 64;
+
+  static NewTable parse(JsonFields body) {
+    String name = body.text("name");
+    boolean serverless = body.flag("serverless", false);
+    int slots = body.integer("slots", serverless ? 1 : DEFAULT_CLASSIC_SLOTS);
+    String password = body.optionalText("password");
+    CrossSlot crossSlot = TablesApi.crossSlot(body.optionalText("crossSlot"));
+    Replication replication = new Replication(body.integer("replicas", 1),
+        TablesApi.acks(body.optionalText("acks")));
+    String suspendAfter = body.optionalText("suspendAfter");
+    body.end();
+    if (serverless && !replication.equals(Replication.NONE)) {
+      throw ApiError.badRequest("invalid_field", "a serverless table takes neither replicas nor acks",
+          "every write is committed by a majority of three WAL servers");
+    }
+    if (!serverless && suspendAfter != null) {
+      throw ApiError.badRequest("invalid_field", "suspendAfter is for serverless tables only",
+          "set serverless to true");
+    }
+    return new NewTable(name, slots, password, crossSlot, replication,
+        serverless
+            ? SuspendAfter.parseMs(Objects.requireNonNullElse(suspendAfter, SuspendAfter.DEFAULT))
+            : null);
+  }
+
+  Request.Order order(Term term, String passwordHash, Origin origin) {
+    return suspendAfterMs == null
+        ? new Request.CreateTable(name, slots, passwordHash, crossSlot, replication, origin)
+        : new Request.CreateServerlessTable(name, slots, passwordHash, crossSlot, suspendAfterMs,
+            term.serverless().backends(), origin);
+  }
+
+  /** Compares everything except the password's value. */
+  boolean hasSettingsOf(TableRecord table) {
+    return table.slots() == slots && table.crossSlot() == crossSlot && table.replication().equals(replication)
+        && table.passwordHash().isEmpty() == (password == null)
+        && Objects.equals(suspendAfterMs,
+            table.isServerless() ? table.asServerless().suspendAfterMs() : null);
+  }
+
+  /** Tells requests with the same idempotency key apart. Stored with the job, so it has no secret and its form is fixed. */
+  String fingerprint() {
+    return "create " + name + " " + slots + " " + (password == null ? "open" : "password")
+        + (crossSlot == CrossSlot.REFUSE ? "" : " cross-slot")
+        + (replication.equals(Replication.NONE)
+            ? ""
+            : " replicas " + replication.replicas() + " acks " + Views.acks(replication.acks()))
+        + (suspendAfterMs == null ? "" : " serverless " + suspendAfterMs);
+  }
+
+  @Override
+  public String toString() {
+    return fingerprint();
+  }
+}

@@ -1,0 +1,122 @@
+package io.pika.manager.rest;
+
+import io.pika.core.model.Serverless.Phase;
+import io.pika.manager.state.Request;
+import io.pika.manager.state.Role;
+import io.pika.manager.state.TableRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Suspends and wakes serverless tables, and shows the services behind them. These changes are idempotent and create no jobs. */
+final class ServerlessApi {
+  private static final String TABLE = "/api/v1/tables/{table}";
+  private static final long WAKE_RETRY_NANOS = Duration.ofMillis(200).toNanos();
+
+  List<Route> routes() {
+    return List.of(Route.get("/api/v1/serverless", Role.VIEWER, ServerlessApi::status),
+        Route.post(TABLE + "/suspend", Role.OPERATOR, ServerlessApi::suspend),
+        Route.post(TABLE + "/wake", Role.OPERATOR, ServerlessApi::wake),
+        Route.put(TABLE + "/suspend-after", Role.OPERATOR, ServerlessApi::setSuspendAfter));
+  }
+
+  private static void status(Call call) {
+    call.allowQuery();
+    call.answer(200, ServerlessViews.status(call.term()));
+  }
+
+  private static void suspend(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    call.refuseFields();
+    Duration timeout = call.patience();
+    int id = TablesApi.find(call).id();
+    Orders.decide(call, new Request.SuspendTable(id));
+    // The request leaves the table suspending or suspended, so any other phase or a later epoch is a new activation.
+    long epoch = current(call, id).epoch();
+    Predicate<TableRecord> ended = table -> phase(table) != Phase.SUSPENDING || table.epoch() > epoch;
+    TableRecord table = await(call, id, ended, timeout);
+    answer(call, table, ended.test(table) ? "" : progress(table));
+  }
+
+  private static void wake(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    call.refuseFields();
+    long deadline = System.nanoTime() + call.patience().toNanos();
+    int id = TablesApi.find(call).id();
+    while (true) {
+      String shortage = requestWake(call, id);
+      TableRecord table = await(call, id, now -> phase(now) == Phase.ACTIVE,
+          Duration.ofNanos(Math.min(WAKE_RETRY_NANOS, deadline - System.nanoTime())));
+      if (phase(table) == Phase.ACTIVE) {
+        answer(call, table, "");
+        return;
+      }
+      boolean timedOut = System.nanoTime() - deadline >= 0;
+      String error = table.asServerless().activation().error();
+      // A waking node retries, so its error may pass. An aborted wake is final: a retry would use up the pool.
+      if (shortage.isEmpty() && !error.isEmpty() && (timedOut || phase(table) == Phase.SUSPENDED)) {
+        throw new ApiError(503, "wake_failed", "table " + table.name() + " cannot wake: " + error, "");
+      }
+      if (timedOut) {
+        answer(call, table, shortage.isEmpty() ? progress(table) : shortage);
+        return;
+      }
+    }
+  }
+
+  /** Returns why the table has to wait for the pool to refill; empty if it does not. */
+  private static String requestWake(Call call, int id) throws InterruptedException {
+    try {
+      Orders.decide(call, call.term().serverless().wakeRequest(id));
+      return "";
+    } catch (ApiError refused) {
+      if (refused.code().equals("pool_empty") && call.term().serverless().expectsRefill()) {
+        return String.valueOf(refused.getMessage());
+      }
+      throw refused;
+    }
+  }
+
+  private static void setSuspendAfter(Call call) throws InterruptedException {
+    call.allowQuery();
+    JsonFields body = call.body();
+    long suspendAfterMs = SuspendAfter.parseMs(body.text("suspendAfter"));
+    body.end();
+    int id = TablesApi.find(call).id();
+    Orders.decideIfUnchanged(call, new Request.SetSuspendAfter(id, suspendAfterMs), id);
+    TableRecord table = current(call, id);
+    call.answerVersion(table.settingsVersion());
+    call.answer(200, Views.wholeTable(call.term(), table));
+  }
+
+  /** Returns the table when the condition holds or the time is over. */
+  private static TableRecord await(Call call, int id, Predicate<TableRecord> condition, Duration timeout)
+      throws InterruptedException {
+    call.term().controller().await(() -> condition.test(current(call, id)), timeout);
+    return current(call, id);
+  }
+
+  /** By id, because the table may be renamed during the call. */
+  private static TableRecord current(Call call, int id) {
+    return TablesApi.find(call.term(), Integer.toString(id));
+  }
+
+  private static Phase phase(TableRecord table) {
+    return table.asServerless().phase();
+  }
+
+  private static String progress(TableRecord table) {
+    return switch (phase(table)) {
+      case SUSPENDED -> "no compute node is assigned yet";
+      case WAKING -> "compute node " + table.computeNode() + " is loading the table";
+      case SUSPENDING -> "compute node " + table.computeNode() + " is committing its last writes";
+      case ACTIVE -> "";
+    };
+  }
+
+  /** @param waiting empty if the change is complete */
+  private static void answer(Call call, TableRecord table, String waiting) {
+    call.answer(waiting.isEmpty() ? 200 : 202,
+        Views.wholeTable(call.term(), table).put("done", waiting.isEmpty()).put("waiting", waiting));
+  }
+}

@@ -1,0 +1,54 @@
+package io.pika.manager.rest;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.pika.core.model.Serverless.Phase;
+import io.pika.manager.status.PoolStatus;
+import io.pika.manager.status.ServerlessStatus;
+import io.pika.manager.status.StorageHealth;
+import io.pika.manager.status.WalGroupHealth;
+
+/** One {@link ServerlessStatus} as Prometheus text. No label names a node or table, so the number of series is fixed. */
+final class ServerlessMetrics {
+  private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+
+  private ServerlessMetrics() {}
+
+  static String text(ServerlessStatus status) {
+    ServerlessMetrics metrics = new ServerlessMetrics();
+    metrics.register(status);
+    return metrics.registry.scrape();
+  }
+
+  private void register(ServerlessStatus status) {
+    for (Phase phase : Phase.values()) {
+      gauge("pika_serverless_tables", "Serverless tables by state", status.count(phase), "state",
+          Views.word(phase));
+    }
+    for (PoolStatus.State state : PoolStatus.State.values()) {
+      gauge("pika_serverless_compute_nodes", "Compute nodes by state", status.pool().count(state), "state",
+          Views.word(state));
+    }
+    for (WalGroupHealth.State state : WalGroupHealth.State.values()) {
+      gauge("pika_serverless_wal_groups", "WAL groups by state",
+          status.walGroups().stream().filter(group -> group.state() == state).count(), "state",
+          Views.word(state));
+    }
+    gauge("pika_serverless_pool_target", "Idle compute nodes that the pool should have",
+        status.pool().target());
+    gauge("pika_serverless_wake_errors", "Tables that cannot wake", status.wakeErrors().size());
+    gauge("pika_serverless_wal_retained_bytes", "Committed WAL data that is not trimmed yet",
+        status.walGroups().stream().mapToLong(WalGroupHealth::retainedBytes).sum());
+    gauge("pika_serverless_upload_lag_bytes", "Data that storage servers have not uploaded yet",
+        status.storage().stream().mapToLong(StorageHealth::uploadLagBytes).sum());
+    gauge("pika_serverless_upload_lag_seconds", "Age of the oldest record that is not uploaded",
+        status.storage().stream().mapToLong(StorageHealth::uploadLagMs).max().orElse(0) / 1000.0);
+    gauge("pika_serverless_object_store_errors", "Storage servers that cannot use the object store",
+        status.storage().stream().filter(server -> !server.report().getError().isEmpty()).count());
+  }
+
+  private void gauge(String name, String description, Number value, String... tags) {
+    Gauge.builder(name, () -> value).description(description).tags(tags).register(registry);
+  }
+}

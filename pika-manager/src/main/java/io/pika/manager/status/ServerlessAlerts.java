@@ -1,0 +1,92 @@
+package io.pika.manager.status;
+
+import io.pika.core.rpc.TableUpload;
+import io.pika.manager.plan.Alert;
+import io.pika.manager.plan.Alert.Code;
+import io.pika.manager.state.StateView;
+import io.pika.manager.state.TableRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Alerts about the pool, the WAL, uploads and wakes. A suspended table is healthy. */
+public final class ServerlessAlerts {
+  private static final long MAX_UPLOAD_LAG_MS = 120_000;
+
+  private final StateView state;
+  private final ServerlessStatus status;
+  private final List<Alert> alerts = new ArrayList<>();
+
+  private ServerlessAlerts(StateView state, ServerlessStatus status) {
+    this.state = state;
+    this.status = status;
+  }
+
+  public static List<Alert> of(StateView state, ServerlessStatus status) {
+    ServerlessAlerts checks = new ServerlessAlerts(state, status);
+    checks.checkPool();
+    checks.checkWal(WalGroupHealth.State.UNAVAILABLE, Code.WAL_QUORUM_LOST, "has no quorum",
+        "its tables cannot serve or wake; start the WAL servers that are down");
+    checks.checkWal(WalGroupHealth.State.DEGRADED, Code.WAL_MEMBER_DOWN, "is degraded",
+        "one more failure stops its tables; start the server, or add a node with the wal role to replace it");
+    status.storage().forEach(checks::checkStorage);
+    status.wakeErrors().forEach((table, error) -> checks.addForTable(Code.WAKE_FAILED, table,
+        "cannot wake: " + error, "fix the cause, then check with pika table wake"));
+    return List.copyOf(checks.alerts);
+  }
+
+  private void checkPool() {
+    PoolStatus pool = status.pool();
+    boolean onDemand = pool.target() == 0 && pool.error().isEmpty();
+    if (status.tables().isEmpty() || onDemand || pool.count(PoolStatus.State.IDLE) > 0) {
+      return;
+    }
+    alerts.add(new Alert(Code.POOL_EMPTY,
+        "the compute pool has no idle node for a wake or failover"
+            + (pool.error().isEmpty() ? "" : ": " + pool.error()),
+        pool.members().size() >= pool.max()
+            ? "raise max-compute-nodes (" + pool.max() + "), or suspend tables"
+            : "start nodes with the compute role, or check the provisioner in the manager's log",
+        0, Alert.NO_TABLE));
+  }
+
+  /** One alert for all groups in that state: they usually share the failed server. */
+  private void checkWal(WalGroupHealth.State bad, Code code, String condition, String hint) {
+    String text = status.walGroups().stream().filter(health -> health.state() == bad)
+        .map(health -> "WAL group " + health.group().id() + " " + condition + " (" + health.error() + ")")
+        .collect(Collectors.joining(", "));
+    if (!text.isEmpty()) {
+      alerts.add(new Alert(code, text, hint, 0, Alert.NO_TABLE));
+    }
+  }
+
+  private void checkStorage(StorageHealth server) {
+    int node = server.node().id();
+    if (!server.report().getError().isEmpty()) {
+      alerts.add(new Alert(Code.OBJECT_STORE_FAILING, "storage node " + node + " cannot use "
+          + server.report().getObjectStore() + ": " + server.report().getError(),
+          "check the bucket, endpoint and credentials; writes continue up to wal-table-limit", node,
+          Alert.NO_TABLE));
+      return; // its lag and its tables' errors have the same cause
+    }
+    if (server.uploadLagMs() > MAX_UPLOAD_LAG_MS) {
+      alerts.add(new Alert(Code.UPLOAD_LAGGING,
+          "uploads of storage node " + node + " are " + server.uploadLagMs() / 1000 + " s behind",
+          "check its load and the object store; writes continue up to wal-table-limit", node,
+          Alert.NO_TABLE));
+    }
+    for (TableUpload upload : server.report().getTablesList()) {
+      if (!upload.getError().isEmpty()) {
+        addForTable(Code.UPLOAD_FAILED, upload.getTable(), "cannot be uploaded: " + upload.getError(),
+            "see the log of storage node " + node);
+      }
+    }
+  }
+
+  private void addForTable(Code code, int id, String condition, String hint) {
+    TableRecord table = state.table(id);
+    if (table != null) {
+      alerts.add(new Alert(code, "table " + table.name() + " " + condition, hint, 0, id));
+    }
+  }
+}
