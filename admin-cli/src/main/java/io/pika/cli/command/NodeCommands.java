@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,6 +27,11 @@ final class NodeCommands implements Runnable {
       Column.bytes("memory", "memoryUsedBytes"),
       Column.bytes("disk", "diskUsedBytes"), Column.number("clients", "connections"),
       Column.of("trouble", "trouble"));
+
+  /** New columns go last: scripts read TSV output by position. */
+  static final List<Column> COLUMNS_WITH_ROLES = Stream.concat(COLUMNS.stream(),
+      Stream.of(Column.of("name", "name"), Column.of("roles", "roles"), Column.of("table", "table")))
+      .toList();
 
   private static final List<Column> SLOW = List.of(Column.of("at", "at"),
       Column.number("microseconds", "micros"),
@@ -51,7 +57,7 @@ final class NodeCommands implements Runnable {
   @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List all nodes.")
   int list(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
     JsonNode nodes = manager.api(surroundings).get("/nodes");
-    output.screen(surroundings).list(nodes, COLUMNS, nodes.path("nodes"));
+    output.screen(surroundings).list(nodes, COLUMNS_WITH_ROLES, nodes.path("nodes"));
     return ExitCode.OK;
   }
 

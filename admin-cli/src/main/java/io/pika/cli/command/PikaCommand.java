@@ -20,7 +20,9 @@ import picocli.CommandLine.Spec;
     "  redis-cli -p 9221 set greeting hello             any node, any Redis client",
     "  ./pika table create shop --slots 64 --password-prompt",
     "  ./pika shell shop                                talk to it", "  ./pika status",
-    "  ./pika down                                      data stays", "",
+    "  ./pika down                                      data stays", "", "Serverless tables:",
+    "  ./pika up --serverless",
+    "  ./pika table create app --serverless --password-prompt", "",
     "Also: ./pika bench (docs/performance.md), ./pika test, ./pika fmt (CONTRIBUTING.md). Every command has --help.",
     "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 no manager answers, 4 refused, 5 not permitted."})
 public final class PikaCommand implements Runnable {
@@ -43,6 +45,8 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new TableCommands(surroundings));
     root.addSubcommand(new UserCommands(surroundings));
     root.addSubcommand(new NodeCommands(surroundings));
+    root.addSubcommand(new ServerlessCommand(surroundings));
+    root.addSubcommand(new UpgradeCommands(surroundings));
     root.addSubcommand(new FailoverCommands(surroundings));
     root.addSubcommand(new SlotCommands(surroundings));
     root.addSubcommand(new RebalanceCommand(surroundings));

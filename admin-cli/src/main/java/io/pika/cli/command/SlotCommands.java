@@ -1,6 +1,7 @@
 package io.pika.cli.command;
 
 import io.pika.cli.api.ManagerApi;
+import io.pika.cli.serverless.ServerlessTable;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Screen;
 import io.pika.proxy.routing.SlotHash;
@@ -43,7 +44,9 @@ final class SlotCommands implements Runnable {
   int list(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "TABLE", description = "Name of the table.") String table) throws Exception {
     JsonNode found = manager.api(surroundings).get("/tables/" + ManagerApi.part(table));
-    output.screen(surroundings).list(found.path("ranges"), COLUMNS, found.path("ranges"));
+    Screen screen = output.screen(surroundings);
+    screen.list(found.path("ranges"), COLUMNS, found.path("ranges"));
+    hintIfSuspended(screen, found);
     return ExitCode.OK;
   }
 
@@ -95,12 +98,20 @@ final class SlotCommands implements Runnable {
                 Column.of("replicas", "replicas"), Column.of("epoch", "epoch"),
                 Column.of("in step", "inStep")).stream())
             .toList());
+        hintIfSuspended(screen, table);
         return ExitCode.OK;
       }
     }
     screen.hint("pika: table " + table.path("name").asString() + " has slots 0 to "
         + (table.path("slots").asInt() - 1));
     return ExitCode.REFUSED;
+  }
+
+  private static void hintIfSuspended(Screen screen, JsonNode table) {
+    if (ServerlessTable.state(table).equals("suspended")) {
+      screen
+          .hint("table " + table.path("name").asString() + " is suspended: it has no leader until it wakes");
+    }
   }
 
   static String range(JsonNode range) {

@@ -1,16 +1,21 @@
 package io.pika.cli.command;
 
 import io.pika.cli.api.ManagerApi;
+import io.pika.cli.serverless.ServerlessOutput;
+import io.pika.cli.serverless.ServerlessTable;
 import io.pika.cli.show.Column;
+import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -30,7 +35,8 @@ final class TableCommands implements Runnable {
       Column.number("slots", "slots"), Column.number("replicas", "replicas"), Column.of("acks", "acks"),
       Column.of("state", "state"), Column.of("blocked", "blocked"), Column.of("password", "password"),
       Column.computed("nodes", TableCommands::leaders),
-      Column.of("created", "createdAt"));
+      Column.of("created", "createdAt"), Column.computed("serverless", ServerlessTable::state));
+  private static final int DEFAULT_SLOTS = 64;
   private static final String NAME_HELP = "Name of the table.";
   private static final String CROSS_SLOT_HELP = "Commands whose keys lie in several slots: refuse, as a Redis"
       + " Cluster does, or serve, in parts that are not one instant together. Default: refuse.";
@@ -40,6 +46,10 @@ final class TableCommands implements Runnable {
 
   private static final String SET_ACKS_HELP = "Followers that must have a write before it is answered: a number, or"
       + " majority. As it is when not given.";
+
+  private static final String SUSPEND_AFTER_HELP = "Idle time before a serverless table is suspended: a duration"
+      + " such as 30s, 5m or 2h, or never.";
+  private static final String TIMEOUT_HELP = "How long to wait. Default: ${DEFAULT-VALUE}.";
 
   /** As the API writes them. */
   enum CrossSlotChoice {
@@ -64,13 +74,17 @@ final class TableCommands implements Runnable {
   @Command(name = "create", mixinStandardHelpOptions = true, description = "Make a table.", footer = {"",
       "Examples:", "  ./pika table create shop --slots 64 --password-prompt",
       "  ./pika table create shop --replicas 3 --acks majority",
+      "  ./pika table create shop --serverless --suspend-after 30s --password-prompt",
       "  printf %%s \"$SECRET\" | ./pika table create shop --password-stdin", "",
       "Slots are the pieces that a table is spread by: more slots than it will ever have nodes. Without a"
           + " password the table is open to clients on the same machine, and to nobody else."})
   int create(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Mixin PasswordOptions password,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Option(names = "--slots", paramLabel = "N", defaultValue = "64", description = "A power of two, 1 to 16384. Default: ${DEFAULT-VALUE}.") int slots,
+      @Option(names = "--slots", paramLabel = "N", description = "A power of two, 1 to 16384. Default: 64. With --serverless 1 to 1024, default 1.") Integer slots,
+      @Option(names = "--serverless", description = "Keep the data in the WAL service and the object store, and use a compute node only while the table is in use.") boolean serverless,
+      @Option(names = "--suspend-after", paramLabel = "DURATION", description = SUSPEND_AFTER_HELP
+          + " Default: 5m.") String suspendAfter,
       @Option(names = "--cross-slot", paramLabel = "WHAT", description = CROSS_SLOT_HELP) CrossSlotChoice crossSlot,
       @Option(names = "--replicas", paramLabel = "N", description = "Copies of every slot, each on another node. Default: 1.") Integer replicas,
       @Option(names = "--acks", paramLabel = "N", description = ACKS_HELP) String acks,
@@ -79,7 +93,16 @@ final class TableCommands implements Runnable {
     Screen screen = output.screen(surroundings);
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("name", name);
-    body.put("slots", slots);
+    body.put("slots", Objects.requireNonNullElse(slots, serverless ? 1 : DEFAULT_SLOTS));
+    if (serverless) {
+      body.put("serverless", true);
+    }
+    if (suspendAfter != null) {
+      if (!serverless) {
+        throw new ParameterException(spec.subcommands().get("create"), "--suspend-after needs --serverless");
+      }
+      body.put("suspendAfter", suspendAfter);
+    }
     if (crossSlot != null) {
       body.put("crossSlot", crossSlot.name());
     }
@@ -94,6 +117,14 @@ final class TableCommands implements Runnable {
     ManagerApi api = manager.api(surroundings);
     if (dryRun) {
       return showPlan(screen, api.order("POST", "/tables?dry-run=true", body));
+    }
+    if (serverless) {
+      ServerlessTable table = new ServerlessTable(api, name);
+      wait.finish(api, screen, table.create(body), "serverless table " + name + " is ready");
+      if (!wait.noWait && screen.form() != OutputForm.JSON) {
+        screen.say(table.url());
+      }
+      return ExitCode.OK;
     }
     wait.finish(api, screen, api.order("POST", "/tables", body), "table " + name + " is ready: SELECT " + name
         + (secret.isPresent() ? " after AUTH with its password" : ""));
@@ -111,12 +142,44 @@ final class TableCommands implements Runnable {
   int show(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
     JsonNode table = manager.api(surroundings).get(path(name));
-    output.screen(surroundings).card(table, List.of(Column.of("name", "name"), Column.of("id", "id"),
+    List<Column> fields = new ArrayList<>(List.of(Column.of("name", "name"), Column.of("id", "id"),
         Column.of("slots", "slots"), Column.of("replicas", "replicas"), Column.of("acks", "acks"),
         Column.of("state", "state"), Column.of("blocked", "blocked"),
         Column.of("password", "password"), Column.of("cross-slot", "crossSlot"),
         Column.of("created", "createdAt"),
         Column.computed("placed on", TableCommands::placement)));
+    if (table.has("serverless")) {
+      fields.addAll(ServerlessOutput.tableFields());
+    }
+    output.screen(surroundings).card(table, fields);
+    return ExitCode.OK;
+  }
+
+  @Command(name = "suspend", mixinStandardHelpOptions = true, description = {
+      "Suspend a serverless table and release its compute node.",
+      "Clients stay connected, and their next data command wakes the table. To keep them out, use table block."})
+  int suspend(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+      @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "60", description = TIMEOUT_HELP) int timeoutSeconds)
+      throws Exception {
+    Screen screen = output.screen(surroundings);
+    JsonNode table = new ServerlessTable(manager.api(surroundings), name)
+        .suspend(Duration.ofSeconds(timeoutSeconds));
+    screen.done(table, "table " + name + (ServerlessTable.state(table).equals("suspended")
+        ? " is suspended"
+        : " was suspended, and a client woke it again"));
+    return ExitCode.OK;
+  }
+
+  @Command(name = "wake", mixinStandardHelpOptions = true, description = {
+      "Wake a serverless table and wait until it is active.", "A client's first data command does the same."})
+  int wake(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+      @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "60", description = TIMEOUT_HELP) int timeoutSeconds)
+      throws Exception {
+    Screen screen = output.screen(surroundings);
+    screen.done(new ServerlessTable(manager.api(surroundings), name).wake(Duration.ofSeconds(timeoutSeconds)),
+        "table " + name + " is active");
     return ExitCode.OK;
   }
 
@@ -169,15 +232,16 @@ final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "set", mixinStandardHelpOptions = true, description = "Change a table's number of copies and what its writes wait for, while it is in use.", footer = {
+  @Command(name = "set", mixinStandardHelpOptions = true, description = "Change a table's replicas and acks, or a serverless table's idle time, while it is in use.", footer = {
       "", "Examples:", "  ./pika table set shop --replicas 3 --acks majority",
-      "  ./pika table set shop --acks 1", "",
+      "  ./pika table set shop --acks 1", "  ./pika table set app --suspend-after never", "",
       "New copies get the data first and count then; those that are too many go when nobody counts on them any more."
           + " ./pika slot list NAME shows how far it is; ./pika job list has the job, which goes on if you do not wait."})
   int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
       @Option(names = "--replicas", paramLabel = "N", description = "Copies of every slot, each on another node. As it is when not given.") Integer replicas,
       @Option(names = "--acks", paramLabel = "N", description = SET_ACKS_HELP) String acks,
+      @Option(names = "--suspend-after", paramLabel = "DURATION", description = SUSPEND_AFTER_HELP) String suspendAfter,
       @Option(names = "--dry-run", description = "Show which nodes would get copies, or lose some, and change nothing.") boolean dryRun)
       throws Exception {
     Map<String, Object> body = new LinkedHashMap<>();
@@ -187,8 +251,21 @@ final class TableCommands implements Runnable {
     if (acks != null) {
       body.put("acks", acks);
     }
+    if (suspendAfter != null) {
+      if (dryRun || !body.isEmpty()) {
+        throw new ParameterException(spec.subcommands().get("set"),
+            "--suspend-after cannot be combined with --replicas, --acks or --dry-run");
+      }
+      Screen screen = output.screen(surroundings);
+      JsonNode table = manager.api(surroundings).order("PUT", path(name) + "/suspend-after",
+          Map.of("suspendAfter", suspendAfter));
+      screen.done(table,
+          "table " + name + " has suspend-after " + table.at("/serverless/suspendAfter").asString(""));
+      return ExitCode.OK;
+    }
     if (body.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "nothing to set: give --replicas or --acks");
+      throw new ParameterException(spec.commandLine(),
+          "nothing to set: give --replicas or --acks, or --suspend-after");
     }
     ManagerApi api = manager.api(surroundings);
     if (dryRun) {
@@ -312,6 +389,9 @@ final class TableCommands implements Runnable {
   }
 
   private static String placement(JsonNode table) {
+    if (ServerlessTable.state(table).equals("suspended")) {
+      return "no node";
+    }
     return table.path("ranges").valueStream().map(range -> "slots " + range.path("from").asString() + "-"
         + range.path("to").asString() + " on node " + range.path("leader").asString() + followers(range))
         .reduce((all, next) -> all + "; " + next).orElse("no node yet");

@@ -1,5 +1,6 @@
 package io.pika.cli.command;
 
+import io.pika.cli.serverless.ServerlessTable;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.TextTable;
@@ -62,8 +63,13 @@ record TopPage(JsonNode picture, Order order) {
           Column.number("clients", "connections"), Column.computed("address", NodeCommands::address)));
 
   private static final List<Column> TABLES = columns(
-      List.of(Column.number("table", "id"), Column.of("state", "state")), FIGURES,
+      List.of(Column.number("table", "id"), Column.computed("state", TopPage::tableState)), FIGURES,
       List.of(Column.bytes("size", "bytes"), Column.of("name", "name")));
+
+  private static String tableState(JsonNode table) {
+    String state = table.path("state").asString("");
+    return state.equals("ready") && table.has("serverless") ? ServerlessTable.state(table) : state;
+  }
 
   @SafeVarargs
   private static List<Column> columns(List<Column>... parts) {

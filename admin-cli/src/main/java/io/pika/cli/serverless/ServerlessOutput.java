@@ -1,0 +1,92 @@
+package io.pika.cli.serverless;
+
+import io.pika.cli.show.Cells;
+import io.pika.cli.show.Column;
+import io.pika.cli.show.OutputForm;
+import io.pika.cli.show.Screen;
+import io.pika.cli.show.TextTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Prints the serverless part of a table and the status of the serverless services. */
+public final class ServerlessOutput {
+  private static final Column UPLOAD_LAG = Column.computed("upload lag",
+      row -> Cells.bytes(row.path("uploadLagBytes").asLong(0)) + ", "
+          + Cells.duration(Duration.ofMillis(row.path("uploadLagMs").asLong(0))));
+  private static final Column NAME = Column.of("name", "name");
+  private static final Column STATE = Column.of("state", "state");
+  private static final Column TABLES = Column.number("tables", "tables");
+  private static final Column ERROR = Column.of("error", "error");
+
+  /** @param kind the first cell of its rows in TSV output */
+  private record Section(String kind, String pointer, List<Column> columns) {}
+
+  private static final List<Section> SECTIONS = List.of(
+      new Section("compute", "/pool/nodes",
+          List.of(Column.number("compute", "id"), NAME, STATE, Column.of("table", "table"))),
+      new Section("wal", "/walGroups",
+          List.of(Column.number("WAL group", "id"), STATE, Column.number("leader", "leader"),
+              Column.of("members", "members"), TABLES, Column.bytes("retained", "retainedBytes"), ERROR)),
+      new Section("storage", "/storage",
+          List.of(Column.number("storage", "id"), NAME, STATE, TABLES, UPLOAD_LAG,
+              Column.of("object store", "objectStore"), ERROR)),
+      new Section("gateway", "/gateways",
+          List.of(Column.number("gateway", "id"), NAME, STATE, Column.of("host", "host"),
+              Column.number("port", "clientPort"), Column.number("clients", "connections"))));
+
+  private ServerlessOutput() {}
+
+  /** The fields that {@code table show} adds for a serverless table. */
+  public static List<Column> tableFields() {
+    return Stream.of(Column.of("serverless", "state"), Column.of("url", "url"),
+        Column.of("suspend after", "suspendAfter"), Column.of("compute node", "computeName"),
+        Column.of("storage node", "storageNode"), Column.of("WAL group", "walGroup"),
+        Column.bytes("retained WAL", "retainedWalBytes"), UPLOAD_LAG,
+        Column.of("object prefix", "objectPrefix"),
+        Column.of("wake error", "error"), Column.of("upload error", "uploadError"))
+        .map(field -> Column.computed(field.title(), table -> field.cell().apply(table.path("serverless"))))
+        .toList();
+  }
+
+  /** @param status the response of {@code GET /serverless} */
+  public static void status(Screen screen, JsonNode status) {
+    if (screen.form() == OutputForm.JSON) {
+      screen.json(status);
+      return;
+    }
+    if (screen.form() == OutputForm.TABLE) {
+      summary(screen, status);
+    }
+    for (Section section : SECTIONS) {
+      JsonNode rows = status.at(section.pointer());
+      if (screen.form() == OutputForm.TSV) {
+        screen.list(status, Stream.concat(Stream.of(Column.computed("kind", row -> section.kind())),
+            section.columns().stream()).toList(), rows);
+      } else if (rows.isEmpty()) {
+        screen.say("\n" + section.columns().getFirst().title() + ": none");
+      } else {
+        screen.say("");
+        screen.list(status, section.columns(), rows);
+      }
+    }
+  }
+
+  private static void summary(Screen screen, JsonNode status) {
+    JsonNode pool = status.path("pool");
+    screen.say("tables: " + counts(status.path("tables"), "active", "suspended", "waking", "suspending"));
+    screen.say("pool:   " + counts(pool, "idle", "starting", "assigned") + " (target "
+        + pool.path("target").asInt(0) + " idle, at most " + pool.path("max").asInt(0) + " in total)");
+    String error = pool.path("error").asString("");
+    if (!error.isEmpty()) {
+      screen.say("        " + TextTable.clean(error));
+    }
+  }
+
+  private static String counts(JsonNode counts, String... names) {
+    return Stream.of(names).map(name -> counts.path(name).asInt(0) + " " + name)
+        .collect(Collectors.joining(", "));
+  }
+}

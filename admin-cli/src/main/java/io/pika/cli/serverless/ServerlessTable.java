@@ -1,0 +1,89 @@
+package io.pika.cli.serverless;
+
+import io.pika.cli.api.ApiException;
+import io.pika.cli.api.ManagerApi;
+import java.time.Duration;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** Creates, suspends and wakes one serverless table through the manager. */
+public final class ServerlessTable {
+  /** The longest wait inside one request; below the response timeout of {@link ManagerApi}. */
+  private static final long MAX_REQUEST_WAIT_SECONDS = 10;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  private final ManagerApi api;
+  private final String name;
+  private final String path;
+
+  public ServerlessTable(ManagerApi api, String name) {
+    this.api = api;
+    this.name = name;
+    this.path = "/tables/" + ManagerApi.part(name);
+  }
+
+  /** Returns the job that creates it. A manager from before serverless tables rejects the unknown field and creates nothing. */
+  public JsonNode create(Map<String, ?> body) throws ApiException, InterruptedException {
+    try {
+      return api.order("POST", "/tables", body);
+    } catch (ApiException error) {
+      if (String.valueOf(error.getMessage()).startsWith("there is no field serverless")) {
+        throw new ApiException(error.kind(),
+            "this manager is too old for serverless tables; upgrade the managers"
+                + " and nodes, then run ./pika upgrade finalize");
+      }
+      throw error;
+    }
+  }
+
+  /** Empty while no node accepts clients. */
+  public String url() throws ApiException, InterruptedException {
+    return api.get(path).at("/serverless/url").asString("");
+  }
+
+  /** Returns the table once its current activation has ended. A client may have woken it again by then. */
+  public JsonNode suspend(Duration timeout) throws ApiException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    JsonNode table = post("/suspend", deadline);
+    long epoch = table.at("/serverless/epoch").asLong(0);
+    boolean done = table.path("done").asBoolean(false);
+    while (!done) {
+      pause(table, deadline);
+      table = api.get(path); // another POST could suspend the next activation too
+      done = state(table).equals("suspended") || table.at("/serverless/epoch").asLong(0) > epoch;
+    }
+    return table;
+  }
+
+  /** Returns the table once it is active. */
+  public JsonNode wake(Duration timeout) throws ApiException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    JsonNode table = post("/wake", deadline);
+    while (!table.path("done").asBoolean(false)) {
+      pause(table, deadline);
+      table = post("/wake", deadline);
+    }
+    return table;
+  }
+
+  public static String state(JsonNode table) {
+    return table.at("/serverless/state").asString("");
+  }
+
+  private JsonNode post(String action, long deadline) throws ApiException, InterruptedException {
+    long seconds = Math.ceilDiv(deadline - System.nanoTime(), Duration.ofSeconds(1).toNanos());
+    return api.order("POST", path + action + "?wait=" + Math.clamp(seconds, 0, MAX_REQUEST_WAIT_SECONDS),
+        null);
+  }
+
+  private void pause(JsonNode table, long deadline) throws ApiException, InterruptedException {
+    if (System.nanoTime() - deadline >= 0) {
+      String cause = table.path("waiting").asString("");
+      throw new ApiException(ApiException.Kind.FAILED,
+          "timed out: table " + name + " is still " + state(table)
+              + (cause.isEmpty() ? "" : ": " + cause)
+              + "; ./pika serverless shows the pool, the WAL and storage");
+    }
+    Thread.sleep(POLL_INTERVAL);
+  }
+}
