@@ -89,9 +89,10 @@ final class FailureDetector {
     }
     NodeReports.Report report = reports.report(id);
     long silentMs = silentMs(id);
+    boolean mayHaveEnded = report == null || silentMs > intervalMs || orders.hasDisconnected(id);
     return new NodeStatus(report == null ? HeartbeatRequest.getDefaultInstance() : report.heartbeat(),
         silentMs,
-        isReplaced(state, node) ? NodeStatus.Contact.REPLACED : contact(node, silentMs));
+        mayHaveEnded && isReplaced(state, node) ? NodeStatus.Contact.REPLACED : contact(node, silentMs));
   }
 
   private NodeStatus.Contact contact(NodeRecord node, long silentMs) {

@@ -32,6 +32,8 @@ import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
 import io.pika.core.rpc.ReplicaPosition;
 import io.pika.core.rpc.TopologyUpdate;
+import io.pika.core.rpc.WakeTableReply;
+import io.pika.core.rpc.WakeTableRequest;
 import io.pika.core.rpc.WatchTopologyRequest;
 import io.pika.core.tls.ClusterTls;
 import io.pika.core.tls.ServerIdentity;
@@ -109,6 +111,22 @@ final class RpcServerTest {
         stub(SECRET).register(node("s1", 1000).setNodeId(1).setClusterId("cluster-1").build()).getNodeId())
         .isEqualTo(1);
     assertThat(stub(SECRET).register(node("s2", 1001).build()).getNodeId()).isEqualTo(2);
+  }
+
+  @Test
+  void aNewClusterRefusesANodeThatReportsNoFeatureLevel() {
+    assertThatThrownBy(() -> stub(SECRET).register(node("s1", 1000).clearMaxFeatureLevel().build()))
+        .hasMessageContaining("FAILED_PRECONDITION").hasMessageContaining("too old");
+    assertThat(stub(SECRET).register(node("s1", 1000).build()).getFeatureLevel()).isEqualTo(FeatureLevel.MAX);
+  }
+
+  @Test
+  void wakingAnUnknownTableIsRefusedWithoutRetry() {
+    stub(SECRET).register(node("s1", 1000).build());
+    WakeTableReply reply = stub(SECRET)
+        .wakeTable(WakeTableRequest.newBuilder().setClusterId("cluster-1").setNodeId(1).setTable(9).build());
+    assertThat(reply.getRefusal()).contains("no table with id 9");
+    assertThat(reply.getRetry()).isFalse();
   }
 
   @Test
