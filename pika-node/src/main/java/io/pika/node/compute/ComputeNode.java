@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class ComputeNode implements MeterBinder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ComputeNode.class);
   /** Gateways that have not seen the change yet get a refusal, which they retry, instead of a broken connection. */
-  private static final Duration LINGER = Duration.ofMillis(500);
+  private static final Duration LINGER = Duration.ofSeconds(2);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private final ComputeParts parts;
@@ -59,7 +59,7 @@ public final class ComputeNode implements MeterBinder, AutoCloseable {
       Table table = assigned;
       if (table != null) {
         new Assignment(parts, table, writerId, changes, metrics).run();
-        Thread.sleep(LINGER);
+        linger();
       }
       exit.run();
     } catch (InterruptedException stopping) {
@@ -68,6 +68,14 @@ public final class ComputeNode implements MeterBinder, AutoCloseable {
       LOG.error("the compute node failed", failure);
       exit.run();
     }
+  }
+
+  /** Gateways disconnect when they learn that this node was removed. */
+  private void linger() throws InterruptedException {
+    long started = System.nanoTime();
+    do {
+      Thread.sleep(20);
+    } while (parts.peerConnections().getAsLong() > 0 && System.nanoTime() - started < LINGER.toNanos());
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
+import java.util.function.LongSupplier;
 
 /**
  * What the compute role works with.
@@ -19,16 +20,17 @@ import java.util.function.IntToLongFunction;
  * @param wal by group id
  * @param activity by table: a count that changes with every command that should keep the table awake
  * @param idleWaits by table: see {@link io.pika.core.model.Serverless.Activation#idleWaits}
+ * @param peerConnections from other nodes to this one
  */
 public record ComputeParts(int self, Topology topology, Store store, SlotExecutor executor,
     Admission admission,
     CommitQueue commits, IntFunction<Wal> wal, TableSource storage, Manager manager,
     IntToLongFunction activity,
-    IntFunction<byte[]> idleWaits, InstantSource clock) {
+    IntFunction<byte[]> idleWaits, LongSupplier peerConnections, InstantSource clock) {
   /** The manager, as a compute node sees it. */
   public interface Manager {
     /** Does not block. Fails if no manager answered. */
-    CompletableFuture<?> report(ComputeReport.Builder report);
+    CompletableFuture<?> report(ComputeReport report);
 
     /** False once the manager has refused a heartbeat: the node was removed. */
     boolean isMember();

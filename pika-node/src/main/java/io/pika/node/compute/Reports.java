@@ -29,7 +29,7 @@ final class Reports {
     if (report.getEvent() != last || call.isDone() && System.nanoTime() - sentNanos > REPEAT.toNanos()) {
       last = report.getEvent();
       sentNanos = System.nanoTime();
-      call = manager.report(report.setTable(writer.table()).setEpoch(writer.epoch()));
+      call = manager.report(report.setTable(writer.table()).setEpoch(writer.epoch()).build());
     }
   }
 }

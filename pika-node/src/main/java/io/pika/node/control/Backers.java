@@ -1,6 +1,7 @@
 package io.pika.node.control;
 
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.NodeRole;
 import io.pika.core.topology.Topology;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
@@ -58,7 +59,8 @@ public final class Backers implements AutoCloseable {
   }
 
   private void ask(long patienceMs) {
-    List<NodeInfo> others = topology.nodes().stream().filter(node -> node.id() != self).toList();
+    List<NodeInfo> others = topology.nodes().stream()
+        .filter(node -> node.id() != self && node.has(NodeRole.DATA)).toList();
     for (int i = 0; i < Math.min(ASKED_AT_ONCE, others.size()); i++) {
       long askedAt = nanoTime.getAsLong();
       upstream.send(others.get(Math.floorMod(next++, others.size())).id(),

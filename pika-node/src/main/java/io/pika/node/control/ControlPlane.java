@@ -1,5 +1,7 @@
 package io.pika.node.control;
 
+import io.pika.core.model.NodeRole;
+import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.SlotsAsked;
 import io.pika.core.topology.Topology;
@@ -52,7 +54,9 @@ public final class ControlPlane implements AutoCloseable {
     this.identity = identity;
     this.promises = promises;
     this.data = data;
-    this.backing = new Backing(lease, nanoTime);
+    // The manager revokes backing at data nodes only. Other nodes get a lease that is never held, so they back nobody.
+    this.backing = new Backing(
+        address.profile().roles().contains(NodeRole.DATA) ? lease : new Lease(nanoTime), nanoTime);
     this.keeper = new TopologyKeeper(topology, cache);
     this.sweeper = new TableSweeper(topology, data);
     this.slotSweeper = new SlotSweeper(topology, keeper::durableVersion, () -> identity.identity().nodeId(),
@@ -146,6 +150,15 @@ public final class ControlPlane implements AutoCloseable {
   /** What other leaders are told that ask this node to back them. */
   public Backing backing() {
     return backing;
+  }
+
+  /** @param status adds the status of this node's roles to each heartbeat */
+  public void reporting(Consumer<HeartbeatRequest.Builder> status) {
+    membership.reporting(status);
+  }
+
+  public ActivationCalls activation() {
+    return new ActivationCalls(manager, identity);
   }
 
   public Attachments attachments() {

@@ -15,6 +15,8 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
+import io.pika.core.rpc.ComputeReport;
+import io.pika.core.rpc.ComputeReportReply;
 import io.pika.core.rpc.HeartbeatReply;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.NodeDirectoryGrpc;
@@ -23,6 +25,8 @@ import io.pika.core.rpc.Order;
 import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
 import io.pika.core.rpc.TopologyUpdate;
+import io.pika.core.rpc.WakeTableReply;
+import io.pika.core.rpc.WakeTableRequest;
 import io.pika.core.rpc.WatchTopologyRequest;
 import io.pika.core.settings.HostPort;
 import java.io.IOException;
@@ -125,6 +129,14 @@ public final class ManagerClient implements AutoCloseable {
   ChangeAttachmentsReply changeAttachments(ChangeAttachmentsRequest request)
       throws ManagerRefusal, ManagerUnreachable {
     return call(channel -> stub(channel).changeAttachments(request));
+  }
+
+  WakeTableReply wake(WakeTableRequest request) throws ManagerRefusal, ManagerUnreachable {
+    return call(channel -> stub(channel).wakeTable(request));
+  }
+
+  ComputeReportReply report(ComputeReport report) throws ManagerRefusal, ManagerUnreachable {
+    return call(channel -> stub(channel).reportCompute(report));
   }
 
   /** The stream of changes. Whoever opened it reads it until it ends, and cancels it when it is no longer wanted. */

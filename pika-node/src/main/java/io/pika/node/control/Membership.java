@@ -1,5 +1,7 @@
 package io.pika.node.control;
 
+import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.NodeProfile;
 import io.pika.core.rpc.CompareOrder;
 import io.pika.core.rpc.HeartbeatReply;
 import io.pika.core.rpc.HeartbeatRequest;
@@ -7,6 +9,7 @@ import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
 import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.SlotsAsked;
+import io.pika.core.topology.ServerlessCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -68,6 +71,7 @@ public final class Membership implements AutoCloseable {
   private volatile long pauseMs = heartbeatMs;
   private volatile boolean registered;
   private volatile long announcedVersion;
+  private volatile Consumer<HeartbeatRequest.Builder> roleStatus = heartbeat -> {};
   private volatile Consumer<Map<Integer, Long>> comparing = orders -> {};
   private volatile @Nullable String trouble = "not registered with a manager yet";
   private @Nullable Thread thread;
@@ -101,7 +105,14 @@ public final class Membership implements AutoCloseable {
         .setClientPort(address.clientPort()).setTlsPort(address.tlsPort()).setPeerPort(address.peerPort())
         .setAdminPort(address.adminPort())
         .setSoftwareVersion(address.softwareVersion()).setZone(address.zone()).setStartedAtMs(startedAtMs)
-        .setSeen(seen()).setAcceptRestore(acceptRestore).build());
+        .setSeen(seen()).setAcceptRestore(acceptRestore).setProfile(ServerlessCodec.encode(address.profile()))
+        .setMinFeatureLevel(FeatureLevel.MIN).setMaxFeatureLevel(FeatureLevel.MAX).build());
+    if (reply.getFeatureLevel() < FeatureLevel.SERVERLESS && !isClassic()) {
+      throw new ManagerRefusal("the manager at " + manager.address()
+          + " is too old for roles other than data, and has registered this"
+          + " process as data node " + reply.getNodeId()
+          + "; upgrade the cluster and run ./pika upgrade finalize first");
+    }
     keep(identity, reply);
     heartbeatMs = Math.max(10, reply.getHeartbeatMs());
     pauseMs = heartbeatMs;
@@ -113,6 +124,12 @@ public final class Membership implements AutoCloseable {
         reply.getClusterId(),
         manager.address());
     return reply.getFirstLostTable();
+  }
+
+  private boolean isClassic() { return address.profile().roles().equals(NodeProfile.CLASSIC.roles()); }
+
+  void reporting(Consumer<HeartbeatRequest.Builder> status) {
+    roleStatus = status;
   }
 
   /** Goes with every call to the manager. */
@@ -222,7 +239,7 @@ public final class Membership implements AutoCloseable {
       lease.extend(sentAt, reply.getLeaseMs(), reply.getBackedMs());
       announcedVersion = reply.getTopologyVersion();
       pauseMs = pace.after(sent, heartbeatMs, reply.getLeaseMs(),
-          !facts.hasFollowers() && announcedVersion == sent.getAppliedVersion());
+          isClassic() && !facts.hasFollowers() && announcedVersion == sent.getAppliedVersion());
       comparing.accept(reply.getCompareList().stream()
           .collect(Collectors.toMap(CompareOrder::getTable, CompareOrder::getNumber)));
       if (trouble != null) {
@@ -254,7 +271,9 @@ public final class Membership implements AutoCloseable {
     // First: what is said of replicas is by this version or a later one.
     long version = facts.durableTopologyVersion();
     NodeReport report = facts.report();
-    return HeartbeatRequest.newBuilder().setClusterId(identity.clusterId()).setNodeId(identity.nodeId())
+    HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder().setMaxFeatureLevel(FeatureLevel.MAX);
+    roleStatus.accept(heartbeat);
+    return heartbeat.setClusterId(identity.clusterId()).setNodeId(identity.nodeId())
         .setStoreId(identity.storeId()).setAppliedVersion(version).setSeen(seen())
         .setKeys(report.keys())
         .setDiskUsedBytes(report.diskUsedBytes()).setDiskFreeBytes(report.diskFreeBytes())

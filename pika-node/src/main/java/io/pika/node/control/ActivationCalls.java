@@ -1,0 +1,43 @@
+package io.pika.node.control;
+
+import io.pika.core.rpc.ComputeReport;
+import io.pika.core.rpc.WakeTableReply;
+import io.pika.core.rpc.WakeTableRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** The manager calls that wake and suspend serverless tables. None blocks; callers keep at most one of a kind in flight per table. */
+public final class ActivationCalls {
+  private interface Call<T> {
+    T make(NodeIdentity self) throws ManagerRefusal, ManagerUnreachable;
+  }
+
+  private final ManagerClient manager;
+  private final IdentityKeeper identity;
+
+  ActivationCalls(ManagerClient manager, IdentityKeeper identity) {
+    this.manager = manager;
+    this.identity = identity;
+  }
+
+  public CompletableFuture<WakeTableReply> wake(int table) {
+    return start(self -> manager.wake(WakeTableRequest.newBuilder().setClusterId(self.clusterId())
+        .setNodeId(self.nodeId()).setTable(table).build()));
+  }
+
+  /** Adds this node's identity. */
+  public CompletableFuture<?> report(ComputeReport report) {
+    return start(self -> manager
+        .report(report.toBuilder().setClusterId(self.clusterId()).setNodeId(self.nodeId()).build()));
+  }
+
+  private <T> CompletableFuture<T> start(Call<T> call) {
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return call.make(identity.identity());
+      } catch (ManagerRefusal | ManagerUnreachable failure) {
+        throw new CompletionException(failure);
+      }
+    }, Thread::startVirtualThread);
+  }
+}
