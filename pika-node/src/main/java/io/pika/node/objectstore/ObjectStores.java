@@ -1,0 +1,30 @@
+package io.pika.node.objectstore;
+
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/** Opens the object store that the settings name. */
+public final class ObjectStores {
+  private static final Pattern URL = Pattern.compile("(?i)s3:|[a-z][a-z0-9+.-]*://");
+
+  private ObjectStores() {}
+
+  /**
+   * Checks the settings without touching the network or the disk.
+   *
+   * @param location a directory, or {@code s3://bucket/prefix}
+   * @param s3Endpoint empty for AWS
+   * @param s3Region empty for AWS_REGION, else the profile's region, else us-east-1
+   * @throws IllegalArgumentException a setting is malformed
+   */
+  public static ObjectStore open(String location, String s3Endpoint, String s3Region) {
+    if (location.isBlank() || URL.matcher(location).lookingAt()) {
+      return S3ObjectStore.open(S3Location.parse(location, s3Endpoint, s3Region));
+    }
+    if (!s3Endpoint.isEmpty()) {
+      throw new IllegalArgumentException(
+          "s3-endpoint is set, but object-store is a directory; use s3://bucket/prefix");
+    }
+    return new DirectoryObjectStore(Path.of(location));
+  }
+}
