@@ -1,6 +1,8 @@
 package io.pika.node.storage;
 
-/** A table could not be loaded. The message names the cause and may be shown to clients. */
+import java.io.UncheckedIOException;
+
+/** A table could not be loaded or uploaded. The message names the cause and may be shown to clients. */
 public final class StorageException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -16,6 +18,26 @@ public final class StorageException extends Exception {
   public StorageException(Kind kind, String message) {
     super(message);
     this.kind = kind;
+  }
+
+  public static StorageException unavailable(String message) {
+    return new StorageException(Kind.UNAVAILABLE, message);
+  }
+
+  public static StorageException broken(String message) {
+    return new StorageException(Kind.BROKEN, message);
+  }
+
+  /** Describes whatever a storage server's job threw. */
+  public static StorageException from(Throwable failure) {
+    if (failure instanceof StorageException known) {
+      return known;
+    }
+    StorageException wrapped = unavailable(failure instanceof UncheckedIOException
+        ? "the storage server cannot write a temporary file: " + failure.getMessage()
+        : "the storage server failed: " + failure);
+    wrapped.initCause(failure);
+    return wrapped;
   }
 
   public Kind kind() {

@@ -1,0 +1,107 @@
+package io.pika.node.storage.format;
+
+import io.pika.core.rpc.StorageProto.BlockRef;
+import io.pika.node.storage.StorageException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32C;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
+
+/**
+ * The unit of compression, checksums and versioning. Every object is one or more blocks, and each can be read with one ranged GET.
+ *
+ * <pre>| magic u32 | version u32 | raw deflate stream | CRC32C u32 of all before it |</pre>
+ *
+ * Later versions keep the header and the trailer, so that a newer format is not mistaken for damage.
+ */
+public enum Block {
+  /** A {@code Manifest} message. */
+  MANIFEST("PKMF"),
+  /** Records in the node log's encoding. */
+  DELTA("PKDL"),
+  /** An {@code IndexPage} message. */
+  INDEX("PKIX"),
+  /** Entries in key order: {@code | keyLength u32 | key | valueLength u32 | value |}. */
+  CHUNK("PKCH");
+
+  private static final int VERSION = 1;
+  private static final int HEADER_BYTES = 8;
+  private static final int TRAILER_BYTES = 4;
+  private static final int BUFFER_BYTES = 32 << 10;
+
+  private final int magic;
+
+  Block(String magic) {
+    this.magic = StandardCharsets.US_ASCII.encode(magic).getInt();
+  }
+
+  /** Appends a block to the content of an object. */
+  public BlockRef encode(ByteBuffer raw, String object, Spool out) {
+    int offset = out.size();
+    CRC32C crc = new CRC32C();
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).putInt(magic).putInt(VERSION);
+    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED, true)) {
+      deflater.setInput(raw.duplicate());
+      deflater.finish();
+      while (!deflater.finished()) {
+        deflater.deflate(buffer);
+        out.write(buffer.flip());
+        crc.update(buffer);
+        buffer.clear();
+      }
+    }
+    out.writeInt((int) crc.getValue());
+    return BlockRef.newBuilder().setObject(object).setOffset(offset).setLength(out.size() - offset)
+        .setChecksum((int) crc.getValue()).build();
+  }
+
+  /** Whether these bytes are exactly the block that was written. */
+  public static boolean matches(BlockRef expected, ByteBuffer stored) {
+    return stored.limit() == expected.getLength() && isIntact(stored)
+        && trailer(stored) == expected.getChecksum();
+  }
+
+  private static boolean isIntact(ByteBuffer stored) {
+    if (stored.limit() < HEADER_BYTES + TRAILER_BYTES) {
+      return false;
+    }
+    CRC32C crc = new CRC32C();
+    crc.update(stored.slice(0, stored.limit() - TRAILER_BYTES));
+    return (int) crc.getValue() == trailer(stored);
+  }
+
+  private static int trailer(ByteBuffer stored) {
+    return stored.getInt(stored.limit() - TRAILER_BYTES);
+  }
+
+  /** Verifies a block and appends its raw content. */
+  public void decode(ByteBuffer stored, String object, Spool out) throws StorageException {
+    if (!isIntact(stored) || stored.getInt(0) != magic) {
+      throw damaged(object, "wrong checksum or block type");
+    }
+    int version = stored.getInt(Integer.BYTES);
+    if (version != VERSION) {
+      throw StorageException.broken(
+          "object " + object + " has format version " + version + ", but this server reads only version "
+              + VERSION + "; upgrade the storage server");
+    }
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    try (Inflater inflater = new Inflater(true)) {
+      inflater.setInput(stored.duplicate().position(HEADER_BYTES));
+      while (!inflater.finished()) {
+        if (inflater.inflate(buffer.clear()) == 0 && !inflater.finished()) {
+          throw damaged(object, "truncated compressed data");
+        }
+        out.write(buffer.flip());
+      }
+    } catch (DataFormatException e) {
+      throw damaged(object, "invalid compressed data");
+    }
+  }
+
+  public static StorageException damaged(String object, String reason) {
+    return StorageException.broken("object " + object + " is damaged: " + reason);
+  }
+}

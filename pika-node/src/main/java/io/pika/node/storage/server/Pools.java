@@ -1,0 +1,32 @@
+package io.pika.node.storage.server;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Compression and sorting run on platform threads: on virtual threads they would delay the WAL's calls in the same process. */
+final class Pools {
+  private static final long IDLE_SECONDS = 30;
+  private static final long STOP_SECONDS = 2;
+
+  private Pools() {}
+
+  /** Has no threads while it is idle, and rejects tasks when its queue is full. */
+  static ExecutorService create(String name, int threads, int maxQueued) {
+    var pool = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(maxQueued),
+        Thread.ofPlatform().daemon().name(name + "-", 1).factory());
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  static void stop(ExecutorService pool) {
+    pool.shutdownNow();
+    try {
+      pool.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
