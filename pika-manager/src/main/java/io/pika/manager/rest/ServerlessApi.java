@@ -43,25 +43,28 @@ final class ServerlessApi {
     call.refuseFields();
     long deadline = System.nanoTime() + call.patience().toNanos();
     int id = TablesApi.find(call).id();
-    while (true) {
-      String shortage = requestWake(call, id);
-      TableRecord table = await(call, id, now -> phase(now) == Phase.ACTIVE,
-          Duration.ofNanos(Math.min(WAKE_RETRY_NANOS, deadline - System.nanoTime())));
-      if (phase(table) == Phase.ACTIVE) {
-        answer(call, table, "");
-        return;
-      }
-      boolean timedOut = System.nanoTime() - deadline >= 0;
+    String shortage;
+    TableRecord table;
+    do {
+      shortage = requestWake(call, id);
+      long remainingNanos = deadline - System.nanoTime();
+      // A refilled pool is not a state change, so that case polls.
+      table = shortage.isEmpty()
+          ? await(call, id, ServerlessApi::isSettled, Duration.ofNanos(remainingNanos))
+          : await(call, id, now -> phase(now) != Phase.SUSPENDED,
+              Duration.ofNanos(Math.min(WAKE_RETRY_NANOS, remainingNanos)));
+      // A failed wake is not repeated: a table that crashes compute nodes would use up the pool.
       String error = table.asServerless().activation().error();
-      // A waking node retries, so its error may pass. An aborted wake is final: a retry would use up the pool.
-      if (shortage.isEmpty() && !error.isEmpty() && (timedOut || phase(table) == Phase.SUSPENDED)) {
+      if (shortage.isEmpty() && !error.isEmpty()) {
         throw new ApiError(503, "wake_failed", "table " + table.name() + " cannot wake: " + error, "");
       }
-      if (timedOut) {
-        answer(call, table, shortage.isEmpty() ? progress(table) : shortage);
-        return;
-      }
-    }
+    } while (phase(table) != Phase.ACTIVE && System.nanoTime() - deadline < 0);
+    answer(call, table, phase(table) == Phase.SUSPENDED && !shortage.isEmpty() ? shortage : progress(table));
+  }
+
+  /** A waking table with an error is not settled: its compute node keeps trying. */
+  private static boolean isSettled(TableRecord table) {
+    return phase(table) == Phase.ACTIVE || phase(table) == Phase.SUSPENDED;
   }
 
   /** Returns why the table has to wait for the pool to refill; empty if it does not. */

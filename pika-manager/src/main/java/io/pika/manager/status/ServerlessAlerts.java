@@ -77,7 +77,7 @@ public final class ServerlessAlerts {
     }
     for (TableUpload upload : server.report().getTablesList()) {
       if (!upload.getError().isEmpty()) {
-        addForTable(Code.UPLOAD_FAILED, upload.getTable(), "cannot be uploaded: " + upload.getError(),
+        addForTable(Code.UPLOAD_FAILED, upload.getTable(), "has a storage error: " + upload.getError(),
             "see the log of storage node " + node);
       }
     }

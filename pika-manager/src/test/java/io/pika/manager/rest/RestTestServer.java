@@ -6,9 +6,11 @@ import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.TableReplicas;
 import io.pika.manager.control.Leader;
 import io.pika.manager.control.NodeReports;
+import io.pika.manager.control.ServerlessControl;
 import io.pika.manager.control.Term;
 import io.pika.manager.history.Recorder;
 import io.pika.manager.plan.Planner;
+import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.Decision;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
@@ -58,7 +60,9 @@ final class RestTestServer implements AutoCloseable {
     leader = new Leader(store,
         new Leader.Options("test", Duration.ofSeconds(10),
             new NodeReports.Silence(Duration.ofMinutes(5), Duration.ofMinutes(5), Duration.ofMinutes(10)),
-            new Planner.Rules(1, Planner.DefaultTable.UNWANTED)),
+            new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
+            new ServerlessControl.Options(2, 16, 1, Duration.ofMinutes(5), Duration.ofMinutes(1),
+                new Provisioner.None())),
         new Leader.Sources(nowMs::get, System::nanoTime, () -> "cluster-of-the-test"), why -> {
           throw new IllegalStateException(why);
         });

@@ -1,0 +1,143 @@
+package io.pika.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pika.cli.show.Screen;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+
+final class ServerlessCommandsTest {
+  private static final String SUSPEND = "POST /tables/shop/suspend?wait=10";
+  private static final String WAKE = "POST /tables/shop/wake?wait=10";
+  private static final String URL = "redis://shop:PASSWORD@127.0.0.1:9220";
+
+  private final FakeManager manager;
+  private final Path checkout;
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
+  ServerlessCommandsTest(@TempDir Path checkout) throws IOException {
+    this.checkout = checkout;
+    this.manager = new FakeManager();
+  }
+
+  @AfterEach
+  void stop() {
+    manager.close();
+  }
+
+  @Test
+  void createAsksForOneSlotAndPrintsTheUrl() {
+    String job = "{\"id\": 7, \"status\": \"done\"}";
+    manager.answer("POST /tables", 200, job).answer("GET /tables/shop", 200, table("suspended", 1, ""));
+    assertThat(run("table create shop --serverless --suspend-after 30s --password s3cret")).isZero();
+    assertThat(manager.asked.getFirst()).contains("\"slots\":1,\"serverless\":true,\"suspendAfter\":\"30s\"");
+    assertThat(out).hasToString("serverless table shop is ready\n" + URL + "\n");
+    assertThat(run("table create shop --serverless -o json")).isZero();
+    assertThat(JsonMapper.shared().readTree(out.toString())).isEqualTo(JsonMapper.shared().readTree(job));
+  }
+
+  @Test
+  void anOldManagerIsNotAskedForAClassicTableInstead() {
+    manager.answer("POST /tables", 400,
+        "{\"code\": \"unknown_field\", \"message\": \"there is no field serverless\"}");
+    assertThat(run("table create shop --serverless")).isEqualTo(ExitCode.REFUSED);
+    assertThat(err.toString()).contains("too old for serverless tables");
+    assertThat(manager.asked).hasSize(1);
+  }
+
+  @Test
+  void conflictingOptionsSendNothing() {
+    assertThat(run("table create shop --suspend-after 1m")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("table set shop --suspend-after 1m --dry-run")).isEqualTo(ExitCode.USAGE);
+    assertThat(manager.asked).isEmpty();
+  }
+
+  @Test
+  void suspendIsSentOnceAndSucceedsIfTheTableWokeAgain() {
+    manager.answer(SUSPEND, 202, table("suspending", 2, "committing"))
+        .answer("GET /tables/shop", 200, table("suspending", 2, ""))
+        .answer("GET /tables/shop", 200, table("active", 3, ""));
+    assertThat(run("table suspend shop")).isZero();
+    assertThat(out.toString()).contains("a client woke it again");
+    assertThat(manager.asked).hasSize(3).filteredOn(request -> request.startsWith("POST")).hasSize(1);
+  }
+
+  @Test
+  void wakeRepeatsUntilTheTableIsActive() {
+    manager.answer(WAKE, 202, table("suspended", 1, "the pool is empty")).answer(WAKE, 200,
+        table("active", 2, ""));
+    assertThat(run("table wake shop")).isZero();
+    assertThat(out).hasToString("table shop is active\n");
+    assertThat(manager.asked).hasSize(2);
+  }
+
+  @Test
+  void wakeFailsWithTheCause() {
+    manager
+        .answer(WAKE, 503,
+            "{\"code\": \"wake_failed\", \"message\": \"table shop cannot wake: no such bucket\"}")
+        .answer("POST /tables/shop/wake?wait=0", 202, table("suspended", 1, "the pool is empty"));
+    assertThat(run("table wake shop")).isEqualTo(ExitCode.FAILED);
+    assertThat(err.toString()).contains("no such bucket");
+    assertThat(run("table wake shop --timeout 0")).isEqualTo(ExitCode.FAILED);
+    assertThat(err.toString()).contains("still suspended: the pool is empty");
+  }
+
+  @Test
+  void showPrintsTheStateAndNoNodeZero() {
+    manager.answer("GET /tables/shop", 200, table("suspended", 1, ""));
+    assertThat(run("table show shop")).isZero();
+    assertThat(out.toString()).containsPattern("serverless +suspended").contains(URL)
+        .doesNotContain("node 0");
+  }
+
+  @Test
+  void statusHasASectionPerServiceAndTagsTsvRows() {
+    manager.answer("GET /serverless", 200,
+        """
+            {"tables": {"active": 1}, "pool": {"nodes": [{"id": 5, "name": "compute-1", "state": "assigned", "table": "shop"}]},
+             "walGroups": [{"id": 1, "state": "unavailable", "error": "no leader"}], "storage": [], "gateways": []}""");
+    assertThat(run("serverless")).isZero();
+    assertThat(out.toString()).contains("1 active", "compute-1", "no leader", "storage: none");
+    assertThat(run("serverless -o tsv")).isZero();
+    assertThat(out.toString()).startsWith("compute\t5\tcompute-1\tassigned\tshop\nwal\t1\tunavailable")
+        .hasLineCount(2);
+  }
+
+  @Test
+  void upgradeStatusNamesTheObstacleOrTheNextStep() {
+    manager.answer("GET /upgrade", 200, "{\"featureLevel\": 1, \"reason\": \"node 2 is too old\"}")
+        .answer("GET /upgrade", 200, "{\"featureLevel\": 1, \"maxFeatureLevel\": 2, \"canFinalize\": true}");
+    assertThat(run("upgrade status")).isZero();
+    assertThat(out.toString()).startsWith("feature level 1; node 2 is too old");
+    assertThat(run("upgrade status")).isZero();
+    assertThat(out.toString()).contains("level 2 is available: ./pika upgrade finalize");
+  }
+
+  private static String table(String state, int epoch, String waiting) {
+    return """
+        {"name": "shop", "done": %s, "waiting": "%s", "ranges": [{"from": 0, "to": 0, "leader": 0}],
+         "serverless": {"state": "%s", "epoch": %d, "url": "%s"}}""".formatted(waiting.isEmpty(), waiting,
+        state, epoch, URL);
+  }
+
+  private int run(String line) {
+    out.getBuffer().setLength(0);
+    err.getBuffer().setLength(0);
+    Screen screen = new Screen(new PrintWriter(out), new PrintWriter(err), Screen.TerminalTraits.NONE);
+    return PikaCommand
+        .create(new Surroundings(screen, Map.of("PIKA_MANAGER", manager.url()), checkout, Path.of("/java"),
+            InputStream.nullInputStream(), OutputStream.nullOutputStream(), question -> null, "1.2"))
+        .execute(line.split(" "));
+  }
+}

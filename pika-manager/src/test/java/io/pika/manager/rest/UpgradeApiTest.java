@@ -1,0 +1,47 @@
+package io.pika.manager.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.NodeInfo;
+import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.manager.state.Change;
+import io.pika.manager.state.Request;
+import io.pika.manager.state.Role;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+final class UpgradeApiTest {
+  private static final String FINALIZE = "/api/v1/upgrade/finalize";
+
+  @Test
+  void anAdministratorFinalizesOnceEveryNodeSupportsTheLevel() throws Exception {
+    try (RestTestServer server = new RestTestServer()) {
+      String admin = server.token(Role.ADMIN);
+      server.term().state().evolve(new Change.ConfigPut(ClusterConfig.CLASSIC));
+      server.term()
+          .submit(new Request.RegisterNode(new NodeInfo(0, "host", 1, 2, 3, ""), "", "store", "1", 1)).join();
+      server.knowsAll(1);
+
+      JsonNode blocked = server.call(admin, "GET", "/api/v1/upgrade", "").json();
+      assertThat(blocked.get("canFinalize").asBoolean()).isFalse();
+      assertThat(blocked.get("reason").asString()).contains("node 1", "level 1");
+      assertThat(server.call(admin, "POST", FINALIZE, "").status()).isEqualTo(409);
+      assertThat(server.call(admin, "POST", "/api/v1/tables", "{\"name\":\"t\",\"serverless\":true}").json()
+          .get("code").asString()).isEqualTo("upgrade_not_finalized");
+
+      server.term().heard(1,
+          HeartbeatRequest.newBuilder().setStartedAtMs(1).setMaxFeatureLevel(FeatureLevel.MAX).build());
+      assertThat(server.call(admin, "GET", "/api/v1/upgrade", "").json().get("canFinalize").asBoolean())
+          .isTrue();
+      assertThat(server.call(server.token(Role.OPERATOR), "POST", FINALIZE, "").status()).isEqualTo(403);
+      for (int i = 0; i < 2; i++) {
+        assertThat(server.call(admin, "POST", FINALIZE, "").json().get("featureLevel").asInt())
+            .isEqualTo(FeatureLevel.MAX);
+      }
+      assertThat(server.call(admin, "GET", "/api/v1/audit", "").json().findValuesAsString("action"))
+          .containsExactly("finalize-upgrade");
+    }
+  }
+}
