@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What Maven does in this module, with the npm of this machine:
 #   build.sh build   the console into target/classes/console, when something of it changed
-#   build.sh test    its unit tests, with a report like those of Java's
+#   build.sh test    its unit tests, with a report like those of Java's, and the linter
 #   build.sh missed  is true when it was left out for want of Node.js, which is here now
 # Without npm, or a registry that answers, the jar stays empty and everything else is built all the same. The file
 # target/without-console then says why, for ./pika.
@@ -65,6 +65,8 @@ run_tests() {
   if [ -f target/without-console ] || [ -n "${ONLY_TEST-}" ]; then return 0; fi
   mkdir -p target/surefire-reports
   npm run --silent test || [ "${IGNORE_FAILURES-}" = true ]
+  # Always fatal, like a compiler error: no test report would record it.
+  npm run --silent lint
 }
 
 main "$@"

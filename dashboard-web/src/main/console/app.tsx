@@ -11,6 +11,7 @@ import { LoginPage } from './pages/login';
 import { NodePage } from './pages/node';
 import { NodesPage } from './pages/nodes';
 import { OverviewPage } from './pages/overview';
+import { ServerlessPage } from './pages/serverless';
 import { SettingsPage } from './pages/settings';
 import { NewTablePage } from './pages/table-new';
 import { TablePage } from './pages/table';
@@ -30,6 +31,7 @@ const PLACES: { path: string; icon: IconName; title: Key }[] = [
   { path: '', icon: 'overview', title: 'overview' },
   { path: 'nodes', icon: 'nodes', title: 'nodes' },
   { path: 'tables', icon: 'tables', title: 'tables' },
+  { path: 'serverless', icon: 'serverless', title: 'serverless' },
   { path: 'jobs', icon: 'jobs', title: 'jobs' },
   { path: 'timeline', icon: 'timeline', title: 'timeline' },
   { path: 'keys', icon: 'keys', title: 'keys' },
@@ -86,6 +88,7 @@ function pageOf(first: string, rest: string[]): ComponentChildren {
     case '': return <OverviewPage />;
     case 'nodes': return name ? <NodePage key={name} id={Number(name)} /> : <NodesPage />;
     case 'tables': return !name ? <TablesPage /> : name === 'new' && !view ? <NewTablePage /> : <TablePage key={name} name={name} view={view ?? 'slots'} />;
+    case 'serverless': return name === 'new' ? <NewTablePage initialKind="serverless" /> : <ServerlessPage />;
     case 'jobs': return name ? <JobPage key={name} id={Number(name)} /> : <JobsPage />;
     case 'timeline': return <TimelinePage />;
     case 'keys': return <KeysPage />;

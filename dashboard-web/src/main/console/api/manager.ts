@@ -1,7 +1,8 @@
 /** Every route that the console uses, and the only place that knows their paths. */
 import { path, request, type Query } from './request';
+import type { ServerlessStatus, Upgrade } from './serverless';
 import type {
-  Account, Alert, AuditEntry, BigKey, Cluster, Failover, History, HotKey, Job, JobStatus, MoveOrder, NewTable, Node, Occurrence, Placement, Plan, Role, Seen, Session,
+  Account, Activation, Alert, AuditEntry, BigKey, Cluster, Failover, History, HotKey, Job, JobStatus, MoveOrder, NewTable, Node, Occurrence, Placement, Plan, Role, Seen, Session,
   SlotRange, SlowCommand, Table, Token, User,
 } from './types';
 
@@ -10,6 +11,7 @@ const post = <T>(route: string, body?: unknown, query?: Query, seen?: Seen) => r
 const put = <T>(route: string, body: unknown, seen?: Seen) => request<T>('PUT', route, { body, seen });
 const remove = <T>(route: string, seen?: Seen) => request<T>('DELETE', route, { seen });
 const DRY_RUN = { 'dry-run': true };
+const WAIT = { wait: 20 };
 
 export type Credentials = { account: string; password: string } | { token: string };
 
@@ -64,6 +66,18 @@ export const tables = {
   deleteUser: (table: string, user: string, seen?: Seen) => remove(`/tables${path(table)}/users${path(user)}`, seen),
   hotKeys: (table: string) => get<{ keys: HotKey[] }>(`/tables${path(table)}/hot-keys`).then((answer) => answer.keys),
   bigKeys: (table: string) => get<{ keys: BigKey[]; silentNodes: number[] }>(`/tables${path(table)}/big-keys`),
+};
+
+export const serverless = {
+  status: () => get<ServerlessStatus>('/serverless'),
+  suspend: (table: string) => post<Activation>(`/tables${path(table)}/suspend`, undefined, WAIT),
+  wake: (table: string) => post<Activation>(`/tables${path(table)}/wake`, undefined, WAIT),
+  setSuspendAfter: (table: string, suspendAfter: string, seen?: Seen) => put<Table>(`/tables${path(table)}/suspend-after`, { suspendAfter }, seen),
+};
+
+export const upgrade = {
+  status: () => get<Upgrade>('/upgrade'),
+  finalize: () => post<Upgrade>('/upgrade/finalize'),
 };
 
 export const moves = {

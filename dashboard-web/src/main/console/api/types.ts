@@ -1,4 +1,5 @@
 /** What the manager answers, as its OpenAPI document has it. What newer managers add is optional here. */
+import type { NodeRole, ServerlessTable } from './serverless';
 
 export type Role = 'viewer' | 'operator' | 'admin';
 export type Severity = 'info' | 'warning' | 'error';
@@ -29,6 +30,10 @@ export interface Cluster {
 
 export interface Node {
   id: number;
+  name?: string;
+  roles?: NodeRole[];
+  /** The table that a compute node is assigned to. */
+  table?: string;
   host: string;
   clientPort: number;
   peerPort: number;
@@ -84,14 +89,23 @@ export interface Table {
   operationsPerSecond?: number;
   keys?: number;
   bytes?: number;
+  serverless?: ServerlessTable;
+}
+
+/** The response to a suspend or wake. */
+export interface Activation extends Table {
+  done: boolean;
+  waiting: string;
 }
 
 export interface NewTable {
   name: string;
   slots: number;
   password?: string;
-  replicas: number;
-  acks: string;
+  replicas?: number;
+  acks?: string;
+  serverless?: boolean;
+  suspendAfter?: string;
   crossSlot: Table['crossSlot'];
 }
 

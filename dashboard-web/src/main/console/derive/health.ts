@@ -1,6 +1,7 @@
 /** The cluster's health in one sentence. */
 import type { Picture } from '../live/picture';
 import type { Key, Values } from '../words/words';
+import { hasRole } from './serverless';
 
 export type Tone = 'good' | 'warning' | 'error' | 'quiet';
 
@@ -13,8 +14,10 @@ export interface Verdict {
 /** The worst thing that is so. */
 export function verdictOf({ cluster, nodes, tables, alerts = [] }: Picture): Verdict {
   if (!cluster) return { tone: 'quiet', words: 'health.looking', values: {} };
-  const dead = nodes.filter((node) => node.state === 'dead').length;
-  const slow = nodes.filter((node) => node.state === 'suspect').length;
+  // The manager replaces silent compute nodes, and raises an alert if it cannot.
+  const permanent = nodes.filter((node) => !hasRole(node, 'compute'));
+  const dead = permanent.filter((node) => node.state === 'dead').length;
+  const slow = permanent.filter((node) => node.state === 'suspect').length;
   const errors = alerts.filter((alert) => alert.severity === 'error').length;
   const warnings = alerts.filter((alert) => alert.severity === 'warning').length;
   if (nodes.length === 0) return { tone: 'warning', words: 'health.noNodes', values: {} };

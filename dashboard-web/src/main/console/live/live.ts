@@ -23,7 +23,7 @@ const RETRY_MS = 2_000;
 const SILENCE_MS = 25_000;
 /** How often pages are drawn anew, whatever the number of events. */
 const DRAW_MS = 500;
-const EVENTS = ['cluster', 'node', 'table', 'job', 'alert', 'occurrence'] as const;
+const EVENTS = ['cluster', 'node', 'node-gone', 'table', 'job', 'alert', 'occurrence'] as const;
 
 let stop: () => void = () => {};
 

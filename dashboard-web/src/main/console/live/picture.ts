@@ -32,6 +32,7 @@ export interface Sample {
 interface News {
   cluster: Cluster;
   node: Node;
+  'node-gone': { id: number };
   table: Table;
   job: Job;
   alert: { alerts: Alert[] };
@@ -48,10 +49,12 @@ const KEPT_SAMPLES = 900;
 
 export function tell(picture: Picture, told: Told[]): Picture {
   const of = <E extends keyof News>(event: E) => told.filter((each) => each.event === event).map((each) => each.data as News[E]);
+  const removed = new Set(of('node-gone').map((node) => node.id));
+  const nodes = merge(picture.nodes, of('node'), (a, b) => a.id - b.id);
   return {
     ...picture,
     cluster: of('cluster').at(-1) ?? picture.cluster,
-    nodes: merge(picture.nodes, of('node'), (a, b) => a.id - b.id),
+    nodes: removed.size === 0 ? nodes : nodes.filter((node) => !removed.has(node.id)),
     tables: merge(picture.tables, of('table'), (a, b) => compare(a.name, b.name)),
     jobs: merge(picture.jobs, of('job'), (a, b) => b.id - a.id).slice(0, KEPT_JOBS),
     alerts: of('alert').at(-1)?.alerts ?? picture.alerts,

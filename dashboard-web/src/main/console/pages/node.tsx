@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import { nodes as api } from '../api/manager';
 import type { Node } from '../api/types';
 import { slotsByTable } from '../derive/nodes';
+import { hasRole } from '../derive/serverless';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { Confirm } from '../ui/dialog';
@@ -13,6 +14,7 @@ import { Bar, Button, Card, For, Page, Quiet } from '../ui/parts';
 import { Planned } from '../ui/plan';
 import { useOrder } from '../ui/orders';
 import { Link, to } from '../ui/route';
+import { Roles } from '../ui/serverless';
 import { say, t } from '../words/words';
 import { NodeBadge } from './nodes';
 
@@ -26,17 +28,17 @@ export function NodePage({ id }: { id: number }) {
   if (!node) return <Page title={t('node.name', { id })}>{now.cluster && <Quiet>{t('node.unknown')}</Quiet>}</Page>;
   const close = () => setAsking(null);
   return (
-    <Page title={t('node.name', { id })} beside={<NodeBadge node={node} />} actions={<>
+    <Page title={t('node.name', { id })} beside={<><NodeBadge node={node} />{node.name && <code>{node.name}</code>}<Roles roles={node.roles} /></>} actions={<>
       <GrafanaLink node={`${node.host}:${node.adminPort}`} />
       <For role="operator">
         {node.draining
           ? <Button busy={state.busy} onClick={() => void undrain()}>{t('node.undrain')}</Button>
-          : <Button onClick={() => setAsking('drain')}>{t('node.drain')}</Button>}
+          : !hasRole(node, 'compute') && <Button onClick={() => setAsking('drain')}>{t('node.drain')}</Button>}
         {node.state === 'dead' && <For role="admin"><Button kind="danger" onClick={() => setAsking('remove')}>{t('node.remove')}</Button></For>}
       </For>
     </>}>
       <Facts node={node} />
-      <Histories about={{ node: id }} kinds={['operations', 'latency', 'memory', 'disk']} />
+      {!hasRole(node, 'compute') && <Histories about={{ node: id }} kinds={['operations', 'latency', 'memory', 'disk']} />}
       <div class="columns">
         <LedSlots node={node} />
         <Card title={t('hotKeys')}><HotKeys nodes={[id]} /></Card>

@@ -4,12 +4,14 @@ import { cluster } from '../api/manager';
 import type { Node } from '../api/types';
 import { colourOf } from '../derive/colours';
 import { loadOf, toneOfNode, zonesOf } from '../derive/nodes';
+import { hasRole } from '../derive/serverless';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { Badge, Bar, Button, Dot, For, Page, Quiet, Switch } from '../ui/parts';
 import { Planned } from '../ui/plan';
 import { Link, to } from '../ui/route';
 import { Rows } from '../ui/rows';
+import { Roles } from '../ui/serverless';
 import { dark } from '../ui/theme';
 import { say, t } from '../words/words';
 
@@ -52,15 +54,21 @@ function Tile({ node, most }: { node: Node; most: number }) {
         <b>{t('node.name', { id: node.id })}</b>
         <NodeBadge node={node} />
       </header>
-      <small class="address">{node.host}:{node.clientPort}</small>
+      <small class="address">{node.host}:{node.clientPort}{node.name && ` · ${node.name}`}</small>
+      <Roles roles={node.roles} />
       <dl>
         <div><dt>{t('load')}</dt><dd><Bar part={load.operations} tone="good" /></dd><dd>{say.short(node.operationsPerSecond)}</dd></div>
         <div class="memory"><dt>{t('memory')}</dt><dd><Bar part={load.memory} /></dd><dd>{say.bytes(node.memoryUsedBytes)}</dd></div>
         <div><dt>{t('disk')}</dt><dd><Bar part={load.disk} tone={load.disk > 0.85 ? 'error' : load.disk > 0.7 ? 'warning' : 'quiet'} /></dd><dd>{say.percent(load.disk)}</dd></div>
       </dl>
-      <footer>{t('node.leads', { count: node.slots })}</footer>
+      <footer>{dutyOf(node)}</footer>
     </Link>
   );
+}
+
+function dutyOf(node: Node): string {
+  if (hasRole(node, 'compute')) return node.table ? t('pool.serves', { table: node.table }) : t('pool.member');
+  return hasRole(node, 'data') ? t('node.leads', { count: node.slots }) : t('node.clients', { count: node.connections ?? 0 });
 }
 
 export function NodeBadge({ node }: { node: Node }) {
@@ -74,9 +82,10 @@ function NodeRows({ nodes }: { nodes: Node[] }) {
   return (
     <Rows label={t('nodes')} items={nodes} keyOf={(node) => node.id} open={(node) => to.node(node.id)} columns={[
       { title: t('node'), width: '7rem', by: (node) => node.id, cell: (node) => <Link to={to.node(node.id)}>{t('node.name', { id: node.id })}</Link> },
-      { title: t('state'), width: '8rem', by: (node) => node.state, cell: (node) => <NodeBadge node={node} /> },
+      { title: t('state'), width: '6rem', by: (node) => node.state, cell: (node) => <NodeBadge node={node} /> },
+      { title: t('node.roles'), width: 'minmax(0, 2fr)', wide: true, cell: (node) => <Roles roles={node.roles} /> },
       { title: t('zone'), wide: true, by: (node) => node.zone, cell: (node) => node.zone || '–' },
-      { title: t('address'), wide: true, cell: (node) => `${node.host}:${node.clientPort}` },
+      { title: t('address'), width: 'minmax(0, 1.6fr)', wide: true, cell: (node) => `${node.host}:${node.clientPort}` },
       { title: t('slots'), right: true, width: '5rem', by: (node) => node.slots, cell: (node) => say.whole(node.slots) },
       { title: t('operations'), right: true, width: '8rem', by: (node) => node.operationsPerSecond ?? 0, cell: (node) => say.short(node.operationsPerSecond) },
       { title: 'p99', right: true, wide: true, width: '6rem', by: (node) => node.latencyP99Us ?? 0, cell: (node) => say.micros(node.latencyP99Us) },

@@ -6,6 +6,7 @@ import { useStore } from '../live/store';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, Page, Switch, Text, Trouble } from '../ui/parts';
 import { paint, theme } from '../ui/theme';
+import { UpgradeCard } from '../ui/upgrade';
 import { who } from '../ui/who';
 import { language, say, speak, t } from '../words/words';
 
@@ -17,6 +18,7 @@ export function SettingsPage() {
         <Look />
         {session?.account && <Password />}
         <About />
+        <UpgradeCard />
       </div>
     </Page>
   );

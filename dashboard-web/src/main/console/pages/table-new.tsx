@@ -2,26 +2,35 @@
 import { useState } from 'preact/hooks';
 import { tables as api } from '../api/manager';
 import type { NewTable, Table } from '../api/types';
+import { DEFAULT_SUSPEND_AFTER, hasRole, isSuspendAfter, MAX_SERVERLESS_SLOTS } from '../derive/serverless';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { useOrder } from '../ui/orders';
 import { Button, Card, Page, Select, Switch, Text, Trouble } from '../ui/parts';
 import { PlacementPreview } from '../ui/placement';
 import { go, to } from '../ui/route';
+import { SuspendAfterField } from '../ui/serverless';
 import { say, t } from '../words/words';
 
 const NAME = /^[A-Za-z_][A-Za-z0-9_.-]{0,62}$/;
 const SLOTS = [1, 8, 64, 256, 1024, 4096, 16384];
+const DEFAULT_SLOTS = { classic: '64', serverless: '1' };
 
-export function NewTablePage() {
-  const nodes = useStore(picture).nodes.filter((node) => node.state === 'alive' && !node.draining && !node.leaving);
+type Kind = keyof typeof DEFAULT_SLOTS;
+
+export function NewTablePage({ initialKind = 'classic' }: { initialKind?: Kind }) {
+  const nodes = useStore(picture).nodes.filter((node) => hasRole(node, 'data') && node.state === 'alive' && !node.draining && !node.leaving);
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
-  const [slots, setSlots] = useState('64');
+  const [kind, setKind] = useState(initialKind);
+  const [suspendAfter, setSuspendAfter] = useState(DEFAULT_SUSPEND_AFTER);
+  const [slots, setSlots] = useState(DEFAULT_SLOTS[initialKind]);
   const [replicas, setReplicas] = useState('1');
   const [acks, setAcks] = useState('0');
   const [crossSlot, setCrossSlot] = useState<Table['crossSlot']>('refuse');
-  const table: NewTable = { name, slots: Number(slots), replicas: Number(replicas), acks, crossSlot, ...(password ? { password } : {}) };
+  const serverless = kind === 'serverless';
+  const ofKind = serverless ? { serverless, suspendAfter } : { replicas: Number(replicas), acks };
+  const table: NewTable = { name, slots: Number(slots), ...ofKind, crossSlot, ...(password ? { password } : {}) };
   const [create, state] = useOrder(() => api.create(table), () => go(to.table(name)));
   const wrong = name !== '' && !NAME.test(name);
   return (
@@ -29,17 +38,27 @@ export function NewTablePage() {
       <div class="with-side">
         <Card>
           <form class="form" onSubmit={(event) => { event.preventDefault(); void create(); }}>
+            <div class="field">
+              <span class="label">{t('type')}</span>
+              <Switch label={t('type')} value={kind} onChange={(chosen) => { setKind(chosen); setSlots(DEFAULT_SLOTS[chosen]); }}
+                choices={[{ value: 'classic', text: t('table.classic') }, { value: 'serverless', text: t('serverless') }]} />
+            </div>
             <Text label={t('name')} value={name} onInput={setName} required autofocus maxLength={63} error={wrong ? t('table.nameRule') : undefined} hint={t('table.nameHint')} />
             <Text label={t('password')} value={password} onInput={setPassword} type="password" autocomplete="new-password" maxLength={512}
               hint={password ? t('table.passwordHint') : t('table.openHint')} />
-            <Select label={t('slots')} value={slots} onChange={setSlots} hint={t('table.slotsHint')} choices={SLOTS.map((count) => ({ value: String(count), text: say.whole(count) }))} />
-            <ReplicationFields replicas={replicas} acks={acks} most={nodes.length} onReplicas={setReplicas} onAcks={setAcks} />
-            <CrossSlot value={crossSlot} onChange={setCrossSlot} />
+            <Select label={t('slots')} value={slots} onChange={setSlots} hint={serverless ? t('serverless.slotsHint') : t('table.slotsHint')}
+              choices={SLOTS.filter((count) => !serverless || count <= MAX_SERVERLESS_SLOTS).map((count) => ({ value: String(count), text: say.whole(count) }))} />
+            {serverless
+              ? <SuspendAfterField value={suspendAfter} onInput={setSuspendAfter} />
+              : <ReplicationFields replicas={replicas} acks={acks} most={nodes.length} onReplicas={setReplicas} onAcks={setAcks} />}
+            {!(serverless && slots === '1') && <CrossSlot value={crossSlot} onChange={setCrossSlot} />}
             <Trouble error={state.error} />
-            <footer><Button kind="main" type="submit" busy={state.busy} disabled={!NAME.test(name)}>{t('table.create')}</Button></footer>
+            <footer><Button kind="main" type="submit" busy={state.busy} disabled={!NAME.test(name) || (serverless && !isSuspendAfter(suspendAfter))}>{t('table.create')}</Button></footer>
           </form>
         </Card>
-        <Card title={t('placement')} class="side"><PlacementPreview table={table} /></Card>
+        {serverless
+          ? <Card title={t('serverless')} class="side"><p class="prose">{t('serverless.about')}</p></Card>
+          : <Card title={t('placement')} class="side"><PlacementPreview table={table} /></Card>}
       </div>
     </Page>
   );

@@ -5,6 +5,7 @@
 import { useState } from 'preact/hooks';
 import { tables as api } from '../api/manager';
 import type { Job, Table } from '../api/types';
+import { hasRole } from '../derive/serverless';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { Confirm } from '../ui/dialog';
@@ -13,14 +14,16 @@ import { Button, Card, For, Quiet, Text, Trouble } from '../ui/parts';
 import { go, to } from '../ui/route';
 import { t } from '../words/words';
 import { CrossSlot, ReplicationFields } from './table-new';
+import { SuspendAfterSetting } from './table-serverless';
 
 export function TableSettings({ table }: { table: Table }) {
   return (
     <div class="settings">
       <For role="operator">
         <Password table={table} />
-        <Replication key={`${table.replicas}/${table.acks}`} table={table} />
-        <Slots table={table} />
+        {table.serverless
+          ? <SuspendAfterSetting key={table.serverless.suspendAfter} table={table} serverless={table.serverless} />
+          : <><Replication key={`${table.replicas}/${table.acks}`} table={table} /><Slots table={table} /></>}
         <Serving table={table} />
         <Rename table={table} />
         <Drop table={table} />
@@ -55,7 +58,7 @@ function Password({ table }: { table: Table }) {
 }
 
 function Replication({ table }: { table: Table }) {
-  const { nodes } = useStore(picture);
+  const nodes = useStore(picture).nodes.filter((node) => hasRole(node, 'data'));
   const [replicas, setReplicas] = useState(String(table.replicas));
   const [acks, setAcks] = useState(table.acks);
   const [change, state] = useOrder(() => api.setReplication(table.name, Number(replicas), acks, table.etag));

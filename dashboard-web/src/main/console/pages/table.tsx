@@ -2,6 +2,7 @@
 import { useMemo, useState } from 'preact/hooks';
 import { cluster, moves, tables as api } from '../api/manager';
 import type { Node, Table } from '../api/types';
+import { hasRole } from '../derive/serverless';
 import { leadersOf, NO_SLOTS, pictureOf, selectionOf, sizeOf, textOf, type Selection, type SlotPicture } from '../derive/slots';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
@@ -16,6 +17,7 @@ import { Link, to } from '../ui/route';
 import { SlotList, Slots } from '../ui/slots';
 import { who } from '../ui/who';
 import { say, t, type Key } from '../words/words';
+import { ServerlessOverview } from './table-serverless';
 import { TableSettings } from './table-settings';
 import { TableUsers } from './table-users';
 import { acksText, TableBadge } from './tables';
@@ -33,7 +35,7 @@ export function TablePage({ name, view }: { name: string; view: string }) {
   return (
     <Page title={name} beside={table && <TableBadge table={table} />} actions={<GrafanaLink table={name} />}>
       <nav class="tabs" aria-label={t('table.views')}>
-        {VIEWS.map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t(each.title)}</Link>)}
+        {VIEWS.map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t(table?.serverless && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
       </nav>
       {!table ? <Answer asked={asked}>{() => null}</Answer> : viewOf(table, view)}
     </Page>
@@ -45,7 +47,7 @@ function viewOf(table: Table, view: string) {
     case 'load': return <><Histories about={{ table: table.name }} kinds={['operations', 'latency']} /><Card title={t('hotKeys')}><HotKeysOf table={table.name} /></Card><Card title={t('bigKeys')}><BigKeys table={table.name} /></Card></>;
     case 'users': return <TableUsers table={table.name} />;
     case 'settings': return <TableSettings table={table} />;
-    default: return <SlotsView table={table} />;
+    default: return table.serverless ? <ServerlessOverview table={table} serverless={table.serverless} /> : <SlotsView table={table} />;
   }
 }
 
@@ -108,7 +110,7 @@ function MoveForm({ table, drawn, nodes, selection, onSelect }: {
   };
   const order = { table: table.name, slots: textOf(selection), to: Number(target) };
   const led = leadersOf(drawn.ranges, selection);
-  const targets = nodes.filter((node) => node.state === 'alive' && !node.draining && !node.leaving);
+  const targets = nodes.filter((node) => hasRole(node, 'data') && node.state === 'alive' && !node.draining && !node.leaving);
   return (
     <Card title={t('move.title')} class="side">
       <form onSubmit={(event) => { event.preventDefault(); setPlanning(true); }}>

@@ -8,6 +8,7 @@ import { useStore } from '../live/store';
 import { Badge, Button, Dot, For, Page, Quiet } from '../ui/parts';
 import { go, Link, to } from '../ui/route';
 import { Rows } from '../ui/rows';
+import { PhaseBadge } from '../ui/serverless';
 import { say, t } from '../words/words';
 
 export function TablesPage() {
@@ -32,9 +33,10 @@ function TableRows({ tables }: { tables: Table[] }) {
   return (
     <Rows label={t('tables')} items={tables} keyOf={(table) => table.id} open={(table) => to.table(table.name)} columns={[
       { title: t('name'), width: 'minmax(0, 2fr)', by: (table) => table.name, cell: (table) => <><Link to={to.table(table.name)}>{table.name}</Link> <TableBadge table={table} /></> },
+      { title: t('type'), width: '6rem', wide: true, by: (table) => (table.serverless ? 1 : 0), cell: (table) => (table.serverless ? t('serverless') : t('table.classic')) },
       { title: t('slots'), width: '5rem', right: true, by: (table) => table.slots, cell: (table) => say.whole(table.slots) },
-      { title: t('replicas'), width: '6rem', right: true, wide: true, by: (table) => table.replicas, cell: (table) => table.replicas },
-      { title: t('acks'), width: '7rem', wide: true, cell: (table) => acksText(table.acks) },
+      { title: t('replicas'), width: '6rem', right: true, wide: true, by: (table) => table.replicas, cell: (table) => (table.serverless ? '–' : table.replicas) },
+      { title: t('acks'), width: '7rem', wide: true, cell: (table) => (table.serverless ? t('wal.quorum') : acksText(table.acks)) },
       { title: t('operations'), width: '8rem', right: true, by: (table) => table.operationsPerSecond ?? 0, cell: (table) => say.short(table.operationsPerSecond) },
       { title: t('keyCount'), width: '6rem', right: true, wide: true, by: (table) => table.keys ?? 0, cell: (table) => say.short(table.keys) },
       { title: t('size'), width: '6rem', right: true, wide: true, by: (table) => table.bytes ?? 0, cell: (table) => say.bytes(table.bytes) },
@@ -49,5 +51,6 @@ export function acksText(acks: string): string {
 export function TableBadge({ table }: { table: Table }) {
   if (table.state !== 'ready') return <Badge tone="warning">{t(`table.${table.state}`)}</Badge>;
   if (table.blocked) return <Badge tone="warning">{t('table.blocked')}</Badge>;
-  return table.password ? null : <span class="open-mark" title={t('table.openHint')}><Dot tone="warning" />{t('table.open')}</span>;
+  const open = table.password ? null : <span class="open-mark" title={t('table.openHint')}><Dot tone="warning" />{t('table.open')}</span>;
+  return <>{table.serverless && <PhaseBadge serverless={table.serverless} />}{open}</>;
 }

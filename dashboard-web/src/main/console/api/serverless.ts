@@ -1,0 +1,75 @@
+/** Response types for serverless tables, their services and the feature level. The OpenAPI document describes the fields. */
+
+export type Phase = 'suspended' | 'waking' | 'active' | 'suspending';
+export type NodeRole = 'data' | 'gateway' | 'compute' | 'wal' | 'storage';
+export type ComputeState = 'idle' | 'starting' | 'assigned' | 'silent';
+
+export interface UploadLag {
+  uploadLagBytes: number;
+  uploadLagMs: number;
+}
+
+export interface ServerlessTable extends UploadLag {
+  state: Phase;
+  error: string;
+  computeNode?: number;
+  computeName?: string;
+  storageNode: number;
+  walGroup: number;
+  objectPrefix: string;
+  suspendAfter: string;
+  retainedWalBytes: number;
+  uploadError: string;
+  url?: string;
+}
+
+export interface Pool extends Record<ComputeState, number> {
+  target: number;
+  max: number;
+  error: string;
+  nodes: { id: number; name: string; state: ComputeState; table?: string }[];
+}
+
+export interface WalGroup {
+  id: number;
+  state: 'healthy' | 'degraded' | 'unavailable';
+  leader?: number;
+  members: number[];
+  retainedBytes: number;
+  tables: number;
+  error: string;
+}
+
+export interface Server {
+  id: number;
+  name: string;
+  state: 'alive' | 'suspect' | 'dead';
+}
+
+export interface StorageServer extends Server, UploadLag {
+  objectStore: string;
+  error: string;
+  tables: number;
+}
+
+export interface Gateway extends Server {
+  host: string;
+  clientPort: number;
+  connections?: number;
+}
+
+export interface ServerlessStatus {
+  tables: Record<Phase, number>;
+  pool: Pool;
+  walGroups: WalGroup[];
+  storage: StorageServer[];
+  gateways: Gateway[];
+}
+
+export interface Upgrade {
+  featureLevel: number;
+  maxFeatureLevel: number;
+  finalized: boolean;
+  canFinalize: boolean;
+  reason: string;
+}

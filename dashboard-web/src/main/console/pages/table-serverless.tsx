@@ -1,0 +1,110 @@
+/** The overview of a serverless table. It reads from the manager only, so opening it does not wake the table. */
+import { useRef, useState } from 'preact/hooks';
+import { serverless as api } from '../api/manager';
+import type { ServerlessTable } from '../api/serverless';
+import type { Table } from '../api/types';
+import { isSuspendAfter } from '../derive/serverless';
+import { note, useOrder } from '../ui/orders';
+import { Button, Card, For, Trouble } from '../ui/parts';
+import { Link } from '../ui/route';
+import { ErrorNotice, lagText, NodeLink, SuspendAfterField } from '../ui/serverless';
+import { say, t } from '../words/words';
+
+interface Props {
+  table: Table;
+  serverless: ServerlessTable;
+}
+
+export function ServerlessOverview({ table, serverless }: Props) {
+  return (
+    <>
+      <ErrorNotice subject={t('serverless.wakeError')} error={serverless.error} />
+      <ErrorNotice subject={t('upload.error')} error={serverless.uploadError} />
+      <dl class="facts">
+        <div><dt>{t('type')}</dt><dd>{t('serverless')}</dd></div>
+        <div><dt>{t('slots')}</dt><dd>{say.whole(table.slots)}</dd></div>
+        <div><dt>{t('operations')}</dt><dd>{say.short(table.operationsPerSecond)}</dd></div>
+        <div><dt>{t('keyCount')}</dt><dd>{say.short(table.keys)}</dd></div>
+      </dl>
+      {serverless.url && <Connection url={serverless.url} hint={table.password ? t('connection.hint') : t('table.openHint')} />}
+      <div class="columns even">
+        <Compute table={table} serverless={serverless} />
+        <Storage serverless={serverless} />
+      </div>
+    </>
+  );
+}
+
+function Connection({ url, hint }: { url: string; hint: string }) {
+  const code = useRef<HTMLElement>(null);
+  const copy = async () => {
+    try {
+      await navigator.clipboard.writeText(url);
+      note(t('connection.copied'));
+    } catch {
+      // Browsers have no clipboard API over plain HTTP, and may deny it.
+      if (code.current) getSelection()?.selectAllChildren(code.current);
+      note(t('connection.selected'));
+    }
+  };
+  return (
+    <Card title={t('connection')} class="stack">
+      <div class="connection"><code class="secret" ref={code}>{url}</code><Button icon="copy" onClick={() => void copy()}>{t('copy')}</Button></div>
+      <p class="hint">{hint}</p>
+    </Card>
+  );
+}
+
+function Compute({ table, serverless }: Props) {
+  const { state, computeNode, computeName, suspendAfter } = serverless;
+  const wakes = state === 'suspended' || state === 'suspending';
+  const [pending, setPending] = useState<{ text: string; during?: string }>();
+  const [toggle, order] = useOrder(
+    () => (wakes ? api.wake(table.name) : api.suspend(table.name)),
+    (answer) => setPending(answer.done ? undefined : { text: answer.waiting, during: answer.serverless?.state }),
+  );
+  const button = (
+    <For role="operator">
+      <Button icon={wakes ? 'play' : 'pause'} busy={order.busy} onClick={() => void toggle()}>{wakes ? t('serverless.wake') : t('serverless.suspend')}</Button>
+    </For>
+  );
+  return (
+    <Card title={t('serverless.compute')} aside={button} class="stack">
+      <p class="prose">{t(`phase.${state}.text`)}</p>
+      <Trouble error={order.error} />
+      {pending?.during === state && <p class="notice warning" role="alert">{pending.text}</p>}
+      <dl class="facts plain">
+        <div><dt>{t('node')}</dt><dd>{computeNode === undefined ? '–' : <NodeLink id={computeNode} name={computeName} />}</dd></div>
+        <div><dt>{t('suspendAfter')}</dt><dd>{suspendAfter === 'never' ? t('never') : suspendAfter}</dd></div>
+      </dl>
+    </Card>
+  );
+}
+
+function Storage({ serverless }: { serverless: ServerlessTable }) {
+  return (
+    <Card title={t('storage')} class="stack">
+      <dl class="facts plain">
+        <div><dt>{t('wal.group')}</dt><dd><Link to="/serverless">{t('wal.name', { id: serverless.walGroup })}</Link></dd></div>
+        <div><dt>{t('wal.retained')}</dt><dd>{say.bytes(serverless.retainedWalBytes)}</dd></div>
+        <div><dt>{t('storage.server')}</dt><dd><NodeLink id={serverless.storageNode} /></dd></div>
+        <div><dt>{t('upload.lag')}</dt><dd>{lagText(serverless)}</dd></div>
+        <div><dt>{t('storage.prefix')}</dt><dd><code>{serverless.objectPrefix}</code></dd></div>
+      </dl>
+    </Card>
+  );
+}
+
+export function SuspendAfterSetting({ table, serverless }: Props) {
+  const [value, setValue] = useState(serverless.suspendAfter);
+  const [save, order] = useOrder(() => api.setSuspendAfter(table.name, value, table.etag), () => note(t('suspendAfter.saved')));
+  return (
+    <Card title={t('serverless')}>
+      <form onSubmit={(event) => { event.preventDefault(); void save(); }}>
+        <SuspendAfterField value={value} onInput={setValue} />
+        <Trouble error={order.error} />
+        <footer><Button kind="main" type="submit" busy={order.busy} disabled={value === serverless.suspendAfter || !isSuspendAfter(value)}>{t('save')}</Button></footer>
+      </form>
+    </Card>
+  );
+}
