@@ -74,3 +74,55 @@ groups:
         annotations:
           summary: "One command in a hundred takes more than {{ $value }} s at {{ $labels.instance }}"
           description: The node's slow log shows which.
+
+  - name: pika-serverless
+    rules:
+      - alert: PikaWalQuorumLost
+        expr: max without (instance) (pika_serverless_wal_groups{state="unavailable"}) > 0
+        for: 30s
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} WAL groups have no quorum"
+          description: Their tables cannot serve or wake. ./pika serverless names the missing servers.
+
+      - alert: PikaWalDegraded
+        expr: max without (instance) (pika_serverless_wal_groups{state="degraded"}) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $value }} WAL groups lack a member"
+          description: One more failure stops their tables. Start the server, or add a node with the wal role.
+
+      - alert: PikaPoolEmpty
+        expr: |
+          sum without (state) (pika_serverless_compute_nodes{state="idle"}) == 0
+            and sum without (state) (pika_serverless_tables) > 0 and pika_serverless_pool_target > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The compute pool has no idle node"
+          description: Wakes and failovers wait or fail. Start compute nodes, or raise max-compute-nodes.
+
+      - alert: PikaWakeFailing
+        expr: max without (instance) (pika_serverless_wake_errors) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} tables cannot wake"
+          description: ./pika doctor names the tables and the cause.
+
+      - alert: PikaObjectStoreFailing
+        expr: max without (instance) (pika_serverless_object_store_errors) > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} storage servers cannot use the object store"
+          description: Writes continue up to wal-table-limit. ./pika serverless shows the error.
+
+      - alert: PikaUploadLag
+        expr: max without (instance) (pika_serverless_upload_lag_seconds) > 120
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Uploads are {{ $value }} s behind"
+          description: The WAL grows until they catch up. Check the storage servers and the object store.
