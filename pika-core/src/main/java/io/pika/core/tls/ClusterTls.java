@@ -2,6 +2,7 @@ package io.pika.core.tls;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -13,6 +14,7 @@ import java.security.cert.X509Certificate;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +97,11 @@ public final class ClusterTls {
       return "its certificate (" + shown[0].getSubjectX500Principal() + ") is not good: "
           + untrusted.getMessage();
     }
+  }
+
+  /** For blocking sockets. The caller turns on client authentication and the host name check. */
+  public SSLSocketFactory sockets() {
+    return ((JdkSslContext) server()).context().getSocketFactory();
   }
 
   private static SslContext build(SslContextBuilder builder) {

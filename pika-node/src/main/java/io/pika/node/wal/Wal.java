@@ -48,7 +48,7 @@ public interface Wal {
    */
   Extent append(Writer writer, ByteBuffer records) throws WalException;
 
-  /** The writer has stopped serving for good. */
+  /** The writer has stopped serving for good, and the read leases of its predecessors have ended. */
   void release(Writer writer) throws WalException;
 
   /** Linearizable. Both offsets are 0 for a table that was never written. */

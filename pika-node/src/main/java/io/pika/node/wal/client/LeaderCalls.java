@@ -1,0 +1,188 @@
+package io.pika.node.wal.client;
+
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.pika.core.model.WalGroup;
+import io.pika.core.rpc.WalReply;
+import io.pika.core.rpc.WalServiceGrpc;
+import io.pika.core.rpc.WalServiceGrpc.WalServiceStub;
+import io.pika.core.topology.Topology;
+import io.pika.node.service.ServiceChannels;
+import io.pika.node.wal.WalException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers a request to a group's leader. It goes to the last known leader first. If that one refuses or is slow, the request is hedged
+ * to all other members in rounds, so a paused leader costs no more than the election of its successor. Thread-safe.
+ */
+final class LeaderCalls {
+  private static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+  private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final int group;
+  private final Topology topology;
+  private final ServiceChannels channels;
+  /** Node id; 0 if unknown. */
+  private volatile int leader;
+
+  /** Must be idempotent. */
+  interface Request {
+    void send(WalServiceStub stub, StreamObserver<WalReply> reply);
+  }
+
+  /** @param reply null if the node was not reached */
+  private record Outcome(int node, @Nullable WalReply reply, String detail) {}
+
+  LeaderCalls(int group, Topology topology, ServiceChannels channels) {
+    this.group = group;
+    this.topology = topology;
+    this.channels = channels;
+  }
+
+  WalReply call(Request request, Duration timeout) throws WalException {
+    // Closing the context cancels the attempts that are still open, which enforces the deadline without a timer.
+    try (Context.CancellableContext context = Context.ROOT.withCancellation()) {
+      return new Attempts(request, context).run(System.nanoTime() + timeout.toNanos());
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      throw new WalException(WalException.Kind.UNAVAILABLE,
+          "the call to WAL group " + group + " was interrupted");
+    }
+  }
+
+  private List<Integer> members() {
+    return topology.config().walGroup(group).map(WalGroup::members).orElse(List.of());
+  }
+
+  /** The attempts of one call; at most one is open per node. */
+  private final class Attempts {
+    private final Request request;
+    private final Context context;
+    private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
+    private final Set<Integer> open = new HashSet<>();
+    /** Includes leaders that were hinted at: during a membership change, the leader may not be in the topology's list. */
+    private final Set<Integer> candidates = new HashSet<>();
+    private final SortedMap<Integer, Outcome> failures = new TreeMap<>();
+
+    Attempts(Request request, Context context) {
+      this.request = request;
+      this.context = context;
+    }
+
+    WalReply run(long deadline) throws WalException, InterruptedException {
+      long nextRound = System.nanoTime();
+      int known = leader;
+      if (known != 0) {
+        send(known);
+        nextRound += HEDGE_NANOS;
+      }
+      for (long now = System.nanoTime(); now - deadline < 0; now = System.nanoTime()) {
+        Outcome outcome = outcomes.poll(Math.min(nextRound - now, deadline - now), TimeUnit.NANOSECONDS);
+        if (outcome == null) {
+          candidates.addAll(members());
+          candidates.forEach(this::send);
+          nextRound = System.nanoTime() + ROUND_NANOS;
+          continue;
+        }
+        WalReply reply = outcome.reply();
+        if (reply != null && reply.getStatus() != WalReply.Status.UNAVAILABLE) {
+          leader = outcome.node();
+          return reply;
+        }
+        if (candidates.isEmpty()) {
+          nextRound = now;
+        }
+        if (reply != null && reply.getLeader() != 0) {
+          candidates.add(reply.getLeader());
+        }
+        open.remove(outcome.node());
+        failures.put(outcome.node(), outcome);
+      }
+      leader = 0;
+      throw new WalException(WalException.Kind.UNAVAILABLE, "WAL group " + group + " " + diagnosis());
+    }
+
+    private void send(int node) {
+      if (!open.add(node)) {
+        return;
+      }
+      Observer observer = new Observer(node, outcomes);
+      try {
+        WalServiceStub stub = WalServiceGrpc.newStub(channels.to(node)).withExecutor(Runnable::run);
+        context.run(() -> request.send(stub, observer));
+      } catch (StatusRuntimeException unknownNode) {
+        observer.onError(unknownNode);
+      }
+    }
+
+    private String diagnosis() {
+      if (members().isEmpty()) {
+        return "is not in this node's topology";
+      }
+      StringBuilder details = new StringBuilder();
+      SortedSet<Integer> silent = new TreeSet<>(members());
+      for (Outcome failure : failures.values()) {
+        WalReply reply = failure.reply();
+        if (reply != null) {
+          silent.remove(failure.node());
+        }
+        if (!failure.detail().isEmpty()) {
+          if (reply != null && reply.getLeader() == failure.node()) {
+            return "is unavailable: node " + failure.node() + ": " + failure.detail();
+          }
+          details.append("; node ").append(failure.node()).append(": ").append(failure.detail());
+        }
+      }
+      String nodes = silent.stream().map(String::valueOf).collect(Collectors.joining(", "));
+      return "has no quorum: " + switch (silent.size()) {
+        case 0 -> "its members have not elected a leader";
+        case 1 -> "node " + nodes + " does not answer";
+        default -> "nodes " + nodes + " do not answer";
+      } + details;
+    }
+  }
+
+  private static final class Observer implements StreamObserver<WalReply> {
+    private final int node;
+    private final Queue<Outcome> outcomes;
+    private WalReply reply = WalReply.getDefaultInstance();
+
+    Observer(int node, Queue<Outcome> outcomes) {
+      this.node = node;
+      this.outcomes = outcomes;
+    }
+
+    @Override
+    public void onNext(WalReply received) {
+      reply = received;
+    }
+
+    @Override
+    public void onCompleted() {
+      outcomes.add(new Outcome(node, reply, reply.getMessage()));
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      Status status = Status.fromThrowable(error);
+      boolean refused = status.getCode() == Status.Code.UNAUTHENTICATED
+          || status.getCode() == Status.Code.PERMISSION_DENIED;
+      outcomes.add(new Outcome(node, null, refused ? String.valueOf(status.getDescription()) : ""));
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.pika.node.wal.server;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/** Decides when a member takes a snapshot, which lets Ratis purge its log. An idle member takes none. One thread. */
+final class Compaction {
+  private static final long LOG_BYTES = 64L << 20;
+  /** Ratis keeps an index of all unpurged entries on the heap. */
+  private static final long LOG_ENTRIES = 20_000;
+  /** A new snapshot restarts a transfer of the old one, so the log may grow this many times larger during a transfer. */
+  private static final int TRANSFER_FACTOR = 16;
+
+  private final RaftMember member;
+  private final Duration interval;
+  private long draftedNanos = System.nanoTime();
+  private long draftedBytes;
+  private boolean drafted;
+
+  Compaction(RaftMember member, Duration interval) {
+    this.member = member;
+    this.interval = interval;
+  }
+
+  /** Publishes a tick after drafting, so that a follower that is slightly behind still finds its entries in the log. */
+  void tick() throws IOException {
+    if (drafted) {
+      drafted = false;
+      member.publishSnapshot();
+    } else if (!member.isJoining() && isDue()) {
+      draftedNanos = System.nanoTime();
+      draftedBytes = member.machine().appliedBytes();
+      member.machine().draftSnapshot();
+      drafted = true;
+    }
+  }
+
+  private boolean isDue() {
+    long entries = member.info().getLastAppliedIndex() - Math.max(0, member.machine().snapshotIndex());
+    long fill = Math.max(entries / LOG_ENTRIES, (member.machine().appliedBytes() - draftedBytes) / LOG_BYTES);
+    if (member.rpc().isSendingSnapshot()) {
+      return fill >= TRANSFER_FACTOR;
+    }
+    return entries > 0 && (fill > 0 || System.nanoTime() - draftedNanos >= interval.toNanos());
+  }
+}

@@ -1,0 +1,119 @@
+package io.pika.node.wal.server;
+
+import io.pika.core.rpc.WalCommand;
+import io.pika.core.rpc.WalReply;
+import io.pika.node.wal.state.WalFormat;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/** Batches the commands of all tables into raft entries. One entry is in flight; what arrives meanwhile forms the next. Thread-safe. */
+final class GroupCommit implements AutoCloseable {
+  static final int MAX_QUEUED_BYTES = 16 << 20;
+  /** Charged per command, which also bounds their number. */
+  private static final int OVERHEAD_BYTES = 1024;
+  private static final long FILLER_AFTER_MS = 10;
+  private static final long TIMEOUT_SECONDS = 30;
+
+  private final Function<List<WalCommand>, CompletableFuture<List<WalReply>>> raft;
+  private final WalMetrics metrics;
+  private final BlockingQueue<Proposal> queue = new LinkedBlockingQueue<>();
+  private final Semaphore room = new Semaphore(MAX_QUEUED_BYTES);
+  private final Thread thread;
+  private volatile boolean closed;
+
+  private record Proposal(WalCommand command, int bytes, CompletableFuture<WalReply> reply) {}
+
+  GroupCommit(int group, Function<List<WalCommand>, CompletableFuture<List<WalReply>>> raft,
+      WalMetrics metrics) {
+    this.raft = raft;
+    this.metrics = metrics;
+    thread = Thread.ofPlatform().daemon().name("wal-commit-" + group).start(this::run);
+  }
+
+  /** Does not block. The future never fails: an unknown outcome is an UNAVAILABLE reply. */
+  CompletableFuture<WalReply> submit(WalCommand command) {
+    Proposal proposal = new Proposal(command, command.getSerializedSize() + OVERHEAD_BYTES,
+        new CompletableFuture<>());
+    if (!room.tryAcquire(proposal.bytes())) {
+      metrics.rejected();
+      return CompletableFuture.completedFuture(WalGroupService.unavailable("its commit queue is full"));
+    }
+    queue.add(proposal);
+    if (closed) {
+      abandon(List.of(proposal));
+    }
+    return proposal.reply();
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        commit(nextBatch());
+      }
+    } catch (InterruptedException closing) {
+      Thread.currentThread().interrupt();
+    }
+    abandon(queue);
+  }
+
+  private List<Proposal> nextBatch() throws InterruptedException {
+    List<Proposal> batch = new ArrayList<>();
+    batch.add(queue.take());
+    int bytes = batch.getFirst().bytes();
+    for (Proposal next = queue.peek(); next != null
+        && bytes + next.bytes() <= WalFormat.FRAGMENT_BYTES; next = queue.peek()) {
+      batch.add(queue.remove());
+      bytes += next.bytes();
+    }
+    room.release(bytes);
+    return batch;
+  }
+
+  private void commit(List<Proposal> batch) throws InterruptedException {
+    long started = System.nanoTime();
+    try {
+      List<WalCommand> commands = batch.stream().map(Proposal::command).toList();
+      List<WalReply> replies = await(raft.apply(commands));
+      metrics.committed(commands, System.nanoTime() - started);
+      for (int i = 0; i < batch.size(); i++) {
+        batch.get(i).reply().complete(replies.get(i));
+      }
+    } catch (ExecutionException | TimeoutException unknownOutcome) {
+      abandon(batch);
+    } catch (InterruptedException closing) {
+      abandon(batch);
+      throw closing;
+    }
+  }
+
+  private List<WalReply> await(Future<List<WalReply>> entry)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    try {
+      return entry.get(FILLER_AFTER_MS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException slow) {
+      // Ratis's threads can miss a wake-up and sleep until the next heartbeat. An empty entry wakes them.
+      var _ = raft.apply(List.of());
+      return entry.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  private static void abandon(Collection<Proposal> proposals) {
+    proposals.forEach(proposal -> proposal.reply().complete(WalGroupService.unavailable("")));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+  }
+}

@@ -1,0 +1,253 @@
+package io.pika.node.wal.server;
+
+import io.pika.core.model.WalGroup;
+import io.pika.core.rpc.WalCommand;
+import io.pika.core.rpc.WalGroupStatus;
+import io.pika.core.rpc.WalMemberStatus;
+import io.pika.node.wal.disk.MemberDirectory;
+import io.pika.node.wal.state.WalFormat;
+import io.pika.node.wal.transport.RaftTransport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts, maintains, restarts and finally deletes this node's member of one group, on a thread of its own. */
+final class GroupSupervisor {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupSupervisor.class);
+  private static final Duration TICK = Duration.ofMillis(500);
+  /** Longer than a leader stays in office without a majority. */
+  private static final Duration RETRY = Duration.ofSeconds(2);
+  private static final int FAILED_STARTS_BEFORE_REJOIN = 3;
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+
+  private final int id;
+  private final WalServer.Options options;
+  private final RaftTransport transport;
+  private final WalMetrics metrics;
+  private final Duration snapshotInterval;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final Thread thread;
+  private volatile @Nullable Running running;
+  private volatile String error = "";
+  private volatile boolean closed;
+  private int failedStarts;
+  private int loggedLeader;
+  private List<String> loggedProblems = List.of();
+
+  private record Running(MemberDirectory directory, RaftMember member, WalGroupService service,
+      Membership membership, Compaction compaction) {}
+
+  GroupSupervisor(int id, WalServer.Options options, RaftTransport transport, WalMetrics metrics,
+      Duration snapshotInterval) {
+    this.id = id;
+    this.options = options;
+    this.transport = transport;
+    this.metrics = metrics;
+    this.snapshotInterval = snapshotInterval;
+    thread = Thread.ofPlatform().daemon().name("wal-group-" + id).start(this::run);
+  }
+
+  @Nullable
+  WalGroupService service() {
+    Running now = running;
+    return now == null ? null : now.service();
+  }
+
+  /** Empty if this node has no part in the group. */
+  Optional<WalGroupStatus> status() {
+    WalGroupService service = service();
+    String failure = error;
+    if (service == null && failure.isEmpty()) {
+      return Optional.empty();
+    }
+    WalGroupStatus.Builder status = service == null ? WalGroupStatus.newBuilder() : service.status();
+    return Optional.of(status.setGroup(id).setError(failure.isEmpty() ? status.getError() : failure).build());
+  }
+
+  List<String> problems() {
+    List<String> problems = new ArrayList<>();
+    status().map(WalGroupStatus::getError).filter(text -> !text.isEmpty()).ifPresent(problems::add);
+    Running now = running;
+    if (now != null && now.member().isJoining()) {
+      problems.add("this node is not a voter and waits for the leader");
+    } else if (now != null && (now.member().isLeader() || now.member().leader() == 0)) {
+      for (int node : options.topology().config().walGroup(id).map(WalGroup::members).orElse(List.of())) {
+        String why = now.member().rpc().error(node);
+        if (why != null) {
+          problems.add("node " + node + " is unavailable: " + why);
+        }
+      }
+    }
+    return problems.stream().map(problem -> "WAL group " + id + ": " + problem).toList();
+  }
+
+  void wake() {
+    wakeUps.release();
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        options.topology().config().walGroup(id).ifPresent(this::tick);
+        if (running == null && error.isEmpty()) {
+          wakeUps.acquire();
+        } else {
+          var _ = wakeUps.tryAcquire((error.isEmpty() ? TICK : RETRY).toMillis(), TimeUnit.MILLISECONDS);
+        }
+        wakeUps.drainPermits();
+      }
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    } finally {
+      stopMember();
+    }
+  }
+
+  private void tick(WalGroup group) {
+    try {
+      if (running == null) {
+        startMember(group);
+      }
+      Running now = running;
+      if (now != null) {
+        maintain(now, group);
+      }
+      error = "";
+    } catch (IOException | RuntimeException failure) {
+      LOG.debug("WAL group {} failed", id, failure);
+      error = describe(failure);
+    }
+    logChanges();
+  }
+
+  private void startMember(WalGroup group) throws IOException {
+    Optional<MemberDirectory> found = MemberDirectory.find(options.directory(), id, options.self());
+    if (found.isEmpty() && !group.members().contains(options.self())) {
+      return;
+    }
+    MemberDirectory directory = found
+        .orElseGet(() -> MemberDirectory.fresh(options.directory(), group, options.self()));
+    RaftMember member;
+    try {
+      member = new RaftMember(directory, group.founders(), transport);
+    } catch (IOException | RuntimeException failure) {
+      // A leader that stays in office without this member has every committed entry.
+      if (!(failure instanceof WalFormat.NewerFormatException)
+          && ++failedStarts >= FAILED_STARTS_BEFORE_REJOIN && otherLeader(group).isPresent()) {
+        LOG.warn("WAL group {}: deleting {}, which cannot be opened, to copy the log from the leader", id,
+            directory.path());
+        directory.delete();
+        failedStarts = 0;
+      }
+      throw failure;
+    }
+    failedStarts = 0;
+    WalGroupService service = new WalGroupService(member, new GroupCommit(id, member::propose, metrics),
+        options.tableLimitBytes());
+    running = new Running(directory, member, service, new Membership(member, transport),
+        new Compaction(member, snapshotInterval));
+  }
+
+  private void maintain(Running now, WalGroup group) throws IOException {
+    RaftMember member = now.member();
+    if (!group.members().contains(options.self()) && isRemoved(member, group)) {
+      stopMember();
+      now.directory().delete();
+      LOG.info("WAL group {}: this node was removed and has deleted its copy", id);
+      return;
+    }
+    Throwable failure = member.machine().failure();
+    if (failure != null || !now.directory().isFormatted()) {
+      stopMember();
+      throw new IOException(failure == null ? now.directory().path() + " has disappeared" : describe(failure),
+          failure);
+    }
+    if (!member.info().isAlive()) {
+      // Ratis closes a member that finds itself outside the configuration.
+      stopMember();
+      startMember(group);
+      return;
+    }
+    now.service().refresh(options.directory().toFile().getUsableSpace());
+    if (member.isLeader()) {
+      lead(now, group);
+    }
+    now.compaction().tick();
+  }
+
+  /** What fails here is tried again on the next tick. */
+  private void lead(Running now, WalGroup group) throws IOException {
+    for (int table : now.member().machine().obsoleteTables(options.topology())) {
+      var _ = now.service().execute(WalCommand.newBuilder().setTable(table).setDrop(true).build());
+    }
+    if (now.membership().reconcile(group)) {
+      // Ratis notices that a newcomer has caught up only when it acknowledges an entry.
+      var _ = now.member().propose(List.of());
+    }
+  }
+
+  /** The topology alone is no proof: it may be stale, and the old majority is needed until the new configuration is committed. */
+  private boolean isRemoved(RaftMember member, WalGroup group) {
+    return otherLeader(group).filter(
+        leader -> leader.getVotersCount() > 0 && !leader.getVotersList().contains(member.id().toString())
+            && leader.getConfigurationIndex() >= member.status().getConfigurationIndex())
+        .isPresent();
+  }
+
+  private Optional<WalMemberStatus> otherLeader(WalGroup group) {
+    return group.members().stream().filter(node -> node != options.self())
+        .flatMap(node -> transport.status(node, id).stream())
+        .filter(WalMemberStatus::getLeader).findFirst();
+  }
+
+  private void logChanges() {
+    Running now = running;
+    int leader = now == null ? 0 : now.member().leader();
+    if (leader != loggedLeader) {
+      LOG.info("WAL group {}: the leader is {}", id, leader == 0 ? "unknown" : "node " + leader);
+      loggedLeader = leader;
+    }
+    List<String> problems = problems();
+    problems.stream().filter(problem -> !loggedProblems.contains(problem)).forEach(LOG::warn);
+    loggedProblems = problems;
+  }
+
+  private static String describe(Throwable failure) {
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    boolean selfExplanatory = root.getClass() == IOException.class
+        || root instanceof WalFormat.NewerFormatException;
+    return selfExplanatory ? String.valueOf(root.getMessage()) : root.toString();
+  }
+
+  private void stopMember() {
+    Running now = running;
+    running = null;
+    if (now != null) {
+      now.service().close();
+      try {
+        now.member().close();
+      } catch (IOException | RuntimeException failure) {
+        LOG.warn("WAL group {} did not stop cleanly", id, failure);
+      }
+    }
+  }
+
+  void stop() {
+    closed = true;
+    wake();
+  }
+
+  void awaitStopped() throws InterruptedException {
+    thread.join(STOP_TIMEOUT);
+  }
+}

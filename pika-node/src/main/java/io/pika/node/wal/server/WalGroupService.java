@@ -1,0 +1,111 @@
+package io.pika.node.wal.server;
+
+import io.pika.core.rpc.TableBacklog;
+import io.pika.core.rpc.WalCommand;
+import io.pika.core.rpc.WalGroupStatus;
+import io.pika.core.rpc.WalReply;
+import io.pika.core.rpc.WalReply.Status;
+import io.pika.node.wal.state.MemberId;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Answers clients' calls for one running member. Thread-safe. */
+final class WalGroupService implements AutoCloseable {
+  private static final int MAX_REPORTED_TABLES = 100;
+
+  private final RaftMember member;
+  private final GroupCommit commits;
+  private volatile SpaceBudget budget;
+  private volatile List<TableBacklog> largest = List.of();
+  private volatile List<Integer> voters = List.of();
+
+  WalGroupService(RaftMember member, GroupCommit commits, long tableLimitBytes) {
+    this.member = member;
+    this.commits = commits;
+    budget = new SpaceBudget(tableLimitBytes, 0, 0, Long.MAX_VALUE);
+  }
+
+  /** @param why for clients' error messages; empty if this member merely does not lead */
+  static WalReply unavailable(String why) {
+    return WalReply.newBuilder().setStatus(Status.UNAVAILABLE).setMessage(why).build();
+  }
+
+  CompletableFuture<WalReply> execute(WalCommand command) {
+    if (!member.isLeader()) {
+      return CompletableFuture.completedFuture(notLeader());
+    }
+    if (!budget.admits(command)) {
+      return CompletableFuture.completedFuture(annotate(unavailable("its disk is full")));
+    }
+    return commits.submit(command).thenApply(this::annotate);
+  }
+
+  /** Blocks. */
+  WalReply read(int table, long offset) {
+    if (!member.isLeader()) {
+      return notLeader();
+    }
+    try {
+      WalReply reply = member.machine().read(table, offset);
+      if (reply.getStatus() != Status.OK || !reply.getData().isEmpty()) {
+        return reply;
+      }
+      // Committed bytes never change, but only a confirmed leader may say that there are no more.
+      WalReply barrier = execute(WalCommand.newBuilder().setTable(table).setExtent(true).build()).join();
+      return barrier.getStatus() == Status.OK ? member.machine().read(table, offset) : barrier;
+    } catch (IOException error) {
+      return unavailable("it cannot read its records");
+    }
+  }
+
+  WalReply backlog() {
+    return member.isLeader()
+        ? annotate(
+            WalReply.newBuilder().setStatus(Status.OK).addAllExtents(member.machine().backlog()).build())
+        : notLeader();
+  }
+
+  private WalReply notLeader() {
+    return annotate(unavailable(member.isJoining() ? "it has no complete log and waits to join" : ""));
+  }
+
+  /** Adds what is not part of the replicated state. */
+  private WalReply annotate(WalReply reply) {
+    WalReply.Builder annotated = reply.toBuilder();
+    if (reply.getStatus() == Status.UNAVAILABLE) {
+      annotated.setLeader(member.leader());
+    }
+    annotated.getExtentsBuilderList().forEach(extent -> extent.setLimitBytes(budget.limitBytes()));
+    return annotated.build();
+  }
+
+  /** Recomputes the limit, and the parts of the status that need a lock. */
+  void refresh(long freeBytes) {
+    List<TableBacklog> tables = member.machine().backlog().stream()
+        .map(extent -> TableBacklog.newBuilder().setTable(extent.getTable())
+            .setRetainedBytes(extent.getEnd() - extent.getStart()).build())
+        .sorted(Comparator.comparingLong(TableBacklog::getRetainedBytes).reversed()).toList();
+    budget = new SpaceBudget(budget.tableLimitBytes(),
+        tables.stream().mapToLong(TableBacklog::getRetainedBytes).sum(), tables.size(), freeBytes);
+    largest = tables.stream().limit(MAX_REPORTED_TABLES).toList();
+    List<MemberId> committed = member.voters();
+    if (!committed.isEmpty()) {
+      voters = committed.stream().map(MemberId::node).toList();
+    }
+  }
+
+  WalGroupStatus.Builder status() {
+    boolean leader = member.isLeader();
+    return WalGroupStatus.newBuilder().setLeader(leader).setTerm(member.info().getCurrentTerm())
+        .setAppliedIndex(Math.max(0, member.info().getLastAppliedIndex())).addAllVoters(voters)
+        .setRetainedBytes(budget.retainedBytes()).addAllTables(leader ? largest : List.of())
+        .setError(budget.isDiskLow() ? "the WAL's disk is almost full" : "");
+  }
+
+  @Override
+  public void close() {
+    commits.close();
+  }
+}

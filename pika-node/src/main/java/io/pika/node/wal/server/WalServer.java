@@ -1,0 +1,118 @@
+package io.pika.node.wal.server;
+
+import io.grpc.BindableService;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.pika.core.journal.DirectoryDisk;
+import io.pika.core.model.WalGroup;
+import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.core.rpc.WalGroupStatus;
+import io.pika.core.topology.Topology;
+import io.pika.node.service.Credentials;
+import io.pika.node.service.Role;
+import io.pika.node.wal.transport.RaftTransport;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.util.ExitUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The WAL role. Runs a raft member for each group that the topology assigns to this node. See docs/wal.md. */
+public final class WalServer implements Role {
+  private static final Logger LOG = LoggerFactory.getLogger(WalServer.class);
+  private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(30);
+
+  private final Options options;
+  private final Duration snapshotInterval;
+  private final RaftTransport transport;
+  private final WalMetrics metrics = new WalMetrics();
+  private final Map<Integer, GroupSupervisor> groups = new ConcurrentHashMap<>();
+  private List<WalGroup> followed = List.of();
+  private boolean closed;
+
+  /**
+   * @param self this node's id
+   * @param directory marker files are written beside it
+   * @param raftAddress where to listen; other members find it through the topology
+   */
+  public record Options(int self, Path directory, InetSocketAddress raftAddress, Topology topology,
+      Credentials credentials, long tableLimitBytes) {}
+
+  private WalServer(Options options, Duration snapshotInterval) throws IOException {
+    this.options = options;
+    this.snapshotInterval = snapshotInterval;
+    transport = new RaftTransport(options.raftAddress(), options.topology(), options.credentials());
+  }
+
+  /** Returns once raft-port is bound. The members start in the background. */
+  public static WalServer start(Options options) throws IOException {
+    return start(options, SNAPSHOT_INTERVAL);
+  }
+
+  static WalServer start(Options options, Duration snapshotInterval) throws IOException {
+    ExitUtils.disableSystemExit();
+    DirectoryDisk.at(options.directory());
+    WalServer server = new WalServer(options, snapshotInterval);
+    options.topology().listen(_ -> server.followTopology());
+    server.followTopology();
+    return server;
+  }
+
+  private synchronized void followTopology() {
+    List<WalGroup> wanted = options.topology().config().walGroups();
+    if (closed || wanted.equals(followed)) {
+      return;
+    }
+    followed = wanted;
+    for (WalGroup group : wanted) {
+      groups.computeIfAbsent(group.id(),
+          id -> new GroupSupervisor(id, options, transport, metrics, snapshotInterval)).wake();
+    }
+  }
+
+  @Override
+  public List<BindableService> services() {
+    return List.of(new WalGrpcService(groups));
+  }
+
+  @Override
+  public void report(HeartbeatRequest.Builder heartbeat) {
+    heartbeat.addAllWalGroups(statuses());
+  }
+
+  List<WalGroupStatus> statuses() {
+    return groups.values().stream().flatMap(group -> group.status().stream()).toList();
+  }
+
+  @Override
+  public List<String> problems() {
+    return groups.values().stream().flatMap(group -> group.problems().stream()).toList();
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    metrics.bindTo(registry, this::statuses);
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+    }
+    groups.values().forEach(GroupSupervisor::stop);
+    try {
+      transport.close();
+      for (GroupSupervisor group : groups.values()) {
+        group.awaitStopped();
+      }
+    } catch (IOException error) {
+      LOG.warn("raft-port did not close cleanly", error);
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.pika.node.wal.transport;
+
+import java.io.IOException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer;
+
+/** Passes the requests of other members to one Ratis server. */
+final class RaftEndpoint implements RaftTransport.Handler {
+  private final RaftServer server;
+  private final RaftRpc.Local local;
+  /** A retried request must not be acknowledged while the first attempt is still syncing the same entries. */
+  private final ReentrantLock writing = new ReentrantLock();
+  /** Id of the snapshot transfer in progress. */
+  private String transfer = "";
+
+  RaftEndpoint(RaftServer server, RaftRpc.Local local) {
+    this.server = server;
+    this.local = local;
+  }
+
+  @Override
+  public byte[] handle(Frame frame) throws IOException {
+    return switch (frame.type) {
+      case Frame.STATUS -> local.status().toByteArray();
+      case Frame.REQUEST_VOTE -> {
+        var request = RequestVoteRequestProto.parseFrom(frame.body);
+        checkAddressee(request.getServerRequest());
+        yield server.requestVote(request).toByteArray();
+      }
+      case Frame.START_ELECTION -> {
+        var request = StartLeaderElectionRequestProto.parseFrom(frame.body);
+        checkAddressee(request.getServerRequest());
+        yield server.startLeaderElection(request).toByteArray();
+      }
+      case Frame.APPEND_ENTRIES -> exclusively(this::appendEntries, frame);
+      case Frame.INSTALL_SNAPSHOT -> exclusively(this::installSnapshot, frame);
+      default -> throw new IOException("unknown raft message type " + frame.type);
+    };
+  }
+
+  private byte[] exclusively(RaftTransport.Handler handler, Frame frame) throws IOException {
+    if (!writing.tryLock()) {
+      throw new IOException("it is still writing an earlier request");
+    }
+    try {
+      return handler.handle(frame);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private byte[] appendEntries(Frame frame) throws IOException {
+    var request = AppendEntriesRequestProto.parseFrom(frame.body);
+    checkAddressee(request.getServerRequest());
+    AppendEntriesReplyProto reply = server.appendEntries(request);
+    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && request.getEntriesCount() > 0) {
+      // The leader counts everything before nextIndex as matching, but this log may go on with entries of a deposed leader.
+      reply = reply.toBuilder().setNextIndex(request.getEntriesList().getLast().getIndex() + 1).build();
+    }
+    return reply.toByteArray();
+  }
+
+  private byte[] installSnapshot(Frame frame) throws IOException {
+    var request = InstallSnapshotRequestProto.parseFrom(frame.body);
+    checkAddressee(request.getServerRequest());
+    if (request.getSnapshotChunk().getRequestIndex() == 0) {
+      transfer = request.getSnapshotChunk().getRequestId();
+      local.beginSnapshotTransfer();
+    } else if (!request.getSnapshotChunk().getRequestId().equals(transfer)) {
+      throw new IOException("another snapshot transfer has begun");
+    }
+    return server.installSnapshot(request).toByteArray();
+  }
+
+  /** A new incarnation must not vote or acknowledge for an earlier one. */
+  private void checkAddressee(RaftRpcRequestProto request) throws IOException {
+    if (!request.getReplyId().equals(server.getId().toByteString())) {
+      throw new IOException("it has lost its log and waits to rejoin the group");
+    }
+  }
+}

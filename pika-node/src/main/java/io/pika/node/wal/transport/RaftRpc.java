@@ -1,0 +1,181 @@
+package io.pika.node.wal.transport;
+
+import io.pika.core.rpc.WalMemberStatus;
+import io.pika.node.wal.state.MemberId;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.ServerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Plugs one Ratis server into the {@link RaftTransport}. No message passes in either direction before {@link #open}. */
+public final class RaftRpc implements RaftServerRpc, ServerFactory {
+  /** The follower syncs the whole snapshot before it answers the last chunk. */
+  private static final Duration LAST_CHUNK_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration SNAPSHOT_RETRY = Duration.ofMillis(250);
+
+  private final RaftTransport transport;
+  private final int group;
+  private final Map<Integer, String> errors = new ConcurrentHashMap<>();
+  private volatile @Nullable RaftEndpoint endpoint;
+  private volatile long snapshotChunkNanos = System.nanoTime() - RaftTransport.TIMEOUT.toNanos();
+
+  /** The member on this node. Called on connection threads. */
+  public interface Local {
+    WalMemberStatus status();
+
+    void beginSnapshotTransfer() throws IOException;
+  }
+
+  /** Ratis instantiates this by name. */
+  public static final class Plugin implements RpcType {
+    @Override
+    public String name() {
+      return Plugin.class.getName();
+    }
+
+    @Override
+    public RpcFactory newFactory(Parameters parameters) {
+      return parameters.getNonNull(name(), RaftRpc.class);
+    }
+  }
+
+  public RaftRpc(RaftTransport transport, int group) {
+    this.transport = transport;
+    this.group = group;
+  }
+
+  /** A builder for the server that will use this adapter. */
+  public RaftServer.Builder serverBuilder(RaftProperties properties) {
+    RaftConfigKeys.Rpc.setType(properties, getRpcType());
+    Parameters parameters = new Parameters();
+    parameters.put(getRpcType().name(), this, RaftRpc.class);
+    return RaftServer.newBuilder().setProperties(properties).setParameters(parameters);
+  }
+
+  public void open(RaftServer server, Local local) {
+    RaftEndpoint opened = new RaftEndpoint(server, local);
+    endpoint = opened;
+    transport.register(group, opened);
+  }
+
+  /** Why the last call to a node failed; null if it succeeded. */
+  public @Nullable String error(int node) {
+    return errors.get(node);
+  }
+
+  public boolean isSendingSnapshot() {
+    return System.nanoTime() - snapshotChunkNanos < RaftTransport.TIMEOUT.toNanos();
+  }
+
+  @Override
+  public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    return RequestVoteReplyProto.parseFrom(
+        call(request.getServerRequest(), Frame.REQUEST_VOTE, request.toByteArray(), RaftTransport.TIMEOUT));
+  }
+
+  @Override
+  public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
+    return AppendEntriesReplyProto.parseFrom(
+        call(request.getServerRequest(), Frame.APPEND_ENTRIES, request.toByteArray(), RaftTransport.TIMEOUT));
+  }
+
+  @Override
+  public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+      throws IOException {
+    return StartLeaderElectionReplyProto.parseFrom(
+        call(request.getServerRequest(), Frame.START_ELECTION, request.toByteArray(), RaftTransport.TIMEOUT));
+  }
+
+  @Override
+  public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+    try {
+      Duration timeout = request.getSnapshotChunk().getDone() ? LAST_CHUNK_TIMEOUT : RaftTransport.TIMEOUT;
+      byte[] reply = call(request.getServerRequest(), Frame.INSTALL_SNAPSHOT, request.toByteArray(), timeout);
+      snapshotChunkNanos = System.nanoTime();
+      return InstallSnapshotReplyProto.parseFrom(reply);
+    } catch (IOException error) {
+      // Ratis retries a failed transfer without a pause.
+      LockSupport.parkNanos(SNAPSHOT_RETRY.toNanos());
+      throw error;
+    }
+  }
+
+  private byte[] call(RaftRpcRequestProto header, int type, byte[] body, Duration timeout)
+      throws IOException {
+    if (endpoint == null) {
+      throw new IOException("the member is not running");
+    }
+    int node = MemberId.parse(header.getReplyId().toStringUtf8()).node();
+    try {
+      byte[] reply = transport.call(node, new Frame(type, group, body), timeout);
+      errors.remove(node);
+      return reply;
+    } catch (IOException error) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new InterruptedIOException("the call to node " + node + " was interrupted");
+      }
+      errors.put(node, Objects.requireNonNullElse(error.getMessage(), "the connection was closed"));
+      throw error;
+    }
+  }
+
+  @Override
+  public RaftServerRpc newRaftServerRpc(RaftServer server) {
+    return this;
+  }
+
+  @Override
+  public RpcType getRpcType() { return new Plugin(); }
+
+  @Override
+  public InetSocketAddress getInetSocketAddress() { return transport.address(); }
+
+  @Override
+  public void start() {
+    // The shared transport is already listening.
+  }
+
+  @Override
+  public void addRaftPeers(Collection<RaftPeer> peers) {
+    // Addresses come from the topology.
+  }
+
+  @Override
+  public void handleException(RaftPeerId peer, Exception error, boolean reconnect) {
+    // The transport has already closed the failed connection.
+  }
+
+  @Override
+  public void close() {
+    RaftEndpoint opened = endpoint;
+    endpoint = null;
+    if (opened != null) {
+      transport.unregister(group, opened);
+    }
+  }
+}
