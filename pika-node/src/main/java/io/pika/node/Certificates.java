@@ -21,15 +21,16 @@ import org.jspecify.annotations.Nullable;
  * @param clients null: no port with TLS
  * @param peers null: nodes talk to each other without TLS
  * @param manager for calls to it; null: without TLS
+ * @param cluster for the WAL and storage services; null: without TLS
  * @param shown certificates that end some day
  */
 record Certificates(@Nullable ClientTls clients, @Nullable PeerTls peers, @Nullable SslContext manager,
-    List<ServerIdentity> shown) {
+    @Nullable ClusterTls cluster, List<ServerIdentity> shown) {
   static Certificates read(Settings settings, boolean forClients) throws StartException {
     ServerIdentity own = forClients ? own(settings) : null;
     ClusterTls cluster = cluster(settings);
     return new Certificates(own == null ? null : clients(own), cluster == null ? null : new PeerTls(cluster),
-        manager(settings, cluster),
+        manager(settings, cluster), cluster,
         Stream.of(own, cluster == null ? null : cluster.identity()).filter(Objects::nonNull).toList());
   }
 

@@ -100,7 +100,7 @@ record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encryp
     }
   }
 
-  private static InetSocketAddress free(Setting<Integer> setting, InetAddress host, int port)
+  static InetSocketAddress free(Setting<Integer> setting, InetAddress host, int port)
       throws StartException {
     try (ServerSocket probe = new ServerSocket()) {
       probe.setReuseAddress(true);

@@ -42,6 +42,8 @@ final class Logging {
     ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.addAppender(console);
     root.setLevel(Level.WARN);
+    // Ratis warns at every retry; the WAL server logs leader changes and failures once.
+    context.getLogger("org.apache.ratis").setLevel(Level.OFF);
     ch.qos.logback.classic.Logger own = context.getLogger("io.pika");
     own.setLevel(level(settings.get(NodeSettings.LOGLEVEL)));
     settings.onChange(NodeSettings.LOGLEVEL, chosen -> own.setLevel(level(chosen)));

@@ -35,7 +35,7 @@ public final class NodeFacts {
 
   private final Store store;
   private final Path directory;
-  private final Supplier<List<String>> certificates;
+  private final Supplier<List<String>> warnings;
   private volatile @Nullable NodeServer server;
   private volatile @Nullable Replication replication;
   /** Counted by the heartbeat's thread only. */
@@ -44,11 +44,11 @@ public final class NodeFacts {
   /** Kept, for to find it all that is mounted is read. */
   private volatile @Nullable FileStore disk;
 
-  /** @param certificates what the operator should know of them, one sentence each; no reason to call the process unwell */
+  /** @param warnings what the operator should know of certificates and roles, one sentence each; no reason to call the process unwell */
   NodeFacts(Store store, Path directory, Topology topology, LongSupplier heartbeatStream,
-      Supplier<List<String>> certificates) {
+      Supplier<List<String>> warnings) {
     this.store = store;
-    this.certificates = certificates;
+    this.warnings = warnings;
     this.directory = directory;
     this.sizes = new TableSizes(store, topology, heartbeatStream, System::nanoTime);
   }
@@ -75,7 +75,7 @@ public final class NodeFacts {
         clients == null ? 0 : clients.connectionCount(),
         replicas,
         clients == null ? Load.getDefaultInstance() : clients.load(), counted,
-        String.join("; ", Stream.concat(troubles().stream(), certificates.get().stream()).toList()),
+        String.join("; ", Stream.concat(troubles().stream(), warnings.get().stream()).toList()),
         clients != null && followers != null);
   }
 

@@ -2,10 +2,11 @@ package io.pika.node;
 
 import io.netty.handler.ssl.SslContext;
 import io.pika.core.settings.NodeMemory;
-import io.pika.core.settings.ProcessArguments.Switch;
 import io.pika.core.settings.ProcessArguments;
+import io.pika.core.settings.ProcessArguments.Switch;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
+import io.pika.node.compute.ScratchDirectory;
 import io.pika.node.control.Backers;
 import io.pika.node.control.ControlPlane;
 import io.pika.node.control.Ending;
@@ -18,10 +19,12 @@ import io.pika.node.control.Promises;
 import io.pika.node.control.TopologyCache;
 import io.pika.node.control.TopologyLeadership;
 import io.pika.node.engine.BigKeySearch;
-import io.pika.node.engine.Expirer;
 import io.pika.node.engine.DiskReaders;
+import io.pika.node.engine.Expirer;
+import io.pika.node.engine.Leadership;
 import io.pika.node.engine.SlotExecutor;
 import io.pika.node.engine.Workers;
+import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.replica.Replication;
 import io.pika.node.server.ClientTls;
@@ -29,6 +32,7 @@ import io.pika.node.server.NodeAdmin;
 import io.pika.node.server.NodeServer;
 import io.pika.node.server.NodeVersion;
 import io.pika.node.server.ProcessMemory;
+import io.pika.node.service.Credentials;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.MemoryLoan;
 import io.pika.node.store.RocksLibrary;
@@ -57,6 +61,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -155,15 +160,15 @@ public final class NodeMain implements AutoCloseable {
     Clock clock = Clock.systemUTC();
     long startedAtMs = clock.millis();
     Listeners listeners = Listeners.of(settings);
+    Roles roles = new Roles(settings, listeners);
     Secrets secrets = Secrets.read(settings);
     Certificates certificates = Certificates.read(settings, !listeners.encrypted().isEmpty());
     CompletableFuture<ManagerClient> manager = reachManager(settings, secrets, certificates.manager());
 
     NodeMemory memory = ProcessMemory.shares(settings);
     check(memory);
-    SecureRandom random = new SecureRandom();
-    Path directory = settings.get(NodeSettings.DIR);
-    Store store = open(directory, settings, memory, switches.contains(ACCEPT_LOG_DAMAGE), clock);
+    Path directory = directory(settings, roles);
+    Store store = open(directory, settings, roles, memory, switches.contains(ACCEPT_LOG_DAMAGE), clock);
     // Before the manager is waited for, who is being connected to meanwhile.
     PeerTransport transport = transport(settings, certificates, end);
     TopologyCache cache = closing(TopologyCache.open(directory.resolve("topology")));
@@ -171,59 +176,88 @@ public final class NodeMain implements AutoCloseable {
     Lease lease = new Lease(System::nanoTime);
     Promises promises = new Promises();
     NodeFacts facts = new NodeFacts(store, directory, topology, manager.join()::heartbeatStream,
-        () -> certificates.troubles(clock.instant()));
+        () -> Stream.concat(certificates.troubles(clock.instant()).stream(), roles.problems().stream())
+            .toList());
     ControlPlane control = closing(new ControlPlane(
-        manager.join(), address(settings, listeners), new StoreIdentityKeeper(store), topology, cache,
+        manager.join(), address(settings, listeners, roles), new StoreIdentityKeeper(store), topology, cache,
         new StoreTables(store),
         new StorePositions(store, topology, promises), promises, lease, facts::report,
         startedAtMs, System::nanoTime));
-    control.ending(how -> end.accept(endedBy(how)));
+    control.ending(how -> endByOrder(how, roles, end));
     NodeAdmin admin = closing(listenForAdmin(listeners, secrets));
     join(control, switches.contains(ACCEPT_RESTORE));
 
+    serve(new Joined(settings, listeners, roles, secrets, certificates, memory, directory, store, transport,
+        topology,
+        lease, promises, facts, control, admin), clock, end);
+  }
+
+  /** What exists once the node has an id and a topology. */
+  private record Joined(Settings settings, Listeners listeners, Roles roles, Secrets secrets,
+      Certificates certificates,
+      NodeMemory memory, Path directory, Store store, PeerTransport transport, Topology topology, Lease lease,
+      Promises promises, NodeFacts facts, ControlPlane control, NodeAdmin admin) {}
+
+  private void serve(Joined node, Clock clock, IntConsumer end)
+      throws StartException, IOException, InterruptedException {
+    Settings settings = node.settings;
+    Topology topology = node.topology;
+    Store store = node.store;
+    ControlPlane control = node.control;
+    SecureRandom random = new SecureRandom();
     int self = store.identity().nodeId();
-    TopologyLeadership leadership = new TopologyLeadership(topology, lease, promises, self);
+    TopologyLeadership leadership = new TopologyLeadership(topology, node.lease, node.promises, self);
     SystemTimer timer = closing(new SystemTimer());
-    ClusterSecret secret = secrets.forPeers(store.identity().clusterId());
+    ClusterSecret secret = node.secrets.forPeers(store.identity().clusterId());
     Replication replication = closing(new Replication(self, topology, leadership, store,
-        new PeerStreams(self, secret, PeerOptions.DEFAULTS, transport, timer, random), timer, directory,
+        new PeerStreams(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random), timer,
+        node.directory,
         () -> settings.get(NodeSettings.ACKS_TIMEOUT)));
     follow(settings, replication);
-    SlotExecutor executor = new SlotExecutor(store, leadership, replication.acknowledgements(),
+    Leadership served = node.roles.leadership(store, leadership);
+    SlotExecutor executor = new SlotExecutor(store, served,
+        node.roles.followers(store, replication.acknowledgements()),
         closing(workers(settings)), closing(new DiskReaders()));
     PeerPool peers = closing(
-        new PeerPool(self, topology, secret, PeerOptions.DEFAULTS, transport, timer, random));
+        new PeerPool(self, topology, secret, PeerOptions.DEFAULTS, node.transport, timer, random));
     NodeServer server = new NodeServer(
-        new NodeServer.Parts(self, settings, topology, leadership, store, executor,
-            transport, peers, timer, clock, System::nanoTime, random, control.attachments()));
+        new NodeServer.Parts(self, settings, topology, served, store, executor,
+            node.transport, peers, timer, clock, System::nanoTime, random, control.attachments(),
+            control.activation()::wake, settings.get(NodeSettings.WAKE_TIMEOUT)));
     PeerServer peerServer = closing(
-        new PeerServer(self, secret, PeerOptions.DEFAULTS, transport, timer, random,
+        new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
             server.peerService(control.backing()), replication));
     closing(server);
-    facts.serving(server);
+    node.facts.serving(server);
 
-    listen(NodeSettings.PEER_PORT.name(), listeners.peers(), peerServer::start);
-    listenForClients(listeners, server, certificates.clients());
-    startBackgroundWork(executor, clock, topology, new MemoryLoan(store, memory, new ProcessMemory()));
+    listen(NodeSettings.PEER_PORT.name(), node.listeners.peers(), peerServer::start);
+    listenForClients(node.listeners, server, node.certificates.clients());
+    startBackgroundWork(executor, node.roles, clock, topology,
+        new MemoryLoan(store, node.memory, new ProcessMemory()));
     server.start();
     replication.start(server::requestTimes);
-    closing(new Backers(self, topology, lease, peers, System::nanoTime)).start();
+    closing(new Backers(self, topology, node.lease, peers, System::nanoTime)).start();
     server.readCopies(replication::isFresh);
-    facts.replicating(replication);
+    closing(node.roles).start(new Roles.Node(topology, store, executor, server, peerServer.stats(), control,
+        new Credentials(node.secrets.betweenNodes(store.identity().clusterId()), node.certificates.cluster()),
+        clock, end));
+    node.facts.replicating(replication);
     control.serving(connectingFirst(replication.handOver(), peers),
         replication.twins(control::durableVersion), replication::compare);
     control.answering(server.questions());
-    admin.serve(
-        new NodeAdmin.Sources(server, store, topology, control, lease, replication, peers.stats(),
-            peerServer.stats(), facts::troubles, facts::freeBytes, memory, facts::tables));
-    LOG.info("node {} serves clients on {}, peers on {}, metrics on {}", self, listeners.clients(),
-        listeners.peers(), listeners.admin());
+    node.admin.serve(
+        new NodeAdmin.Sources(server, store, topology, control, node.lease, replication, peers.stats(),
+            peerServer.stats(), node.facts::troubles, node.facts::freeBytes, node.memory, node.facts::tables),
+        node.roles.metrics());
+    LOG.info("node {} serves clients on {}, peers on {}, metrics on {}", self, node.listeners.clients(),
+        node.listeners.peers(), node.listeners.admin());
   }
 
-  private static NodeAddress address(Settings settings, Listeners listeners) throws StartException {
+  private static NodeAddress address(Settings settings, Listeners listeners, Roles roles)
+      throws StartException {
     return new NodeAddress(listeners.advertisedHost(settings), listeners.clients().getFirst().getPort(),
         settings.get(NodeSettings.TLS_PORT), listeners.peers().getPort(), listeners.admin().getPort(),
-        settings.get(NodeSettings.ZONE), NodeVersion.TEXT);
+        settings.get(NodeSettings.ZONE), NodeVersion.TEXT, roles.profile());
   }
 
   /** Soon all that is asked here for the slots goes to the heir. */
@@ -235,13 +269,23 @@ public final class NodeMain implements AutoCloseable {
   }
 
   /** What is done with keys that nobody asks for, and that it makes way for those who ask. */
-  private void startBackgroundWork(SlotExecutor executor, Clock clock, Topology topology, MemoryLoan loan) {
+  private void startBackgroundWork(SlotExecutor executor, Roles roles, Clock clock, Topology topology,
+      MemoryLoan loan) {
     closing(loan).start();
     closing(new BackgroundThreads()).start();
-    closing(new Expirer(executor, clock)).start();
+    if (!roles.isCompute()) {
+      closing(new Expirer(executor, clock)).start();
+    }
     BigKeySearch bigKeys = closing(new BigKeySearch(executor));
     bigKeys.start();
     topology.listen(change -> bigKeys.leadersChanged());
+  }
+
+  /** A compute node that is removed ends by itself, after its last replies. */
+  private static void endByOrder(Ending how, Roles roles, IntConsumer end) {
+    if (how == Ending.RESTARTED || !roles.isCompute()) {
+      end.accept(endedBy(how));
+    }
   }
 
   private static int endedBy(Ending how) {
@@ -279,7 +323,17 @@ public final class NodeMain implements AutoCloseable {
     }, task -> Thread.ofPlatform().name("manager-connection").daemon().start(task));
   }
 
-  private Store open(Path directory, Settings settings, NodeMemory memory, boolean acceptLogDamage,
+  private Path directory(Settings settings, Roles roles) throws StartException {
+    Path directory = settings.get(NodeSettings.DIR);
+    try {
+      return roles.isCompute() ? closing(ScratchDirectory.open(directory)).path() : directory;
+    } catch (IOException unusable) {
+      throw new StartException(ExitCode.DIRECTORY, unusable);
+    }
+  }
+
+  private Store open(Path directory, Settings settings, Roles roles, NodeMemory memory,
+      boolean acceptLogDamage,
       Clock clock)
       throws StartException {
     String trouble = RocksLibrary.trouble();
@@ -291,8 +345,15 @@ public final class NodeMain implements AutoCloseable {
     LogOptions log = new LogOptions(settings.get(NodeSettings.FSYNC), LogOptions.DEFAULT.segmentBytes(),
         acceptLogDamage, settings.get(NodeSettings.REPL_LOG_SIZE));
     try {
-      Store store = closing(Store.open(directory, options.withLog(log), clock));
-      settings.onChange(NodeSettings.FSYNC, mode -> store.log().fsync(mode));
+      Store store = Store.open(directory, options.withLog(log), clock);
+      if (roles.isCompute()) {
+        // The WAL service makes its writes durable, and the store is never opened again.
+        store.log().fsync(FsyncMode.NO);
+        opened.push(store::abandon);
+      } else {
+        opened.push(store);
+        settings.onChange(NodeSettings.FSYNC, mode -> store.log().fsync(mode));
+      }
       return store;
     } catch (StoreException refused) {
       throw switch (refused.kind()) {
@@ -340,7 +401,7 @@ public final class NodeMain implements AutoCloseable {
     }
   }
 
-  private static StartException cannotListen(String setting, InetSocketAddress address, IOException why) {
+  static StartException cannotListen(String setting, InetSocketAddress address, IOException why) {
     return new StartException(ExitCode.ADDRESS, "cannot listen on " + address.getHostString() + ":"
         + address.getPort() + " (" + why.getMessage() + "): set " + setting
         + " to another port, or stop what uses it");

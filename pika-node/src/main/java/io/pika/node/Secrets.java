@@ -47,8 +47,11 @@ record Secrets(String cluster, @Nullable String admin) {
 
   /** Without a secret, nodes on one machine still tell clusters apart. */
   ClusterSecret forPeers(String clusterId) {
-    String text = cluster.isEmpty() ? "no secret, loopback only: " + clusterId : cluster;
-    return new ClusterSecret(text.getBytes(StandardCharsets.UTF_8));
+    return new ClusterSecret(betweenNodes(clusterId).getBytes(StandardCharsets.UTF_8));
+  }
+
+  String betweenNodes(String clusterId) {
+    return cluster.isEmpty() ? "no secret, loopback only: " + clusterId : cluster;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.topology.Topology;
 import io.pika.node.control.ControlPlane;
@@ -50,8 +51,8 @@ public final class NodeAdmin implements AutoCloseable {
   }
 
   /** The node serves. */
-  public void serve(Sources from) {
-    metrics = metrics(from);
+  public void serve(Sources from, List<MeterBinder> roles) {
+    metrics = metrics(from).bind(roles);
     sources = from;
   }
 

@@ -3,6 +3,7 @@ package io.pika.node.server;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -68,6 +69,11 @@ final class NodeMetrics implements AutoCloseable {
             .classicHistogramBuckets(CommandMetrics.buckets(counts.get())).build())
         .build();
     registry.getPrometheusRegistry().register(collector);
+    return this;
+  }
+
+  NodeMetrics bind(List<MeterBinder> binders) {
+    binders.forEach(binder -> binder.bindTo(registry));
     return this;
   }
 

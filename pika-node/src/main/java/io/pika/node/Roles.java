@@ -1,0 +1,203 @@
+package io.pika.node;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.pika.core.model.NodeProfile;
+import io.pika.core.model.NodeRole;
+import io.pika.core.rpc.ComputeReport;
+import io.pika.core.settings.Setting;
+import io.pika.core.settings.Settings;
+import io.pika.core.topology.Topology;
+import io.pika.node.compute.Admission;
+import io.pika.node.compute.CommitQueue;
+import io.pika.node.compute.ComputeNode;
+import io.pika.node.compute.ComputeParts;
+import io.pika.node.control.ControlPlane;
+import io.pika.node.engine.Followers;
+import io.pika.node.engine.Leadership;
+import io.pika.node.engine.SlotExecutor;
+import io.pika.node.objectstore.ObjectStore;
+import io.pika.node.objectstore.ObjectStores;
+import io.pika.node.server.NodeServer;
+import io.pika.node.service.Credentials;
+import io.pika.node.service.Role;
+import io.pika.node.service.ServiceChannels;
+import io.pika.node.service.ServiceServer;
+import io.pika.node.settings.NodeSettings;
+import io.pika.node.settings.RoleList;
+import io.pika.node.storage.client.StorageClient;
+import io.pika.node.storage.server.StorageServer;
+import io.pika.node.store.Store;
+import io.pika.node.store.StoreIdentity;
+import io.pika.node.wal.client.WalClient;
+import io.pika.node.wal.server.WalServer;
+import io.pika.proxy.peer.PeerStats;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Wires the serverless roles of the node process. A node with the data role alone starts nothing here. */
+final class Roles implements AutoCloseable {
+  private final Settings settings;
+  private final NodeProfile profile;
+  private final InetAddress host;
+  private final List<Role> services = new CopyOnWriteArrayList<>();
+  private final List<MeterBinder> metrics = new ArrayList<>();
+  /** In the order of opening. */
+  private final List<Runnable> closers = new ArrayList<>();
+  private final @Nullable ObjectStore objects;
+  private @Nullable CommitPath commitPath;
+
+  /** What replaces the leadership and the followers of classic tables on a compute node. */
+  private record CommitPath(Admission admission, CommitQueue commits) {}
+
+  /** The parts of the process that exist before the roles start. */
+  record Node(Topology topology, Store store, SlotExecutor executor, NodeServer server, PeerStats peers,
+      ControlPlane control,
+      Credentials credentials, Clock clock, IntConsumer end) {}
+
+  /** Checks the settings and the ports, before the node registers. */
+  Roles(Settings settings, Listeners listeners) throws StartException {
+    Set<NodeRole> roles = RoleList.parse(settings.get(NodeSettings.ROLES));
+    boolean wal = roles.contains(NodeRole.WAL);
+    boolean storage = roles.contains(NodeRole.STORAGE);
+    this.settings = settings;
+    this.host = listeners.peers().getAddress();
+    this.profile = new NodeProfile(settings.get(NodeSettings.NAME), roles,
+        wal || storage ? freePort(settings, NodeSettings.SERVICE_PORT, host) : 0,
+        wal ? freePort(settings, NodeSettings.RAFT_PORT, host) : 0);
+    this.objects = storage ? objectStore(settings) : null;
+  }
+
+  private static int freePort(Settings settings, Setting<Integer> setting, InetAddress host)
+      throws StartException {
+    return Listeners.free(setting, host, settings.get(setting)).getPort();
+  }
+
+  private static ObjectStore objectStore(Settings settings) throws StartException {
+    String location = settings.get(NodeSettings.OBJECT_STORE);
+    if (location.isBlank()) {
+      throw new StartException(ExitCode.USAGE,
+          "the storage role needs object-store: a directory or s3://bucket/prefix");
+    }
+    try {
+      return ObjectStores.open(location, settings.get(NodeSettings.S3_ENDPOINT),
+          settings.get(NodeSettings.S3_REGION));
+    } catch (IllegalArgumentException invalid) {
+      throw new StartException(ExitCode.USAGE, "object-store: " + invalid.getMessage());
+    }
+  }
+
+  NodeProfile profile() {
+    return profile;
+  }
+
+  boolean isCompute() { return profile.roles().contains(NodeRole.COMPUTE); }
+
+  Leadership leadership(Store store, Leadership classic) {
+    return isCompute() ? commitPath(store).admission() : classic;
+  }
+
+  Followers followers(Store store, Followers classic) {
+    return isCompute() ? commitPath(store).commits() : classic;
+  }
+
+  private CommitPath commitPath(Store store) {
+    if (commitPath == null) {
+      // Shorter than the gateway's timeout, so that the client gets the error that names the WAL.
+      Duration timeout = settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(4).dividedBy(5);
+      commitPath = new CommitPath(new Admission(),
+          new CommitQueue(store.log()::endPosition, store.log()::wakeReaders, System::nanoTime, timeout));
+    }
+    return commitPath;
+  }
+
+  void start(Node node) throws IOException, StartException {
+    metrics.add(node.server().gatewayMetrics());
+    if (!isCompute() && profile.servicePort() == 0) {
+      return;
+    }
+    ServiceChannels channels = new ServiceChannels(node.topology(), node.credentials());
+    closers.add(channels::close);
+    WalClient wal = new WalClient(node.topology(), channels);
+    if (isCompute()) {
+      startCompute(node, wal, channels);
+    } else {
+      startServices(node, wal);
+    }
+  }
+
+  private void startCompute(Node node, WalClient wal, ServiceChannels channels) {
+    ComputeParts.Manager manager = new ComputeParts.Manager() {
+      @Override
+      public CompletableFuture<?> report(ComputeReport report) {
+        return node.control().activation().report(report);
+      }
+
+      @Override
+      public boolean isMember() { return node.control().isRegistered(); }
+    };
+    CommitPath path = commitPath(node.store());
+    ComputeNode compute = new ComputeNode(
+        new ComputeParts(node.server().self(), node.topology(), node.store(),
+            node.executor(), path.admission(), path.commits(), wal::group, new StorageClient(channels),
+            manager,
+            node.server()::activity, node.server()::idleWaits, node.peers().connections()::sum, node.clock()),
+        () -> node.end().accept(ExitCode.RESTART));
+    compute.start();
+    closers.add(compute::close);
+    metrics.add(compute);
+  }
+
+  private void startServices(Node node, WalClient wal) throws IOException, StartException {
+    StoreIdentity self = node.store().identity();
+    Path directory = settings.get(NodeSettings.DIR);
+    if (profile.roles().contains(NodeRole.WAL)) {
+      add(WalServer.start(new WalServer.Options(self.nodeId(), directory.resolve("wal"),
+          new InetSocketAddress(host, profile.raftPort()), node.topology(), node.credentials(),
+          settings.get(NodeSettings.WAL_TABLE_LIMIT))));
+    }
+    if (objects != null) {
+      closers.add(objects::close);
+      add(StorageServer
+          .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
+              node.topology(), wal::group, objects, settings.get(NodeSettings.UPLOAD_INTERVAL))));
+    }
+    InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
+    try {
+      closers.add(new ServiceServer(address, node.credentials(),
+          services.stream().flatMap(role -> role.services().stream()).toList())::close);
+    } catch (IOException taken) {
+      throw NodeMain.cannotListen(NodeSettings.SERVICE_PORT.name(), address, taken);
+    }
+    node.control().reporting(heartbeat -> services.forEach(role -> role.report(heartbeat)));
+  }
+
+  private void add(Role role) {
+    services.add(role);
+    metrics.add(role);
+    closers.add(role::close);
+  }
+
+  List<MeterBinder> metrics() {
+    return metrics;
+  }
+
+  List<String> problems() {
+    return services.stream().flatMap(role -> role.problems().stream()).toList();
+  }
+
+  @Override
+  public void close() {
+    closers.reversed().forEach(Runnable::run);
+  }
+}
