@@ -1,0 +1,71 @@
+package io.pika.node.storage;
+
+import io.pika.core.model.Serverless;
+import io.pika.core.model.TableState;
+import io.pika.node.objectstore.ObjectStore;
+import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.cache.DiskCache;
+import io.pika.node.storage.client.ReplyDecoder;
+import io.pika.node.storage.table.FoldPolicy;
+import io.pika.node.storage.table.ManifestCache;
+import io.pika.node.storage.table.StoredTable;
+import io.pika.node.storage.table.TableLoader;
+import io.pika.node.storage.table.TableUploader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** One table on one freshly started storage server, stepped by the test's thread. */
+final class ManualServer {
+  static final String CLUSTER = "cluster";
+  static final long CACHE_BYTES = 4 << 20;
+
+  final Path directory;
+  final BlockStore blocks;
+  final TableUploader uploader;
+  final TableLoader loader;
+  private final ModelTable model;
+  private final Deque<Runnable> folds = new ArrayDeque<>();
+
+  ManualServer(Path parent, ObjectStore store, ModelTable model, long generation) {
+    this.model = model;
+    directory = parent.resolve(UUID.randomUUID().toString());
+    blocks = new BlockStore(store, new DiskCache(directory, CACHE_BYTES));
+    StoredTable table = new StoredTable(new StoredTable.Context(CLUSTER, blocks, new ManifestCache()),
+        model.table(TableState.READY, Serverless.Phase.ACTIVE, 1, generation), model.wal());
+    uploader = new TableUploader(table, folds::add);
+    loader = new TableLoader(table);
+  }
+
+  void runFold() {
+    if (!folds.isEmpty()) {
+      folds.remove().run();
+    }
+  }
+
+  /** Does all that is due for a suspended table. */
+  void settle() throws StorageException {
+    uploader.upload();
+    do {
+      uploader.maintain(FoldPolicy.SUSPENDED);
+      runFold();
+    } while (uploader.needsMaintenance(FoldPolicy.SUSPENDED));
+  }
+
+  void assertLoadsTheModel() throws StorageException {
+    ModelTable.Loaded loaded = new ModelTable.Loaded();
+    loader.load(model.extent().end(), new ReplyDecoder(loaded)::accept);
+    model.assertEquals(loaded);
+  }
+
+  List<Path> cacheFiles() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    }
+  }
+}
