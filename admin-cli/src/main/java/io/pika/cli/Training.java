@@ -1,8 +1,8 @@
 package io.pika.cli;
 
+import io.pika.cli.api.ApiException;
 import io.pika.cli.command.PikaCommand;
 import io.pika.cli.command.Surroundings;
-import io.pika.cli.local.Bringup;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.LocalTrouble;
@@ -11,13 +11,19 @@ import io.pika.cli.local.PortOwner;
 import io.pika.cli.local.Ports;
 import io.pika.cli.local.Probe;
 import io.pika.cli.local.Programs;
+import io.pika.cli.local.ServerlessSetup;
+import io.pika.cli.local.StartCache;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
+import io.pika.cli.startup.Startup;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -28,11 +34,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The build's last step: runs a manager and two nodes in a directory of its own, asks them and the command line for a little
+ * The build's last step: runs a cluster with every role in a directory of its own, asks them and the command line for a little
  * of everything, and ends them. Each JVM then writes what it has loaded to a cache that later starts read; this one too.
  */
 final class Training {
-  private static final int NODES = 2;
+  private static final int NODES = StartCache.TRAINED_NODE.number();
+  private static final ServerlessSetup SETUP = new ServerlessSetup(ServerlessSetup.DEFAULT.objectStore(), "",
+      1);
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   /** First of the ports that are tried; they are apart by more than a cluster of one node uses. */
   private static final int FIRST_BASE = 21_000;
@@ -47,7 +55,8 @@ final class Training {
       List.of("table", "show", "trained"), List.of("shell", "trained", "PING"), List.of("node", "list"),
       List.of("job", "list"),
       List.of("slot", "move", "trained", "--slots", "0-3", "--to", "2"),
-      List.of("slot", "move", "trained", "--slots", "0-3", "--to", "1"),
+      List.of("slot", "move", "trained", "--slots", "0-3", "--to", Integer.toString(NODES)),
+      List.of("table", "create", "lazy", "--serverless", "--password", "training"), List.of("serverless"),
       List.of("status", "--output", "json"), List.of("table", "drop", "trained", "--yes"));
 
   private final Programs programs;
@@ -59,26 +68,29 @@ final class Training {
   }
 
   /** @param arguments none */
-  public static void main(String[] arguments) throws IOException, LocalTrouble, InterruptedException {
+  public static void main(String[] arguments)
+      throws IOException, ApiException, LocalTrouble, InterruptedException {
     Path home = Path.of(System.getProperty("pika.home", "")).toAbsolutePath();
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     Programs programs = new Programs(home, java, System.getenv().getOrDefault("PATH", "")).training();
     new Training(programs, Files.createTempDirectory("pika-training")).run();
   }
 
-  private void run() throws IOException, LocalTrouble, InterruptedException {
+  private void run() throws IOException, ApiException, LocalTrouble, InterruptedException {
     LocalCluster cluster = new LocalCluster(new ClusterDir(directory), programs);
     Screen screen = silent();
-    ClusterDir.Description description = new ClusterDir.Description(NODES, freeBase());
+    ClusterDir.Description description = new ClusterDir.Description(NODES, freeBase(), SETUP);
     try (LocalCluster.Hold _ = cluster.hold();
-        Progress progress = new Progress(screen);
-        Bringup bringup = new Bringup(cluster, description, progress)) {
+        Progress progress = new Progress(screen)) {
       cluster.dir().prepare(description, new SecureRandom());
-      bringup.start(description.members());
-      bringup.awaitServing(PATIENCE);
+      // One compute process at a time, so that only one writes the cache.
+      Files.writeString(cluster.dir().settings(new Member.Manager()),
+          "max-compute-nodes: 1\ncompute-timeout: 1m\n");
+      new Startup(cluster, progress, PATIENCE).run(description);
       programs.cache().keepLibrary();
       ask(description.ports());
-      useCommandLine(screen);
+      COMMANDS.forEach(this::command);
+      wakeTwice(cluster, description);
     } finally {
       stop(cluster, description);
       cluster.dir().purge();
@@ -87,7 +99,7 @@ final class Training {
 
   private static int freeBase() throws LocalTrouble {
     for (int base = FIRST_BASE; base < LAST_BASE; base += STEP) {
-      ClusterDir.Description candidate = new ClusterDir.Description(NODES, base);
+      ClusterDir.Description candidate = new ClusterDir.Description(NODES, base, SETUP);
       if (candidate.members().stream().flatMap(member -> candidate.ports().of(member).values().stream())
           .allMatch(PortOwner::isFree)) {
         return base;
@@ -105,26 +117,45 @@ final class Training {
     }
   }
 
-  private void useCommandLine(Screen screen) {
-    Surroundings surroundings = new Surroundings(screen, Map.of(), programs.home(), programs.java(),
-        new ByteArrayInputStream(new byte[0]), OutputStream.nullOutputStream(), question -> null, "training");
-    for (List<String> command : COMMANDS) {
-      List<String> whole = new ArrayList<>(command);
-      if (!command.contains("--help")) {
-        whole.addAll(List.of("--dir", directory.toString()));
-      }
-      PikaCommand.create(surroundings).execute(whole.toArray(String[]::new));
+  /** The second compute process writes the cache, because only its wake loads data. */
+  private void wakeTwice(LocalCluster cluster, ClusterDir.Description description) throws IOException {
+    useServerlessTable(description.ports());
+    cluster.writeComputeCommand(StartCache.TRAINED_COMPUTE, description);
+    command(List.of("table", "suspend", "lazy"));
+    useServerlessTable(description.ports());
+    cluster.writeComputeCommand(Member.Compute.ANY, description);
+  }
+
+  /** Through the node whose cache gateways read. */
+  private static void useServerlessTable(Ports ports) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.main(StartCache.TRAINED_NODE))) {
+      socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
+      String requests = "AUTH lazy training\r\nGET kept\r\nSET kept 1\r\n" + String.join("\r\n", REQUESTS)
+          + "\r\nQUIT\r\n";
+      socket.getOutputStream().write(requests.getBytes(StandardCharsets.UTF_8));
+      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     }
   }
 
-  /** All at once, and without haste: each writes its cache before it ends. */
+  private void command(List<String> command) {
+    Surroundings surroundings = new Surroundings(silent(), Map.of(), programs.home(), programs.java(),
+        new ByteArrayInputStream(new byte[0]), OutputStream.nullOutputStream(), question -> null, "training");
+    List<String> whole = new ArrayList<>(command);
+    if (!command.contains("--help")) {
+      whole.addAll(List.of("--dir", directory.toString()));
+    }
+    PikaCommand.create(surroundings).execute(whole.toArray(String[]::new));
+  }
+
+  /** Without haste: each writes its cache before it ends. Compute goes last, because a running manager would kill or replace it. */
   private static void stop(LocalCluster cluster, ClusterDir.Description description)
       throws IOException, InterruptedException {
     for (Member member : description.members()) {
       Optional<ProcessHandle> process = cluster.running(member);
       process.ifPresent(ProcessHandle::destroy);
     }
-    for (Member member : description.members()) {
+    cluster.stop(new Member.Manager(), PATIENCE);
+    for (Member member : cluster.members(description).reversed()) {
       cluster.stop(member, PATIENCE);
     }
   }

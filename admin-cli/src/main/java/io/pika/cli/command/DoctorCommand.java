@@ -6,6 +6,8 @@ import io.pika.cli.doctor.ManagerChecks;
 import io.pika.cli.doctor.ProcessChecks;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;
+import io.pika.cli.local.Member;
+import io.pika.cli.local.Ports;
 import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
 import java.io.IOException;
@@ -43,8 +45,11 @@ final class DoctorCommand implements Callable<Integer> {
     LocalCluster cluster = surroundings.cluster(surroundings.dir(manager.dir));
     Optional<ClusterDir.Description> local = cluster.dir().description();
     List<Finding> findings = new ArrayList<>();
+    List<Member> nodes = cluster
+        .members(local.orElse(new ClusterDir.Description(DEFAULT_NODES, Ports.DEFAULT_BASE))).stream()
+        .filter(member -> !(member instanceof Member.Manager)).toList();
     findings.addAll(new MachineChecks(cluster.dir(), cluster.programs(), InstantSource.system())
-        .look(local.map(ClusterDir.Description::nodes).orElse(DEFAULT_NODES)));
+        .look(nodes));
     if (local.isPresent()) {
       findings.addAll(new ProcessChecks(cluster, local.get()).look());
     }

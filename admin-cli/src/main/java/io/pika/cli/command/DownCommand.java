@@ -4,6 +4,7 @@ import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.Member;
+import io.pika.cli.local.ServerlessSetup;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
 import java.io.BufferedReader;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Spec;
 final class DownCommand implements Callable<Integer> {
   private final Surroundings surroundings;
 
-  @Parameters(paramLabel = "PROCESS", arity = "0..*", description = "manager, node-1, ... Default: all.") private List<String> names = List
+  @Parameters(paramLabel = "PROCESS", arity = "0..*", description = "manager, node-1, gateway-1, compute-1, ... Default: all. A running manager replaces a stopped compute node.") private List<String> names = List
       .of();
 
   @Option(names = "--dir", paramLabel = "DIR", description = "The cluster's directory. Default: .pika in the checkout, or PIKA_DIR.") private @Nullable Path dir;
@@ -72,7 +73,9 @@ final class DownCommand implements Callable<Integer> {
       screen.hint("there is no cluster in " + cluster.dir().root());
       return ExitCode.OK;
     }
-    List<Member> chosen = chosen(description.get());
+    List<Member> chosen = names.isEmpty()
+        ? List.copyOf(description.get().members())
+        : named(cluster.members(description.get()));
     if (purge && !names.isEmpty()) {
       throw usage("--purge is about the whole cluster; name no process with it");
     }
@@ -82,9 +85,17 @@ final class DownCommand implements Callable<Integer> {
     }
     try (LocalCluster.Hold _ = cluster.hold()) {
       stop(cluster, chosen);
+      if (names.isEmpty()) {
+        // Listed only now: until the manager has stopped, it starts new ones.
+        stop(cluster, cluster.runningCompute());
+      }
       if (purge) {
         cluster.dir().purge();
         screen.hint("deleted " + cluster.dir().root());
+        description.map(ClusterDir.Description::serverless)
+            .filter(setup -> !setup.hasSameStore(ServerlessSetup.DEFAULT))
+            .ifPresent(setup -> screen
+                .hint("the objects in " + setup.location(cluster.dir()) + " were not deleted"));
       } else if (names.isEmpty()) {
         screen.hint("data stays in " + cluster.dir().root() + "; ./pika up starts it again");
       }
@@ -92,11 +103,7 @@ final class DownCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private List<Member> chosen(ClusterDir.Description description) {
-    List<Member> all = description.members();
-    if (names.isEmpty()) {
-      return all;
-    }
+  private List<Member> named(List<Member> all) {
     List<Member> chosen = new ArrayList<>();
     for (String name : names) {
       chosen.add(all.stream().filter(each -> each.name().equals(name)).findFirst()
@@ -108,7 +115,8 @@ final class DownCommand implements Callable<Integer> {
 
   /** Nodes first and all at once: they tell the manager that they go. */
   private void stop(LocalCluster cluster, List<Member> members) throws IOException, InterruptedException {
-    List<Member> order = new ArrayList<>(members.stream().filter(Member.Node.class::isInstance).toList());
+    List<Member> order = new ArrayList<>(
+        members.stream().filter(member -> !(member instanceof Member.Manager)).toList());
     Map<Member, ProcessHandle> running = new HashMap<>();
     for (Member member : members) {
       cluster.running(member).ifPresent(process -> running.put(member, process));

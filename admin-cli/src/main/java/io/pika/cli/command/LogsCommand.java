@@ -9,6 +9,7 @@ import io.pika.core.process.LogTail;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ final class LogsCommand implements Callable<Integer> {
 
   private final Surroundings surroundings;
 
-  @Parameters(paramLabel = "PROCESS", arity = "0..1", description = "manager, node-1, ... Default: all.") private @Nullable String name;
+  @Parameters(paramLabel = "PROCESS", arity = "0..1", description = "manager, node-1, gateway-1, compute-1, ... Default: all.") private @Nullable String name;
 
   @Option(names = {"-n",
       "--lines"}, paramLabel = "N", defaultValue = "20", description = "How many lines of each. Default: ${DEFAULT-VALUE}.") private int lines;
@@ -54,7 +55,8 @@ final class LogsCommand implements Callable<Integer> {
     ClusterDir.Description description = local.description()
         .orElseThrow(
             () -> new LocalTrouble("there is no cluster in " + local.root() + "; ./pika up makes one"));
-    List<Member> all = description.members();
+    List<Member> all = new ArrayList<>(description.members());
+    all.addAll(local.computeMembers());
     List<Member> chosen = all.stream().filter(each -> name == null || each.name().equals(name)).toList();
     if (chosen.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "there is no process " + name + "; there are "
@@ -69,6 +71,13 @@ final class LogsCommand implements Callable<Integer> {
       }
     }
     while (follow) {
+      if (name == null) {
+        for (Member member : local.computeMembers()) {
+          if (!followers.containsKey(member)) {
+            followers.put(member, LogFollower.atStart(local.log(member)));
+          }
+        }
+      }
       for (Map.Entry<Member, LogFollower> each : followers.entrySet()) {
         for (String line : each.getValue().next()) {
           screen.say(labelled(chosen, each.getKey(), line));

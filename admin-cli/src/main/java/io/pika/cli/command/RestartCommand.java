@@ -29,6 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
     "Restart the nodes, then the managers, one after the other, while clients go on: for an upgrade, or new settings.",
     "Others lead a node's slots while it is away, and the next node's turn comes when it is back with all its data. Where one"
         + " does not come back, the rest stays as it is; the same command goes on then.",
+    "Compute nodes are replaced: each active serverless table is suspended, and wakes on a new process with its next command.",
     "Processes of ./pika up are started again from the newest build; others by what looks after them, such as systemd."}, footer = {
         "", "Examples:", "  ./pika restart --dry-run      whose clients would have to wait",
         "  ./pika restart                everything", "  ./pika restart 3              only node 3"})
@@ -62,7 +63,8 @@ final class RestartCommand implements Callable<Integer> {
     ManagerApi api = manager.api(surroundings);
     Screen screen = output.screen(surroundings);
     List<Integer> chosen = nodes.isEmpty()
-        ? api.get("/nodes").path("nodes").valueStream().map(node -> node.path("id").asInt()).toList()
+        ? api.get("/nodes").path("nodes").valueStream().filter(node -> !ComputeRenewal.isCompute(node))
+            .map(node -> node.path("id").asInt()).toList()
         : nodes;
     JsonNode plans = plans(api, chosen);
     if (dryRun) {
@@ -79,6 +81,7 @@ final class RestartCommand implements Callable<Integer> {
         progress.done("node " + node + " is back");
       }
       if (nodes.isEmpty()) {
+        new ComputeRenewal(api, progress, Duration.ofSeconds(timeoutSeconds)).renewAll();
         restartManagers(api, progress);
       }
     } finally {

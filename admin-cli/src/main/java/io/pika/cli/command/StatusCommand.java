@@ -12,14 +12,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "status", mixinStandardHelpOptions = true, description = {
@@ -30,6 +33,8 @@ final class StatusCommand implements Callable<Integer> {
       Column.number("node", "node"),
       Column.of("state", "state"),
       Column.number("pid", "pid"), Column.of("running for", "uptime"), Column.number("port", "port"));
+  private static final List<Column> PROCESSES_WITH_ROLES = Stream.concat(PROCESSES.stream(), Stream.of(
+      Column.of("roles", "roles"), Column.of("table", "table"))).toList();
 
   private final Surroundings surroundings;
   private final InstantSource clock = InstantSource.system();
@@ -47,55 +52,60 @@ final class StatusCommand implements Callable<Integer> {
     Screen screen = output.screen(surroundings);
     LocalCluster local = surroundings.cluster(surroundings.dir(manager.dir));
     ObjectNode status = JsonMapper.shared().createObjectNode();
-    ArrayNode processes = status.putArray("processes");
-    boolean all = processes(local, processes);
+    Optional<ClusterDir.Description> description = local.dir().description();
+    Map<Member, ObjectNode> processes = description.isPresent()
+        ? processes(local, description.get())
+        : Map.of();
+    status.putArray("processes").addAll(processes.values());
+    boolean all = processes.values().stream().allMatch(row -> row.has("pid"));
     ManagerApi api = manager.api(surroundings);
     try {
       status.set("cluster", api.get("/cluster"));
       status.set("nodes", api.get("/nodes").path("nodes"));
       status.set("failover", api.get("/failover"));
-      nameNodes(processes, status.path("nodes"));
+      description.ifPresent(cluster -> nameNodes(cluster, processes, status.path("nodes")));
     } catch (ApiException silent) {
       show(screen, status);
       throw silent;
     }
     show(screen, status);
-    boolean nodesUp = status.path("nodes").valueStream()
+    // Compute nodes come and go; the manager replaces a silent one by itself.
+    boolean nodesUp = status.path("nodes").valueStream().filter(node -> !ComputeRenewal.isCompute(node))
         .allMatch(node -> node.path("state").asString("").equals("alive"));
     boolean led = status.path("failover").path("waiting").isEmpty();
     return all && nodesUp && led ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /** Whether all of them run. */
-  private boolean processes(LocalCluster local, ArrayNode list) throws IOException {
-    Optional<ClusterDir.Description> description = local.dir().description();
-    if (description.isEmpty()) {
-      return true;
-    }
-    boolean all = true;
-    for (Member member : description.get().members()) {
+  private Map<Member, ObjectNode> processes(LocalCluster local, ClusterDir.Description description)
+      throws IOException {
+    Map<Member, ObjectNode> rows = new LinkedHashMap<>();
+    for (Member member : local.members(description)) {
       Optional<ProcessHandle> process = local.running(member);
-      all &= process.isPresent();
-      ObjectNode row = list.addObject().put("process", member.name())
+      ObjectNode row = JsonMapper.shared().createObjectNode().put("process", member.name())
           .put("state", process.isPresent() ? "running" : "not running");
       process.ifPresent(handle -> {
         row.put("pid", handle.pid());
         handle.info().startInstant().ifPresent(start -> row.put("uptime", since(start)));
       });
-      row.put("port", switch (member) {
-        case Member.Manager() -> description.get().ports().managerRest();
-        case Member.Node(int number) -> description.get().ports().client(number);
-      });
+      if (member instanceof Member.Fixed fixed) {
+        rows.put(member, row.put("port", description.ports().main(fixed)));
+      } else if (process.isPresent()) {
+        rows.put(member, row);
+      }
     }
-    return all;
+    return rows;
   }
 
-  /** Ids come from the manager, in the order in which nodes registered. */
-  private static void nameNodes(ArrayNode processes, JsonNode nodes) {
-    for (JsonNode process : processes) {
-      nodes.valueStream().filter(node -> node.path("clientPort").asInt() == process.path("port").asInt())
-          .forEach(node -> ((ObjectNode) process).set("node", node.path("id")));
-    }
+  /** Ids come from the manager, in the order in which nodes registered: of several for one member, the highest is current. */
+  private static void nameNodes(ClusterDir.Description cluster, Map<Member, ObjectNode> processes,
+      JsonNode nodes) {
+    processes.forEach((member, row) -> nodes.valueStream().filter(node -> cluster.isNodeOf(member, node))
+        .max(Comparator.comparingInt(node -> node.path("id").asInt())).ifPresent(node -> {
+          row.set("node", node.path("id")).set("port", node.path("clientPort"));
+          if (cluster.serverless() != null) {
+            Stream.of("roles", "table").filter(node::has).forEach(field -> row.set(field, node.path(field)));
+          }
+        }));
   }
 
   private String since(Instant start) {
@@ -116,7 +126,8 @@ final class StatusCommand implements Callable<Integer> {
           screen.say("");
         }
         if (!status.path("processes").isEmpty()) {
-          screen.list(status, PROCESSES, status.path("processes"));
+          boolean roles = status.path("processes").valueStream().anyMatch(row -> row.has("roles"));
+          screen.list(status, roles ? PROCESSES_WITH_ROLES : PROCESSES, status.path("processes"));
           screen.say("");
         }
         if (!status.path("nodes").isEmpty()) {

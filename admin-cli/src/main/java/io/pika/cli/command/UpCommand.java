@@ -1,16 +1,17 @@
 package io.pika.cli.command;
 
-import io.pika.cli.local.Bringup;
+import io.pika.cli.api.ApiException;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.Member;
 import io.pika.cli.local.Ports;
+import io.pika.cli.local.ServerlessSetup;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
+import io.pika.cli.startup.Startup;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -29,6 +31,8 @@ import picocli.CommandLine.Spec;
     "Where one runs already, only what is missing of it is started. The processes go on when the terminal is"
         + " closed; ./pika down stops them."}, footer = {"", "Examples:",
             "  ./pika up                            a manager and three nodes, data in .pika",
+            "  ./pika up --serverless               also a gateway and a compute pool",
+            "  ./pika up --serverless --object-store s3://bucket/pika",
             "  ./pika up --nodes 5                  also adds nodes to a cluster that runs",
             "  ./pika up --dir /tmp/b --base-port 9420     a second cluster beside the first"})
 final class UpCommand implements Callable<Integer> {
@@ -46,6 +50,8 @@ final class UpCommand implements Callable<Integer> {
 
   @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "180", description = "How long to wait until all serve. Default: ${DEFAULT-VALUE}.") private int timeoutSeconds;
 
+  @Mixin private final ServerlessUpOptions serverless = new ServerlessUpOptions();
+
   @Spec
   @SuppressWarnings("NullAway.Init") // picocli
   private CommandSpec spec;
@@ -55,49 +61,32 @@ final class UpCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, LocalTrouble, InterruptedException {
+  public Integer call() throws IOException, ApiException, LocalTrouble, InterruptedException {
     long began = System.nanoTime();
     LocalCluster cluster = surroundings.cluster(surroundings.dir(dir));
     Screen screen = surroundings.screen();
     try (LocalCluster.Hold _ = cluster.hold()) {
       ClusterDir.Description description = describe(cluster);
-      List<Member> missing = cluster.missing(description);
-      cluster.checkPorts(missing, description.ports());
-      cluster.dir().prepare(description, new SecureRandom());
+      if (description.serverless() != null) {
+        Libraries.quiet();
+      }
+      List<Member.Fixed> missing = cluster.missing(description);
       if (missing.isEmpty()) {
         screen.hint("the cluster runs already; looking whether it serves");
       } else if (missing.size() < description.members().size()) {
         screen.hint("the cluster runs already but for "
             + missing.stream().map(Member::name).collect(Collectors.joining(", ")));
       }
-      bringUp(cluster, description, missing);
+      try (Progress progress = new Progress(screen)) {
+        new Startup(cluster, progress, Duration.ofSeconds(timeoutSeconds)).run(description)
+            .forEach(warning -> screen.hint("warning: " + warning));
+      }
       screen.hint(String.format("up in %.1f s; data, logs and settings are in %s",
           (System.nanoTime() - began) / NANOS,
           cluster.dir().root()));
       whatNext(cluster, description);
     }
     return ExitCode.OK;
-  }
-
-  private void bringUp(LocalCluster cluster, ClusterDir.Description description, List<Member> missing)
-      throws IOException, LocalTrouble, InterruptedException {
-    try (Progress progress = new Progress(surroundings.screen());
-        Bringup bringup = new Bringup(cluster, description, progress)) {
-      // Ctrl-C while waiting: nothing half started stays behind.
-      Thread stopAll = new Thread(() -> closeQuietly(bringup), "stop-what-was-started");
-      Runtime.getRuntime().addShutdownHook(stopAll);
-      bringup.start(missing);
-      bringup.awaitServing(Duration.ofSeconds(timeoutSeconds));
-      Runtime.getRuntime().removeShutdownHook(stopAll);
-    }
-  }
-
-  private static void closeQuietly(Bringup bringup) {
-    try {
-      bringup.close();
-    } catch (IOException ending) {
-      Thread.currentThread().interrupt(); // the JVM is ending: nobody is left to tell
-    }
   }
 
   /** What the cluster shall be: what it is, changed by the options as far as that can be done. */
@@ -113,10 +102,18 @@ final class UpCommand implements Callable<Integer> {
     if (wantedBase < Ports.LEAST || wantedBase > Ports.MOST) {
       throw usage("--base-port must be from " + Ports.LEAST + " to " + Ports.MOST);
     }
+    ServerlessSetup setup = serverless.applyTo(found.map(ClusterDir.Description::serverless).orElse(null),
+        cluster.dir());
+    if (setup != null && wantedNodes < ServerlessSetup.STORAGE_NODES) {
+      if (nodes != null) {
+        throw usage("--serverless needs at least " + ServerlessSetup.STORAGE_NODES + " nodes for the WAL");
+      }
+      wantedNodes = ServerlessSetup.STORAGE_NODES;
+    }
     if (found.isPresent()) {
       checkChange(cluster, found.get(), wantedNodes, wantedBase);
     }
-    return new ClusterDir.Description(wantedNodes, wantedBase);
+    return new ClusterDir.Description(wantedNodes, wantedBase, setup);
   }
 
   private void checkChange(LocalCluster cluster, ClusterDir.Description found, int wantedNodes,
@@ -127,26 +124,47 @@ final class UpCommand implements Callable<Integer> {
           + " nodes; up does not take nodes"
           + " away. Another cluster: --dir");
     }
-    if (wantedBase != found.basePort() && cluster.missing(found).size() < found.members().size()) {
+    if (wantedBase != found.basePort() && cluster.missing(found).size() < cluster.members(found).size()) {
       throw usage("the cluster in " + cluster.dir().root() + " runs with --base-port " + found.basePort()
           + "; stop it before its ports are changed, or use another --dir");
     }
   }
 
-  private void whatNext(LocalCluster cluster, ClusterDir.Description description) {
+  private void suggestServerless(Ports ports, String where) {
+    Screen screen = surroundings.screen();
+    int port = ports.main(new Member.Gateway());
+    String client = "  redis-cli -u redis://shop:shop-secret@127.0.0.1:" + port;
+    screen.say("Try next (the gateway on port " + port + " serves every table):");
+    screen.say("  ./pika table create shop --serverless --password shop-secret" + where);
+    screen.say(client + " set greeting hello");
+    screen.say("  ./pika table suspend shop" + where);
+    screen.say(client + " get greeting");
+  }
+
+  private void suggestClassic(ClusterDir.Description description, String where) {
     Screen screen = surroundings.screen();
     Ports ports = description.ports();
     String all = IntStream.rangeClosed(1, description.nodes())
         .mapToObj(each -> String.valueOf(ports.client(each)))
         .collect(Collectors.joining(", "));
     int last = ports.client(description.nodes());
-    String where = dir == null ? "" : " --dir " + dir;
-    screen.say("");
     screen.say("Try next (any node answers for all: ports " + all + "):");
     screen.say("  redis-cli -p " + ports.client(1) + " set greeting hello");
     screen.say("  redis-cli -p " + last + " get greeting");
     screen.say("  ./pika table create shop --slots 64 --password shop-secret" + where);
     screen.say("  redis-cli -p " + last + "        then: AUTH shop-secret, SELECT shop, SET user:1 ann");
+  }
+
+  private void whatNext(LocalCluster cluster, ClusterDir.Description description) {
+    Screen screen = surroundings.screen();
+    Ports ports = description.ports();
+    String where = dir == null ? "" : " --dir " + dir;
+    screen.say("");
+    if (description.serverless() == null) {
+      suggestClassic(description, where);
+    } else {
+      suggestServerless(ports, where);
+    }
     screen.say("  ./pika status" + where + "        ./pika doctor" + where + "        ./pika down" + where);
     if (cluster.programs().find("redis-cli").isEmpty()) {
       screen.say("");

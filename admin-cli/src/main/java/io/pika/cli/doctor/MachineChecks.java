@@ -5,15 +5,16 @@ import io.pika.cli.local.Member;
 import io.pika.cli.local.Programs;
 import io.pika.cli.show.Cells;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What the machine has to offer: Java, disk, memory, open files, a clock that does not run backwards. */
@@ -35,8 +36,8 @@ public final class MachineChecks {
     this.clock = clock;
   }
 
-  /** @param nodes how many nodes the machine has to carry */
-  public List<Finding> look(int nodes) throws IOException {
+  /** @param nodes the nodes that the machine has to carry */
+  public List<Finding> look(List<Member> nodes) throws IOException {
     List<Finding> findings = new ArrayList<>();
     findings.add(java());
     findings.add(disk());
@@ -72,16 +73,15 @@ public final class MachineChecks {
         : Finding.ok("disk", message);
   }
 
-  private Finding memory(int nodes) throws IOException {
+  private Finding memory(List<Member> nodes) throws IOException {
     long available = memoryAvailable();
     if (available < 0) {
       return Finding.ok("memory", "cannot be told on this system");
     }
-    long needed = IntStream.rangeClosed(1, nodes)
-        .mapToLong(number -> Programs.memoryBytes(new Member.Node(number), dir)).sum();
+    long needed = nodes.stream().mapToLong(node -> Programs.memoryBytes(node, dir)).sum();
     String message = Cells.bytes(available) + " of memory available";
     return available < needed
-        ? Finding.warn("memory", message + "; " + nodes + " nodes may take " + Cells.bytes(needed),
+        ? Finding.warn("memory", message + "; " + nodes.size() + " nodes may take " + Cells.bytes(needed),
             "run fewer nodes, or set memory to less in " + dir.settings(new Member.Node(1)) + " and the like")
         : Finding.ok("memory", message);
   }
@@ -132,6 +132,9 @@ public final class MachineChecks {
                 "set the clock right (NTP): keys with an expiry go by it");
           }
         }
+      } catch (NoSuchFileException | UncheckedIOException vanished) {
+        // The directory of a compute node can be deleted at any moment.
+        return Finding.ok("clock", now.toString());
       }
     }
     return Finding.ok("clock", now.toString());

@@ -4,7 +4,6 @@ import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.Member;
 import io.pika.cli.local.PortOwner;
-import io.pika.cli.local.Ports;
 import io.pika.cli.local.Probe;
 import io.pika.core.process.LogTail;
 import java.io.IOException;
@@ -43,7 +42,7 @@ public final class ProcessChecks {
         findings.add(isPrivate(secret));
       }
     }
-    for (Member member : description.members()) {
+    for (Member.Fixed member : description.members()) {
       Optional<ProcessHandle> process = cluster.running(member);
       if (process.isPresent()) {
         findings.add(serves(member, process.get()));
@@ -52,6 +51,11 @@ public final class ProcessChecks {
             + member.name() + " says why it ended"));
         findings.addAll(portsFree(member));
       }
+      errorsInLog(member).ifPresent(findings::add);
+    }
+    for (Member member : cluster.dir().computeMembers()) {
+      cluster.running(member).ifPresent(
+          process -> findings.add(Finding.ok(member.name(), "process " + process.pid() + " is running")));
       errorsInLog(member).ifPresent(findings::add);
     }
     return findings;
@@ -69,12 +73,8 @@ public final class ProcessChecks {
     }
   }
 
-  private Finding serves(Member member, ProcessHandle process) throws InterruptedException {
-    Ports ports = description.ports();
-    int port = switch (member) {
-      case Member.Manager() -> ports.managerRest();
-      case Member.Node(int number) -> ports.admin(number);
-    };
+  private Finding serves(Member.Fixed member, ProcessHandle process) throws InterruptedException {
+    int port = description.ports().health(member);
     Optional<Probe.Answer> answer = probe.get(port, "/ready");
     if (answer.isEmpty()) {
       return Finding.fail(member.name(),
@@ -93,7 +93,7 @@ public final class ProcessChecks {
     return body.lines().findFirst().orElse("it does not say why");
   }
 
-  private List<Finding> portsFree(Member member) {
+  private List<Finding> portsFree(Member.Fixed member) {
     List<Finding> findings = new ArrayList<>();
     for (Map.Entry<String, Integer> port : description.ports().of(member).entrySet()) {
       if (!PortOwner.isFree(port.getValue())) {

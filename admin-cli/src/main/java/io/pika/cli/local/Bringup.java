@@ -2,6 +2,7 @@ package io.pika.cli.local;
 
 import io.pika.cli.show.Progress;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,7 +15,7 @@ import java.util.Optional;
  * the end, or nothing of it runs any more.
  */
 public final class Bringup implements AutoCloseable {
-  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(150);
+  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(10);
   private static final int LOG_LINES = 15;
   private static final int OK = 200;
@@ -24,32 +25,70 @@ public final class Bringup implements AutoCloseable {
   private final Progress progress;
   private final Probe probe = new Probe();
   private final Map<Member, ProcessHandle> started = new LinkedHashMap<>();
-  private boolean serving;
+  private final Map<Member, ProcessHandle> restarted = new LinkedHashMap<>();
+  private final long deadline;
+  private boolean kept;
+  private boolean closed;
 
-  public Bringup(LocalCluster cluster, ClusterDir.Description description, Progress progress) {
+  public Bringup(LocalCluster cluster, ClusterDir.Description description, Progress progress,
+      Duration timeout) {
     this.cluster = cluster;
     this.description = description;
     this.progress = progress;
+    this.deadline = System.nanoTime() + timeout.toNanos();
+    // Ctrl-C while waiting: nothing half started stays behind.
+    Runtime.getRuntime().addShutdownHook(new Thread(this::closeQuietly, "stop-what-was-started"));
   }
 
-  /** Their ports are free. */
-  public void start(List<Member> members) throws IOException {
-    for (Member member : members) {
+  /**
+   * Starts the members that do not run, restarts outdated ones one at a time, and waits until all are ready. Their ports are free.
+   *
+   * @throws LocalTrouble with the end of the log of what did not come up
+   */
+  public void start(List<Member.Fixed> members) throws IOException, LocalTrouble, InterruptedException {
+    // The manager assigns ids in the order of registration. New nodes start one at a time, so that node-N becomes node N.
+    List<Member.Fixed> deferred = members.stream()
+        .filter(member -> member instanceof Member.Numbered && !Files.exists(cluster.dir().data(member)))
+        .skip(1).toList();
+    for (Member.Fixed member : members) {
+      if (!deferred.contains(member)) {
+        startIfMissing(member);
+      }
+    }
+    for (Member.Fixed member : members) {
+      startIfMissing(member);
+      if (Files.exists(cluster.dir().outdatedMarker(member))) {
+        restart(member);
+      } else {
+        await(member);
+      }
+    }
+  }
+
+  private synchronized void startIfMissing(Member member) throws IOException {
+    if (!closed && !hasStarted(member) && cluster.running(member).isEmpty()) {
       started.put(member, cluster.start(member, description));
     }
   }
 
-  /** @throws LocalTrouble with the end of the log of what did not come up */
-  public void awaitServing(Duration patience) throws IOException, LocalTrouble, InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
-    for (Member member : description.members()) {
-      await(member, deadline);
-    }
-    awaitDefaultTable(deadline);
-    serving = true;
+  /** The member ran before, so it keeps running even if a later step fails. */
+  public void restart(Member.Fixed member) throws IOException, LocalTrouble, InterruptedException {
+    progress.waiting("restarting " + member.name());
+    cluster.stop(member, STOP_DEADLINE);
+    restarted.put(member, cluster.start(member, description));
+    await(member);
   }
 
-  private void await(Member member, long deadline) throws IOException, LocalTrouble, InterruptedException {
+  public boolean hasStarted(Member member) {
+    return started.containsKey(member) || restarted.containsKey(member);
+  }
+
+  /** Leaves the started processes running when this is closed. */
+  public synchronized void keep() {
+    kept = true;
+  }
+
+  private void await(Member.Fixed member) throws IOException, LocalTrouble, InterruptedException {
     while (!isReady(member)) {
       failIfEnded();
       if (System.nanoTime() > deadline) {
@@ -59,11 +98,11 @@ public final class Bringup implements AutoCloseable {
       pause();
     }
     progress.done(member.name() + " serves on port " + mainPort(member)
-        + (started.containsKey(member) ? "" : " (ran already)"));
+        + (hasStarted(member) ? "" : " (ran already)"));
   }
 
-  private void awaitDefaultTable(long deadline) throws IOException, LocalTrouble, InterruptedException {
-    Member first = description.members().get(1);
+  public void awaitDefaultTable() throws IOException, LocalTrouble, InterruptedException {
+    Member.Fixed first = description.members().get(1);
     Optional<String> reply = probe.redis(mainPort(first), "DBSIZE");
     while (reply.isEmpty() || !reply.get().startsWith(":")) {
       failIfEnded();
@@ -77,25 +116,19 @@ public final class Bringup implements AutoCloseable {
     progress.done("table default is served by all nodes");
   }
 
-  private boolean isReady(Member member) throws InterruptedException {
-    Ports ports = description.ports();
-    Optional<Probe.Answer> answer = switch (member) {
-      case Member.Manager() -> probe.get(ports.managerRest(), "/ready");
-      case Member.Node(int number) -> probe.get(ports.admin(number), "/ready");
-    };
+  private boolean isReady(Member.Fixed member) throws InterruptedException {
+    Optional<Probe.Answer> answer = probe.get(description.ports().health(member), "/ready");
     return answer.isPresent() && answer.get().status() == OK;
   }
 
-  private int mainPort(Member member) {
-    Ports ports = description.ports();
-    return switch (member) {
-      case Member.Manager() -> ports.managerRest();
-      case Member.Node(int number) -> ports.client(number);
-    };
+  private int mainPort(Member.Fixed member) {
+    return description.ports().main(member);
   }
 
   private void failIfEnded() throws IOException, LocalTrouble {
-    for (Map.Entry<Member, ProcessHandle> each : started.entrySet()) {
+    Map<Member, ProcessHandle> watched = new LinkedHashMap<>(started);
+    watched.putAll(restarted);
+    for (Map.Entry<Member, ProcessHandle> each : watched.entrySet()) {
       if (!each.getValue().isAlive()) {
         throw trouble(each.getKey(), each.getKey().name() + " ended while starting");
       }
@@ -113,10 +146,12 @@ public final class Bringup implements AutoCloseable {
     Thread.sleep(BETWEEN_LOOKS);
   }
 
-  /** Stops what was started, unless all of it serves. */
+  /** Stops what was started, unless it is kept. The shutdown hook stays registered and has nothing left to do. */
   @Override
   public synchronized void close() throws IOException {
-    if (serving || started.isEmpty()) {
+    boolean done = kept || closed;
+    closed = true;
+    if (done) {
       return;
     }
     try {
@@ -124,10 +159,23 @@ public final class Bringup implements AutoCloseable {
       for (Member member : started.keySet()) {
         cluster.stop(member, STOP_DEADLINE);
       }
+      // Otherwise compute nodes may be serving tables through members that ran before.
+      if (cluster.missing(description).equals(description.members())) {
+        for (Member member : cluster.runningCompute()) {
+          cluster.stop(member, STOP_DEADLINE);
+        }
+      }
     } catch (InterruptedException stop) {
       started.values().forEach(ProcessHandle::destroyForcibly);
       Thread.currentThread().interrupt();
     }
-    started.clear();
+  }
+
+  private void closeQuietly() {
+    try {
+      close();
+    } catch (IOException ending) {
+      Thread.currentThread().interrupt(); // the JVM is ending: nobody is left to tell
+    }
   }
 }

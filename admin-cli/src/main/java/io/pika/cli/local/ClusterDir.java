@@ -1,5 +1,6 @@
 package io.pika.cli.local;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.pika.core.process.LocalFiles;
 import io.pika.core.process.LogTail;
 import io.pika.core.process.ProcessDirectory;
@@ -15,45 +16,72 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The directory of a local cluster:
  *
  * <pre>
- * cluster.json       how many nodes, which ports
+ * cluster.json       how many nodes, which ports, the serverless options
  * cluster.secret     what the processes share, mode 600
  * etc/NAME.yaml      settings of each process, yours to edit
  * logs/NAME.log      what each process writes
  * run/NAME.json      process id and start of what runs
- * manager/, node-N/  data
+ * run/NAME.outdated  the process has to be restarted for new settings
+ * NAME/              data
+ * objects/           the default object store
  * </pre>
  */
 public record ClusterDir(Path root) {
   private static final JsonMapper JSON = JsonMapper.builder().build();
   private static final int SECRET_BYTES = 32;
-  private static final String OWN_NAMES = "cluster\\.json|cluster\\.secret|etc|logs|run|manager|node-\\d+|cluster\\.lock";
+  private static final String OWN_NAMES = "cluster\\.json|cluster\\.secret|etc|logs|run|manager|(node|gateway|compute)-\\d+|cluster\\.lock";
 
-  /** @param nodes their numbers are 1 to this */
-  public record Description(int formatVersion, int nodes, int basePort) {
-    static final int FORMAT_VERSION = 1;
+  /**
+   * @param nodes their numbers are 1 to this
+   * @param serverless null without serverless tables; the file then stays at version 1, which earlier releases read
+   */
+  public record Description(int formatVersion, int nodes, int basePort,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServerlessSetup serverless) {
+    static final int FORMAT_VERSION = 2;
 
     public Description(int nodes, int basePort) {
-      this(FORMAT_VERSION, nodes, basePort);
+      this(nodes, basePort, null);
+    }
+
+    public Description(int nodes, int basePort, @Nullable ServerlessSetup serverless) {
+      this(serverless == null ? 1 : FORMAT_VERSION, nodes, basePort, serverless);
     }
 
     public Ports ports() {
       return new Ports(basePort);
     }
 
-    public List<Member> members() {
-      List<Member> members = new ArrayList<>();
+    /** In the order in which they are started. */
+    public List<Member.Fixed> members() {
+      List<Member.Fixed> members = new ArrayList<>();
       members.add(new Member.Manager());
       for (int number = 1; number <= nodes; number++) {
-        members.add(new Member.Node(number));
+        boolean storage = serverless != null && number <= ServerlessSetup.STORAGE_NODES;
+        members.add(storage ? new Member.StorageNode(number) : new Member.Node(number));
+      }
+      if (serverless != null) {
+        members.add(new Member.Gateway());
       }
       return members;
+    }
+
+    /** Whether a node in the manager's list was registered by this member, now or before its directory was deleted. */
+    public boolean isNodeOf(Member member, JsonNode node) {
+      String name = node.path("name").asString("");
+      return switch (member) {
+        case Member.Fixed fixed -> node.path("clientPort").asInt() == ports().main(fixed)
+            && (name.isEmpty() || name.equals(member.name()));
+        case Member.Compute(_) -> name.equals(member.name());
+      };
     }
   }
 
@@ -78,7 +106,27 @@ public record ClusterDir(Path root) {
   }
 
   public Path settings(Member member) {
-    return root.resolve("etc").resolve(member.name() + ".yaml");
+    Member owner = member instanceof Member.Compute ? Member.Compute.ANY : member;
+    return root.resolve("etc").resolve(owner.name() + ".yaml");
+  }
+
+  /** The command with which the manager's provisioner starts compute nodes. */
+  Path computeCommand() {
+    return root.resolve("run").resolve("compute.command");
+  }
+
+  Path outdatedMarker(Member member) {
+    return root.resolve("run").resolve(member.name() + ".outdated");
+  }
+
+  /** The compute processes that run or have left a log. */
+  public List<Member.Compute> computeMembers() throws IOException {
+    return processes().numbers(Member.Compute.PREFIX).stream().map(Member.Compute::new).toList();
+  }
+
+  /** Whether the cluster's processes use, and may delete, a child of this name. */
+  public static boolean isReserved(String name) {
+    return name.matches(OWN_NAMES);
   }
 
   public Path log(Member member) {
@@ -122,7 +170,11 @@ public record ClusterDir(Path root) {
       random.nextBytes(bytes);
       writePrivate(secret(), HexFormat.of().formatHex(bytes) + "\n");
     }
-    for (Member member : description.members()) {
+    List<Member> members = new ArrayList<>(description.members());
+    if (description.serverless() != null) {
+      members.add(Member.Compute.ANY);
+    }
+    for (Member member : members) {
       writeIfMissing(settings(member), "# Settings of " + member.name() + ", one \"name: value\" to a line;"
           + " docs/settings.md lists them.\n# Directories, ports and the secret come from ./pika up and win over"
           + " this file. Changes hold from the next start.\n");
@@ -158,7 +210,12 @@ public record ClusterDir(Path root) {
   public void purge() throws IOException {
     List<Path> own;
     try (Stream<Path> children = Files.list(root)) {
-      own = children.filter(child -> child.getFileName().toString().matches(OWN_NAMES)).toList();
+      own = children.filter(child -> isReserved(child.getFileName().toString())).toList();
+    }
+    String objects = ServerlessSetup.DEFAULT.objectStore();
+    if (description().map(Description::serverless).filter(setup -> setup.objectStore().equals(objects))
+        .isPresent()) {
+      LocalFiles.deleteTree(root.resolve(objects));
     }
     for (Path child : own) {
       LocalFiles.deleteTree(child);

@@ -1,7 +1,10 @@
 package io.pika.cli.local;
 
+import io.pika.cli.api.ManagerApi;
+import io.pika.core.process.LocalFiles;
 import io.pika.core.process.LocalProcess;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -9,8 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,14 +46,69 @@ public final class LocalCluster {
     return LocalProcess.running(dir.processFile(member));
   }
 
-  public List<Member> missing(ClusterDir.Description cluster) throws IOException {
-    List<Member> missing = new ArrayList<>();
-    for (Member member : cluster.members()) {
+  public List<Member.Fixed> missing(ClusterDir.Description cluster) throws IOException {
+    List<Member.Fixed> missing = new ArrayList<>();
+    for (Member.Fixed member : cluster.members()) {
       if (running(member).isEmpty()) {
         missing.add(member);
       }
     }
     return missing;
+  }
+
+  public List<Member> runningCompute() throws IOException {
+    List<Member> members = new ArrayList<>();
+    for (Member member : dir.computeMembers()) {
+      running(member).ifPresent(_ -> members.add(member));
+    }
+    return members;
+  }
+
+  /** The fixed members, running or not, and the compute processes that run now. */
+  public List<Member> members(ClusterDir.Description cluster) throws IOException {
+    List<Member> members = new ArrayList<>(cluster.members());
+    members.addAll(runningCompute());
+    return members;
+  }
+
+  /** The API of this cluster's manager, which has been started at least once. */
+  public ManagerApi api(ClusterDir.Description cluster) throws IOException {
+    return new ManagerApi(List.of(URI.create("http://127.0.0.1:" + cluster.ports().managerRest())),
+        Files.readString(dir.adminToken()).strip(), null);
+  }
+
+  /**
+   * Marks the running members whose settings change. The marks are files, so the next {@code up} completes an interrupted change.
+   *
+   * @throws LocalTrouble if a port is taken that one of them will need
+   */
+  public void markOutdated(ClusterDir.Description before, ClusterDir.Description after)
+      throws IOException, LocalTrouble {
+    List<Member.Fixed> outdated = new ArrayList<>();
+    Set<Integer> ownPorts = new HashSet<>();
+    for (Member.Fixed old : before.members()) {
+      Member.Fixed next = after.members().stream().filter(each -> each.name().equals(old.name())).findFirst()
+          .orElseThrow();
+      if (running(old).isPresent()
+          && !MemberSettings.of(old, dir, before).equals(MemberSettings.of(next, dir, after))) {
+        outdated.add(next);
+        ownPorts.addAll(before.ports().of(old).values());
+      }
+    }
+    checkPorts(outdated, after.ports(), ownPorts);
+    for (Member member : outdated) {
+      Files.writeString(dir.outdatedMarker(member), "");
+    }
+  }
+
+  /** Sets the command of the compute processes that start from now on. */
+  public void writeComputeCommand(Member.Compute member, ClusterDir.Description cluster) throws IOException {
+    List<String> lines = new ArrayList<>(
+        List.of("# Rewritten by ./pika up. Settings belong in etc/compute.yaml.", "env"));
+    programs.variables(member, dir)
+        .forEach((name, value) -> lines.add(name + "=" + System.getenv().getOrDefault(name, value)));
+    lines.addAll(programs.command(member, dir, cluster));
+    LocalFiles.replace(dir.computeCommand(), String.join("\n", lines) + "\n");
   }
 
   /** Nobody else starts or stops processes of this directory until it is closed. */
@@ -81,11 +141,16 @@ public final class LocalCluster {
   }
 
   /** @throws LocalTrouble that names every port that is taken, and by whom */
-  public void checkPorts(List<Member> members, Ports ports) throws LocalTrouble {
+  public void checkPorts(List<Member.Fixed> members, Ports ports) throws LocalTrouble {
+    checkPorts(members, ports, Set.of());
+  }
+
+  private static void checkPorts(List<Member.Fixed> members, Ports ports, Set<Integer> except)
+      throws LocalTrouble {
     List<String> taken = new ArrayList<>();
-    for (Member member : members) {
+    for (Member.Fixed member : members) {
       ports.of(member).forEach((use, port) -> {
-        if (!PortOwner.isFree(port)) {
+        if (!except.contains(port) && !PortOwner.isFree(port)) {
           taken.add("port " + port + " (" + member.name() + ", " + use + ") is used by "
               + PortOwner.find(port).orElse("a process that cannot be told"));
         }
@@ -100,6 +165,7 @@ public final class LocalCluster {
 
   /** Starts the process and returns at once; it is on its own from then on. */
   public ProcessHandle start(Member member, ClusterDir.Description cluster) throws IOException {
+    Files.deleteIfExists(dir.outdatedMarker(member));
     return dir.processes()
         .start(member.name(), programs.command(member, dir, cluster), programs.variables(member, dir))
         .toHandle();
@@ -114,7 +180,7 @@ public final class LocalCluster {
   public Ending stop(Member member, Duration deadline) throws IOException, InterruptedException {
     Optional<ProcessHandle> running = running(member);
     Ending ending = running.isEmpty() ? Ending.NOT_RUNNING : stop(running.get(), deadline);
-    Files.deleteIfExists(dir.processFile(member));
+    forget(member);
     return ending;
   }
 
@@ -125,8 +191,15 @@ public final class LocalCluster {
     if (running.isPresent()) {
       awaitEnd(running.get(), AFTER_KILL);
     }
-    Files.deleteIfExists(dir.processFile(member));
+    forget(member);
     return running.isPresent() ? Ending.KILLED : Ending.NOT_RUNNING;
+  }
+
+  /** A compute node's pid file belongs to the provisioner, and may already name the successor. */
+  private void forget(Member member) throws IOException {
+    if (member instanceof Member.Fixed) {
+      Files.deleteIfExists(dir.processFile(member));
+    }
   }
 
   private static Ending stop(ProcessHandle process, Duration deadline) throws InterruptedException {

@@ -22,6 +22,10 @@ public final class LogFollower {
     this.position = position;
   }
 
+  public static LogFollower atStart(Path file) {
+    return new LogFollower(file, 0);
+  }
+
   public static LogFollower atEnd(Path file) throws IOException {
     return new LogFollower(file, Files.exists(file) ? Files.size(file) : 0);
   }

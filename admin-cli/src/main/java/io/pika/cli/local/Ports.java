@@ -14,6 +14,8 @@ public record Ports(int base) {
   public static final int LEAST = 2024;
   public static final int MOST = 55_000;
   private static final int PEER = 10_000;
+  private static final int SERVICE = 9000;
+  private static final int RAFT = 8000;
   private static final int ADMIN = -1000;
   private static final int MANAGER_REST = 80;
   private static final int MANAGER_RPC = 81;
@@ -36,6 +38,24 @@ public record Ports(int base) {
     return base + ADMIN + node;
   }
 
+  public int service(int node) {
+    return base + SERVICE + node;
+  }
+
+  public int raft(int node) {
+    return base + RAFT + node;
+  }
+
+  /** The port that users connect to. */
+  public int main(Member.Fixed member) {
+    return member instanceof Member.Numbered node ? client(node.number()) : managerRest();
+  }
+
+  /** The port of {@code /ready}. */
+  public int health(Member.Fixed member) {
+    return member instanceof Member.Numbered node ? admin(node.number()) : managerRest();
+  }
+
   public int managerRest() {
     return base + MANAGER_REST;
   }
@@ -45,18 +65,22 @@ public record Ports(int base) {
   }
 
   /** What a process listens on, by what it is for. */
-  public Map<String, Integer> of(Member member) {
+  public Map<String, Integer> of(Member.Fixed member) {
     Map<String, Integer> ports = new LinkedHashMap<>();
     switch (member) {
       case Member.Manager() -> {
         ports.put("REST", managerRest());
         ports.put("nodes", managerRpc());
       }
-      case Member.Node(int number) -> {
-        ports.put("clients", client(number));
-        ports.put("other nodes", peer(number));
-        ports.put("health", admin(number));
+      case Member.Numbered node -> {
+        ports.put("clients", client(node.number()));
+        ports.put("other nodes", peer(node.number()));
+        ports.put("health", admin(node.number()));
       }
+    }
+    if (member instanceof Member.StorageNode(int number)) {
+      ports.put("WAL and storage", service(number));
+      ports.put("raft", raft(number));
     }
     return ports;
   }

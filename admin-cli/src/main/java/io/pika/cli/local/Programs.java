@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -55,7 +54,7 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
     command.add(mainClass(member));
     command.add("--config");
     command.add(dir.settings(member).toString());
-    settings(member, dir, cluster).forEach((name, value) -> {
+    MemberSettings.of(member, dir, cluster).forEach((name, value) -> {
       command.add("--set");
       command.add(name + "=" + value);
     });
@@ -71,10 +70,9 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
 
   /** For the C library. */
   static Map<String, String> environment(Member member, ClusterDir dir) {
-    return switch (member) {
-      case Member.Manager() -> NodeMemory.THRIFTY_MALLOC;
-      case Member.Node node -> NodeMemory.planned(memoryBytes(node, dir)).environment();
-    };
+    return member instanceof Member.Manager
+        ? NodeMemory.THRIFTY_MALLOC
+        : NodeMemory.planned(memoryBytes(member, dir)).environment();
   }
 
   /** It names its libraries, which lie beside it. With those of the other programs a start would take longer by a tenth. */
@@ -93,15 +91,13 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
 
   /** What a node's memory leaves to its JVM, but for what stands in the options file: somebody put it there. */
   private List<String> limits(Member member, ClusterDir dir) throws IOException {
-    return switch (member) {
-      case Member.Manager() -> List.of();
-      case Member.Node node -> {
-        String written = Files.readString(options(node));
-        NodeMemory memory = NodeMemory.planned(memoryBytes(node, dir));
-        yield Stream.concat(memory.jvmArguments().stream().filter(limit -> !isWritten(limit, written)),
-            hugePages(memory, written)).toList();
-      }
-    };
+    if (member instanceof Member.Manager) {
+      return List.of();
+    }
+    String written = Files.readString(options(member));
+    NodeMemory memory = NodeMemory.planned(memoryBytes(member, dir));
+    return Stream.concat(memory.jvmArguments().stream().filter(limit -> !isWritten(limit, written)),
+        hugePages(memory, written)).toList();
   }
 
   /** Look-ups all over a large heap are faster by a tenth with them; a small node would miss the 10 MB that they take. Linux only. */
@@ -119,42 +115,16 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
   }
 
   /** What the settings of a node allow its process. */
-  public static long memoryBytes(Member.Node node, ClusterDir dir) {
+  public static long memoryBytes(Member node, ClusterDir dir) {
     return Settings.peek(NodeMemory.SETTING, dir.settings(node));
   }
 
   static String program(Member member) {
-    return switch (member) {
-      case Member.Manager() -> "pika-manager";
-      case Member.Node(_) -> "pika-node";
-    };
+    return member instanceof Member.Manager ? "pika-manager" : "pika-node";
   }
 
   private static String mainClass(Member member) {
-    return switch (member) {
-      case Member.Manager() -> "io.pika.manager.ManagerMain";
-      case Member.Node(_) -> "io.pika.node.NodeMain";
-    };
-  }
-
-  /** What a local cluster decides for a process; names are rows of its settings. */
-  private static SortedMap<String, Object> settings(Member member, ClusterDir dir,
-      ClusterDir.Description cluster) {
-    Ports ports = cluster.ports();
-    return switch (member) {
-      case Member.Manager() -> new TreeMap<>(Map.of("dir", dir.data(member), "port", ports.managerRest(),
-          "rpc-port", ports.managerRpc(), "cluster-secret-file", dir.secret(), "default-table", "yes",
-          "min-nodes", nodesToWaitFor(dir, cluster)));
-      case Member.Node(int number) ->
-        new TreeMap<>(Map.of("dir", dir.data(member), "port", ports.client(number),
-            "peer-port", ports.peer(number), "admin-port", ports.admin(number), "manager",
-            "127.0.0.1:" + ports.managerRpc(), "cluster-secret-file", dir.secret()));
-    };
-  }
-
-  /** The first tables of a new cluster are spread over all of its nodes; later nobody waits for a dead one. */
-  private static int nodesToWaitFor(ClusterDir dir, ClusterDir.Description cluster) {
-    return Files.exists(dir.data(new Member.Manager())) ? 1 : cluster.nodes();
+    return member instanceof Member.Manager ? "io.pika.manager.ManagerMain" : "io.pika.node.NodeMain";
   }
 
   public Optional<Path> find(String program) {

@@ -26,6 +26,9 @@ public final class Revival implements AutoCloseable {
     this.cluster = cluster;
     this.description = description;
     this.say = say;
+    if (description.serverless() != null) {
+      cluster.writeComputeCommand(Member.Compute.ANY, description);
+    }
     this.hold = cluster.hold();
     this.waiting = new ArrayList<>(description.members());
     waiting.removeAll(cluster.missing(description));

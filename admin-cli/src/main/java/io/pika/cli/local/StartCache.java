@@ -18,6 +18,11 @@ import java.util.stream.Stream;
  * @param use whether processes read the caches, or make them when they end
  */
 public record StartCache(Path dist, Use use) {
+  /** In the training cluster, the first node that has the data role only. */
+  public static final Member.Node TRAINED_NODE = new Member.Node(ServerlessSetup.STORAGE_NODES + 1);
+  public static final Member.Compute TRAINED_COMPUTE = new Member.Compute(1);
+  private static final List<Member> WRITERS = List.of(new Member.Manager(), new Member.StorageNode(1),
+      TRAINED_NODE, TRAINED_COMPUTE);
   /** By its name RocksDB finds it first, whatever the machine. */
   private static final String ROCKSDB = System.mapLibraryName("rocksdbjni");
 
@@ -28,10 +33,10 @@ public record StartCache(Path dist, Use use) {
 
   /** For the command line of the JVM. */
   List<String> arguments(Member member) {
-    Path cache = dist.resolve("aot").resolve(Programs.program(member) + ".aot");
+    Path cache = dist.resolve("aot").resolve(cacheName(member) + ".aot");
     return switch (use) {
-      // One of each program is enough, and two must not write the same file.
-      case MAKE -> isFirst(member) ? List.of("-XX:AOTCacheOutput=" + cache) : List.of();
+      // One of each kind is enough, and two must not write the same file.
+      case MAKE -> WRITERS.contains(member) ? List.of("-XX:AOTCacheOutput=" + cache) : List.of();
       case READ -> {
         List<String> arguments = new ArrayList<>();
         if (Files.exists(cache)) {
@@ -66,10 +71,12 @@ public record StartCache(Path dist, Use use) {
     return dist.resolve("aot").resolve(Programs.program(member) + ".jar");
   }
 
-  private static boolean isFirst(Member member) {
+  /** The JVM loads every class of its cache at the start, so roles with many classes of their own have separate caches. */
+  private static String cacheName(Member member) {
     return switch (member) {
-      case Member.Manager() -> true;
-      case Member.Node(int number) -> number == 1;
+      case Member.Manager _,Member.Node _,Member.Gateway _ -> Programs.program(member);
+      case Member.StorageNode _ -> "pika-storage";
+      case Member.Compute _ -> "pika-compute";
     };
   }
 
@@ -88,7 +95,8 @@ public record StartCache(Path dist, Use use) {
   Map<String, String> environment(Member member) {
     return switch (use) {
       // Two that unpack at once would read what the other one is writing.
-      case MAKE -> isFirst(member) ? Map.of("ROCKSDB_SHAREDLIB_DIR", libraries().toString()) : Map.of();
+      case MAKE ->
+        member.equals(TRAINED_NODE) ? Map.of("ROCKSDB_SHAREDLIB_DIR", libraries().toString()) : Map.of();
       case READ -> Files.exists(libraries().resolve(ROCKSDB))
           ? Map.of("ROCKSDB_MUSL_LIBC", "false")
           : Map.of();

@@ -91,6 +91,20 @@ class PikaCommandTest {
   }
 
   @Test
+  void upRefusesBadServerlessOptionsBeforeItWritesAnything() {
+    for (String options : List.of("--pool 3", "--serverless --pool -1", "--serverless --nodes 2",
+        "--serverless --object-store gs://b",
+        "--serverless --object-store s3://key:hidden@bucket", "--serverless --s3-endpoint http://127.0.0.1:1",
+        "--serverless --object-store s3://bucket --s3-endpoint http://key:hidden@127.0.0.1:1")) {
+      assertThat(run(("up " + options).split(" "))).as(options).isEqualTo(ExitCode.USAGE);
+      assertThat(err.toString()).doesNotContain("hidden");
+    }
+    assertThat(run("up", "--serverless", "--object-store", temporary + "/.pika/compute-1/objects"))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(temporary.resolve(".pika/cluster.json")).doesNotExist();
+  }
+
+  @Test
   void usersAreSetShownAndDeleted() {
     String ann = "{\"name\":\"ann\",\"enabled\":true,\"anyPassword\":false,\"passwords\":1,"
         + "\"rules\":[\"~*\",\"-flushall\"]}";

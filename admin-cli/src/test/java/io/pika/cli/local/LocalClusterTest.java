@@ -65,10 +65,26 @@ class LocalClusterTest {
   void descriptionOfANewerVersionIsRefused() throws Exception {
     prepare();
     Files.writeString(dir.root().resolve("cluster.json"),
-        "{\"formatVersion\": 2, \"nodes\": 3, \"basePort\": 9220}");
+        "{\"formatVersion\": 3, \"nodes\": 3, \"basePort\": 9220}");
     assertThatThrownBy(dir::description).hasMessageContaining("newer version");
     Files.writeString(dir.root().resolve("cluster.json"), "{");
     assertThatThrownBy(dir::description).hasMessageContaining("is damaged");
+  }
+
+  @Test
+  void bothVersionsOfTheDescriptionKeepTheirFormat() throws Exception {
+    assertFormat(new ClusterDir.Description(3, 9420), """
+        {"formatVersion": 1, "nodes": 3, "basePort": 9420}""");
+    assertFormat(
+        new ClusterDir.Description(3, 9420, new ServerlessSetup("s3://b/p", "http://127.0.0.1:9000", 4)), """
+            {"formatVersion": 2, "nodes": 3, "basePort": 9420,
+             "serverless": {"objectStore": "s3://b/p", "s3Endpoint": "http://127.0.0.1:9000", "pool": 4}}""");
+  }
+
+  private void assertFormat(ClusterDir.Description description, String json) throws IOException {
+    dir.prepare(description, new SecureRandom());
+    assertThat(dir.root().resolve("cluster.json")).content().isEqualToIgnoringWhitespace(json);
+    assertThat(dir.description()).contains(description);
   }
 
   @Test
@@ -124,7 +140,8 @@ class LocalClusterTest {
 
   @Test
   void everyProcessHasItsOwnPorts() {
-    ClusterDir.Description largest = new ClusterDir.Description(Ports.MAX_NODES, Ports.DEFAULT_BASE);
+    ClusterDir.Description largest = new ClusterDir.Description(Ports.MAX_NODES, Ports.DEFAULT_BASE,
+        ServerlessSetup.DEFAULT);
     List<Integer> all = largest.members().stream().flatMap(each -> largest.ports().of(each).values().stream())
         .toList();
     assertThat(all).doesNotHaveDuplicates().allMatch(port -> port > 1023 && port < 65536);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StartCacheTest {
-  private static final Member NODE = new Member.Node(1);
+  private static final Member NODE = StartCache.TRAINED_NODE;
 
   @TempDir
   @SuppressWarnings("NullAway.Init") // JUnit
@@ -37,6 +37,17 @@ class StartCacheTest {
     assertThat(reading().arguments(NODE)).containsExactly("-XX:AOTCache=" + node);
     assertThat(reading().arguments(new Member.Node(2))).containsExactly("-XX:AOTCache=" + node);
     assertThat(reading().arguments(new Member.Manager())).isEmpty();
+  }
+
+  @Test
+  void storageAndComputeNodesHaveTheirOwnCaches() throws Exception {
+    Path node = write("aot/pika-node.aot");
+    Path storage = write("aot/pika-storage.aot");
+    Path compute = write("aot/pika-compute.aot");
+    assertThat(reading().arguments(new Member.Gateway())).containsExactly("-XX:AOTCache=" + node);
+    assertThat(reading().arguments(new Member.StorageNode(2))).containsExactly("-XX:AOTCache=" + storage);
+    assertThat(reading().arguments(Member.Compute.ANY)).containsExactly("-XX:AOTCache=" + compute);
+    assertThat(making().arguments(Member.Compute.ANY)).isEmpty();
   }
 
   @Test

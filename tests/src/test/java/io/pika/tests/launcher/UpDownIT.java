@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
-import java.io.File;
+import io.pika.tests.launcher.Launcher.Run;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,57 +13,54 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** What somebody does in the first ten minutes: {@code ./pika} and a Redis client, nothing else. */
 class UpDownIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final int NODES = 3;
 
-  @TempDir
-  @SuppressWarnings("NullAway.Init") // JUnit
-  Path temporary;
-
+  private final Launcher pika;
   private int base;
 
-  private record Run(int exitCode, String out, String err) {}
+  UpDownIT(@TempDir Path temporary) {
+    pika = new Launcher(temporary, Map.of());
+  }
 
   @AfterEach
   void stopEverything() throws Exception {
-    pika("down", "--purge", "--yes", "--timeout", "10");
+    pika.run("down", "--purge", "--yes", "--timeout", "10");
   }
 
   @Test
   void clusterComesUpSurvivesAKillAndGoesDown() throws Exception {
-    base = freeBase();
-    Run up = pika("up", "--nodes", Integer.toString(NODES), "--base-port", Integer.toString(base));
+    base = Launcher.freeBase(20_220);
+    Run up = pika.run("up", "--nodes", Integer.toString(NODES), "--base-port", Integer.toString(base));
     assertThat(up.exitCode()).as(up.err()).isZero();
     assertThat(up.out()).contains("redis-cli -p " + (base + 1));
-    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir().resolve("cluster.secret"))))
+    assertThat(
+        PosixFilePermissions.toString(Files.getPosixFilePermissions(pika.dir().resolve("cluster.secret"))))
         .isEqualTo("rw-------");
     assertThat(
-        PosixFilePermissions.toString(Files.getPosixFilePermissions(dir().resolve("manager/admin.token"))))
+        PosixFilePermissions
+            .toString(Files.getPosixFilePermissions(pika.dir().resolve("manager/admin.token"))))
         .isEqualTo("rw-------");
 
-    Run create = pika("table", "create", "shop", "--slots", "64", "--password", "shop-secret");
+    Run create = pika.run("table", "create", "shop", "--slots", "64", "--password", "shop-secret");
     assertThat(create.exitCode()).as(create.err()).isZero();
     everyNodeServesTheTable();
-    assertThat(pika("table", "create", "shop").exitCode()).as("the name is taken").isEqualTo(4);
-    assertThat(pika("slot", "of", "shop", "user:1", "-o", "tsv").out()).startsWith("user:1\tshop\t26\t");
+    assertThat(pika.run("table", "create", "shop").exitCode()).as("the name is taken").isEqualTo(4);
+    assertThat(pika.run("slot", "of", "shop", "user:1", "-o", "tsv").out()).startsWith("user:1\tshop\t26\t");
 
-    assertThat(status().path("nodes")).hasSize(NODES);
-    Run doctor = pika("doctor");
+    assertThat(pika.status().path("nodes")).as("node-N is node N").hasSize(NODES)
+        .allMatch(node -> node.path("clientPort").asInt() == base + node.path("id").asInt());
+    Run doctor = pika.run("doctor");
     assertThat(doctor.exitCode()).as(doctor.out()).isZero();
-    Run again = pika("up");
+    Run again = pika.run("up");
     assertThat(again.exitCode()).as(again.err()).isZero();
     assertThat(again.err()).contains("runs already");
 
@@ -72,31 +69,31 @@ class UpDownIT {
       assertThat(client.call("MGET", "user:1", "user:2", "user:3").toString()).contains("ann", "bob", "cleo");
     }
 
-    Run down = pika("down");
+    Run down = pika.run("down");
     assertThat(down.exitCode()).as(down.err()).isZero();
     assertThat(down.err()).contains("data stays");
-    assertThat(pika("status").exitCode()).as("no manager").isEqualTo(3);
-    assertThat(pika("doctor").exitCode()).isEqualTo(1);
-    assertThat(pika("down", "--purge", "--yes").exitCode()).isZero();
-    assertThat(dir()).doesNotExist();
+    assertThat(pika.run("status").exitCode()).as("no manager").isEqualTo(3);
+    assertThat(pika.run("doctor").exitCode()).isEqualTo(1);
+    assertThat(pika.run("down", "--purge", "--yes").exitCode()).isZero();
+    assertThat(pika.dir()).doesNotExist();
   }
 
   @Test
   void failedStartSaysWhyAndLeavesNothingRunning() throws Exception {
-    base = freeBase();
-    Path settings = dir().resolve("etc/node-1.yaml");
-    Files.createDirectories(dir().resolve("etc"));
+    base = Launcher.freeBase(20_220);
+    Path settings = pika.dir().resolve("etc/node-1.yaml");
+    Files.createDirectories(pika.dir().resolve("etc"));
     Files.writeString(settings, "# mine\nlogleval: debug\n");
-    Run up = pika("up", "--nodes", "1", "--base-port", Integer.toString(base));
+    Run up = pika.run("up", "--nodes", "1", "--base-port", Integer.toString(base));
     assertThat(up.exitCode()).isEqualTo(1);
     assertThat(up.err()).contains("node-1 ended while starting",
         settings + ":2: there is no setting logleval; did you mean loglevel?");
-    assertThat(pika("status", "-o", "json").out()).doesNotContain("\"running\"");
+    assertThat(pika.run("status", "-o", "json").out()).doesNotContain("\"running\"");
 
     Files.writeString(settings, "loglevel: debug\n");
     try (ServerSocket taken = new ServerSocket()) {
       taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), base + 1));
-      Run busy = pika("up");
+      Run busy = pika.run("up");
       assertThat(busy.exitCode()).isEqualTo(1);
       assertThat(busy.err()).contains("port " + (base + 1) + " (node-1, clients) is used by process "
           + ProcessHandle.current().pid(), "--base-port");
@@ -116,18 +113,18 @@ class UpDownIT {
   }
 
   private void killAndBringBack(String process) throws Exception {
-    for (JsonNode row : status().path("processes")) {
+    for (JsonNode row : pika.status().path("processes")) {
       if (row.path("process").asString().equals(process)) {
         ProcessHandle handle = ProcessHandle.of(row.path("pid").asLong()).orElseThrow();
         assertThat(handle.destroyForcibly()).isTrue();
-        handle.onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        handle.onExit().get(Launcher.PATIENCE.toSeconds(), TimeUnit.SECONDS);
       }
     }
-    assertThat(pika("status").exitCode()).isEqualTo(1);
-    Run doctor = pika("doctor");
+    assertThat(pika.run("status").exitCode()).isEqualTo(1);
+    Run doctor = pika.run("doctor");
     assertThat(doctor.exitCode()).isEqualTo(1);
     assertThat(doctor.out()).contains("fail  " + process);
-    Run up = pika("up");
+    Run up = pika.run("up");
     assertThat(up.exitCode()).as(up.err()).isZero();
     assertThat(up.err()).contains("the cluster runs already but for " + process);
   }
@@ -137,66 +134,5 @@ class UpDownIT {
     assertThat(client.call("AUTH", "shop-secret")).isEqualTo(RespValue.OK);
     assertThat(client.call("SELECT", "shop")).isEqualTo(RespValue.OK);
     return client;
-  }
-
-  private JsonNode status() throws Exception {
-    return JsonMapper.shared().readTree(pika("status", "-o", "json").out());
-  }
-
-  private Path dir() {
-    return temporary.resolve("a cluster");
-  }
-
-  private Run pika(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("bash", root().resolve("pika").toString()));
-    command.addAll(List.of(arguments));
-    File out = Files.createTempFile(temporary, "out", "").toFile();
-    File err = Files.createTempFile(temporary, "err", "").toFile();
-    ProcessBuilder builder = new ProcessBuilder(command).directory(temporary.toFile()).redirectOutput(out)
-        .redirectError(err).redirectInput(new File("/dev/null"));
-    // Maven has just built it; and it must not matter what is set where the tests run.
-    builder.environment().keySet().removeIf(name -> name.startsWith("PIKA_"));
-    builder.environment().putAll(Map.of("PIKA_NO_BUILD", "1", "PIKA_DIR", dir().toString(), "XDG_CACHE_HOME",
-        temporary.resolve("cache").toString()));
-    Process process = builder.start();
-    try {
-      assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as("pika %s ends", command)
-          .isTrue();
-    } finally {
-      process.destroyForcibly();
-    }
-    return new Run(process.exitValue(), Files.readString(out.toPath()), Files.readString(err.toPath()));
-  }
-
-  private static Path root() {
-    Path here = Path.of("").toAbsolutePath();
-    while (!Files.exists(here.resolve("mvnw"))) {
-      here = Objects.requireNonNull(here.getParent(), "the tests run inside the project");
-    }
-    return here;
-  }
-
-  /** A base whose ports nobody uses now. */
-  private static int freeBase() {
-    for (int candidate = 20_220; candidate < 50_000; candidate += 200) {
-      boolean free = true;
-      for (int node = 1; node <= NODES; node++) {
-        free &= isFree(candidate + node) && isFree(candidate + 10_000 + node)
-            && isFree(candidate - 1000 + node);
-      }
-      if (free && isFree(candidate + 80) && isFree(candidate + 81)) {
-        return candidate;
-      }
-    }
-    throw new IllegalStateException("no free ports");
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      return true;
-    } catch (IOException taken) {
-      return false;
-    }
   }
 }

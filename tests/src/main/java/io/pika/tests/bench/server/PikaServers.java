@@ -228,7 +228,7 @@ public final class PikaServers implements AutoCloseable {
     Random random = new Random();
     for (int i = 0; i < ATTEMPTS; i++) {
       Ports ports = new Ports(LEAST_BASE + random.nextInt(BASES));
-      Stream<Member> members = Stream.of(new Member.Manager(), new Member.Node(1), new Member.Node(2),
+      Stream<Member.Fixed> members = Stream.of(new Member.Manager(), new Member.Node(1), new Member.Node(2),
           new Member.Node(3));
       if (members.flatMap(member -> ports.of(member).values().stream()).allMatch(PikaServers::isFree)) {
         return ports;

@@ -1,0 +1,51 @@
+package io.pika.cli.local;
+
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The settings that a local cluster decides for its processes. They override the processes' settings files. */
+final class MemberSettings {
+  private MemberSettings() {}
+
+  static SortedMap<String, Object> of(Member member, ClusterDir dir, ClusterDir.Description cluster) {
+    SortedMap<String, Object> settings = new TreeMap<>(Map.of("cluster-secret-file", dir.secret()));
+    Ports ports = cluster.ports();
+    String manager = "127.0.0.1:" + ports.managerRpc();
+    settings.putAll(switch (member) {
+      case Member.Manager() ->
+        Map.of("dir", dir.data(member), "port", ports.managerRest(), "rpc-port", ports.managerRpc(),
+            "default-table", "yes", "min-nodes", nodesToWaitFor(dir, cluster));
+      case Member.Numbered node ->
+        Map.of("name", node.name(), "dir", dir.data(node), "port", ports.client(node.number()),
+            "peer-port", ports.peer(node.number()), "admin-port", ports.admin(node.number()), "manager",
+            manager);
+      case Member.Compute(_) -> Map.of("manager", manager);
+    });
+    ServerlessSetup setup = cluster.serverless();
+    if (setup != null) {
+      settings.putAll(serverless(member, dir, ports, setup));
+    }
+    return settings;
+  }
+
+  private static Map<String, ?> serverless(Member member, ClusterDir dir, Ports ports,
+      ServerlessSetup setup) {
+    return switch (member) {
+      case Member.Manager() -> Map.of("provisioner", "local", "provisioner-dir", dir.root(),
+          "provisioner-command-file", dir.computeCommand(), "pool-size", setup.pool());
+      case Member.StorageNode(int number) ->
+        Map.of("roles", "data,wal,storage", "service-port", ports.service(number),
+            "raft-port", ports.raft(number), "object-store", setup.location(dir), "s3-endpoint",
+            setup.s3Endpoint());
+      case Member.Gateway() -> Map.of("roles", "gateway");
+      case Member.Node _,Member.Compute _ -> Map.of();
+    };
+  }
+
+  /** The first tables of a new cluster are spread over all of its nodes; later nobody waits for a dead one. */
+  private static int nodesToWaitFor(ClusterDir dir, ClusterDir.Description cluster) {
+    return Files.exists(dir.data(new Member.Manager())) ? 1 : cluster.nodes();
+  }
+}

@@ -1,0 +1,152 @@
+package io.pika.cli.startup;
+
+import io.pika.cli.api.ApiException;
+import io.pika.cli.api.ManagerApi;
+import io.pika.cli.local.Bringup;
+import io.pika.cli.local.ClusterDir;
+import io.pika.cli.local.LocalCluster;
+import io.pika.cli.local.LocalTrouble;
+import io.pika.cli.local.Member;
+import io.pika.cli.local.ServerlessSetup;
+import io.pika.cli.show.Progress;
+import io.pika.core.model.FeatureLevel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+
+/** Brings a local cluster from whatever state it is in to a description. The caller holds the cluster's lock. */
+public final class Startup {
+  private final LocalCluster cluster;
+  private final Progress progress;
+  private final Duration timeout;
+
+  public Startup(LocalCluster cluster, Progress progress, Duration timeout) {
+    this.cluster = cluster;
+    this.progress = progress;
+    this.timeout = timeout;
+  }
+
+  /** Returns when the cluster serves, with warnings about what only the operator can decide. */
+  public List<String> run(ClusterDir.Description wanted)
+      throws IOException, LocalTrouble, ApiException, InterruptedException {
+    Optional<ClusterDir.Description> found = cluster.dir().description();
+    cluster.checkPorts(cluster.missing(wanted), wanted.ports());
+    ServerlessSetup setup = wanted.serverless();
+    if (setup == null) {
+      startClassic(wanted);
+      return List.of();
+    }
+    ServerlessSetup before = found.map(ClusterDir.Description::serverless).orElse(null);
+    ObjectStoreCheck store = new ObjectStoreCheck(cluster.dir(), setup);
+    if (before == null || !before.hasSameStore(setup)) {
+      if (found.isPresent() && Files.exists(cluster.dir().adminToken())) {
+        checkChange(found.get(), wanted, setup);
+      }
+      progress.waiting("checking the object store");
+      store.verify("Nothing was changed.");
+    }
+    if (found.isPresent()) {
+      cluster.markOutdated(found.get(), wanted);
+    }
+    cluster.dir().prepare(wanted, new SecureRandom());
+    cluster.writeComputeCommand(Member.Compute.ANY, wanted);
+    try (Bringup bringup = new Bringup(cluster, wanted, progress, timeout)) {
+      bringup.start(wanted.members());
+      // A failure from here on concerns serverless tables only. Stopping the processes would take classic tables down with them.
+      bringup.keep();
+      ManagerApi api = cluster.api(wanted);
+      ServerlessReadiness readiness = new ServerlessReadiness(api, progress, timeout);
+      readiness.awaitWal();
+      List<String> warnings = ReplacedNodes.remove(api, wanted, progress);
+      restartFailingStorage(readiness, store, bringup, wanted);
+      readiness.awaitStorage();
+      readiness.awaitPool();
+      if (warnings.isEmpty()) {
+        bringup.awaitDefaultTable();
+      }
+      return warnings;
+    }
+  }
+
+  private void startClassic(ClusterDir.Description description)
+      throws IOException, LocalTrouble, InterruptedException {
+    cluster.dir().prepare(description, new SecureRandom());
+    try (Bringup bringup = new Bringup(cluster, description, progress, timeout)) {
+      bringup.start(description.members());
+      bringup.awaitDefaultTable();
+      bringup.keep();
+    }
+  }
+
+  /** If the store works from here but not from a running node, that node has outdated credentials in its environment. */
+  private void restartFailingStorage(ServerlessReadiness readiness, ObjectStoreCheck store, Bringup bringup,
+      ClusterDir.Description description)
+      throws IOException, LocalTrouble, ApiException, InterruptedException {
+    store.verify("The cluster is running, but serverless tables cannot be uploaded or loaded.");
+    for (Member.Fixed member : description.members()) {
+      if (!bringup.hasStarted(member) && readiness.reportsStoreError(member.name())) {
+        bringup.restart(member);
+        readiness.awaitWal();
+      }
+    }
+  }
+
+  /** Only the manager knows whether the change is safe, so a stopped one is started for the question. */
+  private void checkChange(ClusterDir.Description found, ClusterDir.Description wanted, ServerlessSetup setup)
+      throws IOException, LocalTrouble, ApiException, InterruptedException {
+    ClusterDir.Description classic = new ClusterDir.Description(found.nodes(), wanted.basePort());
+    ServerlessSetup before = found.serverless();
+    List<String> upgradeSteps;
+    try (Bringup temporary = new Bringup(cluster, classic, progress, timeout)) {
+      temporary.start(List.of(new Member.Manager()));
+      ManagerApi api = cluster.api(classic);
+      if (before != null) {
+        checkStoreChange(api, before, setup);
+        return;
+      }
+      upgradeSteps = upgradeSteps(api);
+    }
+    if (!upgradeSteps.isEmpty()) {
+      startClassic(classic);
+      throw new LocalTrouble(
+          "this cluster was created by an earlier version and keeps running as it is. To enable serverless tables, run:",
+          upgradeSteps);
+    }
+  }
+
+  private static List<String> upgradeSteps(ManagerApi api) throws ApiException, InterruptedException {
+    JsonNode level = api.get("/cluster").path("featureLevel");
+    List<String> steps = new ArrayList<>();
+    if (level.isMissingNode()) {
+      steps.add("./pika restart --accept-pause    # its processes still run the earlier version");
+    }
+    if (level.isMissingNode() || level.asInt() < FeatureLevel.SERVERLESS) {
+      steps.add("./pika upgrade finalize          # after this, the earlier version cannot run the cluster");
+      steps.add("./pika up --serverless");
+    }
+    return steps;
+  }
+
+  /** The same bucket may move to another endpoint, provided that the tables' objects are found there. */
+  private void checkStoreChange(ManagerApi api, ServerlessSetup before, ServerlessSetup after)
+      throws LocalTrouble, ApiException, InterruptedException {
+    List<String> prefixes = api.list("/tables", "tables").path("tables").valueStream()
+        .filter(table -> table.has("serverless"))
+        .map(table -> table.path("serverless").path("objectPrefix").asString("")).toList();
+    if (prefixes.isEmpty() || before.objectStore().equals(after.objectStore())
+        && new ObjectStoreCheck(cluster.dir(), after).hasObjectsUnderAny(prefixes)) {
+      return;
+    }
+    throw new LocalTrouble(
+        "cannot switch the object store: serverless tables keep their data in "
+            + before.location(cluster.dir())
+            + (before.s3Endpoint().isEmpty() ? "" : " at " + before.s3Endpoint()),
+        List.of(
+            "Nothing was changed. Drop those tables first, or start another cluster with --dir and --base-port."));
+  }
+}

@@ -1,0 +1,150 @@
+package io.pika.tests.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.pika.core.process.LocalFiles;
+import io.pika.core.process.LocalProcess;
+import io.pika.testkit.s3.MinioServer;
+import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.RespValue;
+import io.pika.tests.launcher.Launcher.Run;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The README's first commands, and what an operator does next with a local serverless cluster. */
+class ServerlessUpIT {
+  private final Path temporary;
+  private final int base = Launcher.freeBase(10_520);
+  private Launcher pika;
+
+  ServerlessUpIT(@TempDir Path temporary) {
+    this.temporary = temporary;
+    this.pika = new Launcher(temporary, Map.of());
+  }
+
+  @AfterEach
+  void stopEverything() throws Exception {
+    pika.run("down", "--purge", "--yes", "--kill");
+  }
+
+  @Test
+  void tableSurvivesASuspendAndTheDeathOfEveryProcess() throws Exception {
+    pika.succeed("up", "--serverless", "--base-port", Integer.toString(base));
+    writeSuspendAndRead();
+    assertThat(pika.status().path("processes"))
+        .anyMatch(row -> row.path("process").asString().equals("gateway-1"))
+        .anyMatch(row -> row.path("process").asString().startsWith("compute-")
+            && row.path("table").asString("").equals("shop"));
+    assertFails("cannot switch the object store", "up", "--object-store", "elsewhere");
+
+    assertThat(shop("SET", "last", "acknowledged")).isEqualTo(RespValue.OK);
+    await().atMost(Launcher.PATIENCE).until(() -> {
+      processes().forEach(ProcessHandle::destroyForcibly);
+      return processes().isEmpty();
+    });
+    pika.succeed("up");
+    assertThat(shop("MGET", "greeting", "last").toString()).contains("hello", "acknowledged");
+
+    List<ProcessHandle> running = processes();
+    pika.succeed("down", "--purge", "--yes");
+    assertThat(running).hasSizeGreaterThan(5).noneMatch(ProcessHandle::isAlive);
+    assertThat(pika.dir()).doesNotExist();
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "pika.soak", matches = "true")
+  void classicClusterIsExtendedToS3AfterMistakesAreCorrected() throws Exception {
+    assumeTrue(MinioServer.program().isPresent(), "minio is not installed");
+    try (MinioServer minio = MinioServer.start(temporary.resolve("minio"))) {
+      String store = minio.createBucket("tables") + "/pika";
+      Map<String, String> wrongKey = new HashMap<>(minio.environment());
+      wrongKey.put("AWS_SECRET_ACCESS_KEY", "mistyped");
+      pika = new Launcher(temporary, minio.environment());
+      pika.succeed("up", "--nodes", "1", "--base-port", Integer.toString(base));
+      assertFails("bucket 'absent' does not exist", "up", "--serverless", "--object-store", "s3://absent",
+          "--s3-endpoint", minio.endpoint());
+      Run up = pika.succeed("up", "--serverless", "--object-store", store, "--s3-endpoint", minio.endpoint());
+      assertThat(up.out()).doesNotContain(MinioServer.ACCESS_KEY);
+      writeSuspendAndRead();
+
+      pika.succeed("down");
+      pika = new Launcher(temporary, wrongKey);
+      assertFails("the credentials were rejected", "up");
+      pika = new Launcher(temporary, minio.environment());
+      pika.succeed("up");
+      assertThat(shop("GET", "greeting").toString()).contains("hello");
+
+      pika.succeed("down");
+      try (Stream<Path> files = Files.walk(pika.dir(), 2)) {
+        assertThat(files.filter(Files::isRegularFile))
+            .allSatisfy(file -> assertThat(file).content(StandardCharsets.ISO_8859_1)
+                .doesNotContain(MinioServer.SECRET_KEY));
+      }
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "pika.soak", matches = "true")
+  void wipedMembersReturnAndARestartReplacesEveryProcess() throws Exception {
+    pika.succeed("up", "--serverless", "--base-port", Integer.toString(base));
+    writeSuspendAndRead();
+    pika.succeed("down", "--kill", "node-1", "gateway-1");
+    LocalFiles.deleteTree(pika.dir().resolve("node-1"));
+    LocalFiles.deleteTree(pika.dir().resolve("gateway-1"));
+    assertThat(pika.succeed("up").err()).contains("./pika node remove 1 --accept-loss");
+    pika.succeed("node", "remove", "1", "--accept-loss", "--yes");
+
+    pika.succeed("down", "--kill", "node-2");
+    assertThat(shop("SET", "quorum", "includes the wiped node")).isEqualTo(RespValue.OK);
+    pika.succeed("up");
+    List<ProcessHandle> before = processes();
+    pika.succeed("restart", "--accept-pause");
+    await().atMost(Launcher.PATIENCE).until(() -> before.stream().noneMatch(ProcessHandle::isAlive));
+    assertThat(shop("MGET", "greeting", "quorum").toString()).contains("hello", "includes the wiped node");
+  }
+
+  private void writeSuspendAndRead() throws Exception {
+    pika.succeed("table", "create", "shop", "--serverless", "--password", "shop-secret");
+    assertThat(shop("SET", "greeting", "hello")).isEqualTo(RespValue.OK);
+    pika.succeed("table", "suspend", "shop");
+    assertThat(pika.status().path("processes")).noneMatch(row -> row.has("table"));
+    assertThat(shop("GET", "greeting").toString()).contains("hello");
+  }
+
+  private void assertFails(String cause, String... arguments) throws Exception {
+    Run run = pika.run(arguments);
+    assertThat(run.err()).contains(cause);
+    assertThat(run.exitCode()).isEqualTo(1);
+  }
+
+  private RespValue shop(String... command) throws IOException {
+    try (RespConnection client = RespConnection.open("127.0.0.1", base, Launcher.PATIENCE)) {
+      assertThat(client.call("AUTH", "shop", "shop-secret")).isEqualTo(RespValue.OK);
+      return client.call(command);
+    }
+  }
+
+  private List<ProcessHandle> processes() throws IOException {
+    List<ProcessHandle> running = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(pika.dir().resolve("run"), "*.json")) {
+      for (Path file : files) {
+        LocalProcess.running(file).ifPresent(running::add);
+      }
+    }
+    return running;
+  }
+}
