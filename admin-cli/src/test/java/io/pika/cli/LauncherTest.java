@@ -208,10 +208,35 @@ class LauncherTest {
     assertThat(unknown.text()).contains("there is no module pika-nod; modules: admin-cli");
   }
 
+  @Test
+  void minioIsInstalledOnceAndAFailedInstallNamesWhatIsSkipped() throws Exception {
+    jdk("jdk-25", "25");
+    fakeRedis();
+    assertThat(pika(Map.of(), "test").text()).contains("the S3 tests are skipped",
+        "--prefix " + home + "/.cache/pika/tools --override-channels --channel conda-forge minio-server");
+    script(home.resolve(".cache/pika/tools/bin/minio"), "");
+    assertThat(pika(Map.of(), "test").text()).doesNotContain("minio-server");
+  }
+
+  @Test
+  void soakSelectsItsTestsAndPassesArgumentsOn() throws Exception {
+    jdk("jdk-25", "25");
+    fakeRedis();
+    Files.writeString(Files.createDirectories(project.resolve("tests")).resolve("pom.xml"), "");
+    assertThat(pika(Map.of(), "soak", "serverless", "-Dpika.faults=5").exitCode()).as("no test ran")
+        .isEqualTo(1);
+    assertThat(project.resolve("maven.log")).content().contains("-Dit.test=ServerlessHistoryIT",
+        "-Dpika.soak=true", "-Dpika.faults=5 verify");
+  }
+
+  /** Also fakes the installers, so that nothing is installed on this machine. */
   private void fakeRedis() throws IOException {
     Path bin = temporary.resolve("bin");
     script(bin.resolve("redis-server"), "");
     script(bin.resolve("redis-cli"), "");
+    script(bin.resolve("python3"), "");
+    script(bin.resolve("apt-get"), "");
+    script(bin.resolve("micromamba"), "echo \"$*\"; exit 1");
     path = bin + ":" + path;
   }
 }
