@@ -6,6 +6,19 @@
 # One process at a time; a directory belongs to one node of one cluster for good.
 #dir: data
 
+# --- Roles -----------------------------------------------------------------------------------------------------
+# Any of data, gateway, wal and storage, separated by commas; or compute alone. pika-ROLE.yaml shows each by itself.
+#roles: data
+#name: ""                                        # shown by the CLI and the console
+#wake-timeout: 30s                               # how long a command waits for its serverless table
+#service-port: 29221                             # wal and storage: their gRPC services, on peer-bind
+#raft-port: 28221                                # wal: traffic between WAL servers, on peer-bind
+#wal-table-limit: 256mb                          # wal: a table's log that may wait for upload
+#object-store: ""                                # storage: a directory or s3://bucket/prefix
+#s3-endpoint: ""                                 # storage: an S3-compatible server; empty: Amazon S3
+#s3-region: ""                                   # storage: empty: AWS_REGION or the AWS profile
+#upload-interval: 10s                            # storage: how long records may wait for upload
+
 # --- Where the node listens --------------------------------------------------------------------------------------
 # Nothing listens beyond this machine without credentials: bind needs require-password, peer-bind needs
 # cluster-secret-file, admin-bind needs admin-token-file.

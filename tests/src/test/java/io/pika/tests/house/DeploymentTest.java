@@ -2,8 +2,10 @@ package io.pika.tests.house;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.model.NodeRole;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.ProcessArguments;
+import io.pika.core.settings.Settings;
 import io.pika.core.settings.SettingsSpec;
 import io.pika.manager.ManagerSettings;
 import io.pika.node.settings.NodeSettings;
@@ -23,6 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -48,12 +51,24 @@ class DeploymentTest {
 
   @Test
   void servicesOfSystemdStartWhatThereIs() {
-    for (String program : List.of("pika-manager", "pika-node")) {
+    for (String program : List.of("pika-manager", "pika-node", "pika-compute@")) {
       String unit = text("etc/systemd/" + program + ".service").replace("\\\n", " ");
       String start = unit.lines().filter(line -> line.startsWith("ExecStart=")).findFirst().orElseThrow();
       String limits = unit.lines().filter(line -> line.startsWith("Environment=")).findFirst().orElse("");
       check(Arrays.asList((start + " " + limits.replaceAll("(Environment|PIKA_\\w+)=", "")).split("\\s+")));
       assertThat(unit).contains("[Unit]\n", "[Service]\n", "[Install]\n");
+    }
+  }
+
+  @Test
+  void sampleOfEachRoleLoadsAlsoWithItsCommentedSettings(@TempDir Path directory) throws Exception {
+    for (NodeRole role : NodeRole.values()) {
+      String sample = text("etc/pika-" + (role == NodeRole.DATA ? "node" : role.word()) + ".yaml");
+      for (String variant : List.of(sample, sample.replaceAll("(?m)^#(?=[a-z0-9-]+: )", ""))) {
+        Path file = Files.writeString(directory.resolve(role.word() + ".yaml"), variant);
+        assertThat(Settings.load(NodeSettings.SPEC, file, List.of()).get(NodeSettings.ROLES))
+            .isEqualTo(role.word());
+      }
     }
   }
 
@@ -127,7 +142,8 @@ class DeploymentTest {
     }
     String[] arguments = command.stream().skip(command.indexOf(program) + 1L)
         .filter(word -> word.startsWith("--set=") || word.contains("=") && !word.startsWith("-"))
-        .map(word -> (word.startsWith("--set=") ? word : "--set=" + word).replace("$(POD)", "pod-0"))
+        .map(word -> (word.startsWith("--set=") ? word : "--set=" + word).replace("$(POD)", "pod-0")
+            .replaceAll("%[il]", "1"))
         .toArray(String[]::new);
     assertThat(ProcessArguments.parse(arguments, Objects.requireNonNull(PROGRAMS.get(program)), ""))
         .as("%s %s", program, List.of(arguments)).isInstanceOf(ProcessArguments.Outcome.Run.class);

@@ -1,0 +1,20 @@
+# A compute node: waits in the pool, serves one serverless table, then exits with code 7.
+# A service manager has to start it again; see systemd/pika-compute@.service.
+# Start it with: pika-node --config etc/pika-compute.yaml. Other settings: pika-node.yaml and docs/settings.md.
+roles: compute
+name: compute-1
+
+# Scratch space, wiped at every start. It must hold the largest table. One directory per process.
+dir: data/compute
+#memory: 1536mb
+
+# 0 picks a free port, so several processes can share this file. Gateways must be able to reach peer-port.
+port: 0
+peer-port: 0
+admin-port: 0
+
+# The cluster. On a machine of its own, name the real managers and set the next three as well.
+manager: 127.0.0.1:9301
+#cluster-secret-file: /etc/pika/cluster.secret
+#peer-bind: 0.0.0.0
+#advertise-host: compute-1.example
