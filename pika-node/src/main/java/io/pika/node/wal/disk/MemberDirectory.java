@@ -75,10 +75,15 @@ public record MemberDirectory(Path wal, int group, MemberId id) {
     Directories.sync(Objects.requireNonNull(marker().toAbsolutePath().getParent()));
   }
 
+  /** Ratis renames its vote file into place without syncing the directory. */
+  public void syncVote() throws IOException {
+    Directories.sync(raft().resolve("current"));
+  }
+
   /** The vote goes first, so that a half-deleted directory is never taken for a member. */
   public void delete() throws IOException {
     if (Files.deleteIfExists(voteFile())) {
-      Directories.sync(raft().resolve("current"));
+      syncVote();
     }
     FileUtils.deleteFully(path());
   }

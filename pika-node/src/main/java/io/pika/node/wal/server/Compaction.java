@@ -24,10 +24,14 @@ final class Compaction {
 
   /** Publishes a tick after drafting, so that a follower that is slightly behind still finds its entries in the log. */
   void tick() throws IOException {
+    if (member.isJoining() || !member.voters().contains(member.id())) {
+      // Ratis closes a member that is being removed, and deadlocks if a snapshot request arrives meanwhile.
+      return;
+    }
     if (drafted) {
       drafted = false;
       member.publishSnapshot();
-    } else if (!member.isJoining() && isDue()) {
+    } else if (isDue()) {
       draftedNanos = System.nanoTime();
       draftedBytes = member.machine().appliedBytes();
       member.machine().draftSnapshot();

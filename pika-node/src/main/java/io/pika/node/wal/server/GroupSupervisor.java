@@ -21,36 +21,40 @@ import org.slf4j.LoggerFactory;
 /** Starts, maintains, restarts and finally deletes this node's member of one group, on a thread of its own. */
 final class GroupSupervisor {
   private static final Logger LOG = LoggerFactory.getLogger(GroupSupervisor.class);
-  private static final Duration TICK = Duration.ofMillis(500);
+  private static final int RETRY_TICKS = 4;
   /** Longer than a leader stays in office without a majority. */
-  private static final Duration RETRY = Duration.ofSeconds(2);
-  private static final int FAILED_STARTS_BEFORE_REJOIN = 3;
+  private static final Duration REJOIN_AFTER = Duration.ofSeconds(3);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private final int id;
   private final WalServer.Options options;
   private final RaftTransport transport;
   private final WalMetrics metrics;
-  private final Duration snapshotInterval;
+  private final Intervals intervals;
   private final Semaphore wakeUps = new Semaphore(0);
   private final Thread thread;
   private volatile @Nullable Running running;
   private volatile String error = "";
   private volatile boolean closed;
   private int failedStarts;
+  private long firstFailedStartNanos;
   private int loggedLeader;
   private List<String> loggedProblems = List.of();
+
+  record Intervals(Duration tick, Duration snapshot) {
+    static final Intervals DEFAULT = new Intervals(Duration.ofMillis(500), Duration.ofSeconds(30));
+  }
 
   private record Running(MemberDirectory directory, RaftMember member, WalGroupService service,
       Membership membership, Compaction compaction) {}
 
   GroupSupervisor(int id, WalServer.Options options, RaftTransport transport, WalMetrics metrics,
-      Duration snapshotInterval) {
+      Intervals intervals) {
     this.id = id;
     this.options = options;
     this.transport = transport;
     this.metrics = metrics;
-    this.snapshotInterval = snapshotInterval;
+    this.intervals = intervals;
     thread = Thread.ofPlatform().daemon().name("wal-group-" + id).start(this::run);
   }
 
@@ -75,9 +79,7 @@ final class GroupSupervisor {
     List<String> problems = new ArrayList<>();
     status().map(WalGroupStatus::getError).filter(text -> !text.isEmpty()).ifPresent(problems::add);
     Running now = running;
-    if (now != null && now.member().isJoining()) {
-      problems.add("this node is not a voter and waits for the leader");
-    } else if (now != null && (now.member().isLeader() || now.member().leader() == 0)) {
+    if (now != null && (now.member().isLeader() || now.member().leader() == 0)) {
       for (int node : options.topology().config().walGroup(id).map(WalGroup::members).orElse(List.of())) {
         String why = now.member().rpc().error(node);
         if (why != null) {
@@ -99,7 +101,8 @@ final class GroupSupervisor {
         if (running == null && error.isEmpty()) {
           wakeUps.acquire();
         } else {
-          var _ = wakeUps.tryAcquire((error.isEmpty() ? TICK : RETRY).toMillis(), TimeUnit.MILLISECONDS);
+          var _ = wakeUps.tryAcquire(intervals.tick().toMillis() * (error.isEmpty() ? 1 : RETRY_TICKS),
+              TimeUnit.MILLISECONDS);
         }
         wakeUps.drainPermits();
       }
@@ -138,9 +141,13 @@ final class GroupSupervisor {
     try {
       member = new RaftMember(directory, group.founders(), transport);
     } catch (IOException | RuntimeException failure) {
+      if (failedStarts++ == 0) {
+        firstFailedStartNanos = System.nanoTime();
+      }
       // A leader that stays in office without this member has every committed entry.
       if (!(failure instanceof WalFormat.NewerFormatException)
-          && ++failedStarts >= FAILED_STARTS_BEFORE_REJOIN && otherLeader(group).isPresent()) {
+          && System.nanoTime() - firstFailedStartNanos > REJOIN_AFTER.toNanos()
+          && otherLeader(group).isPresent()) {
         LOG.warn("WAL group {}: deleting {}, which cannot be opened, to copy the log from the leader", id,
             directory.path());
         directory.delete();
@@ -152,7 +159,7 @@ final class GroupSupervisor {
     WalGroupService service = new WalGroupService(member, new GroupCommit(id, member::propose, metrics),
         options.tableLimitBytes());
     running = new Running(directory, member, service, new Membership(member, transport),
-        new Compaction(member, snapshotInterval));
+        new Compaction(member, intervals.snapshot()));
   }
 
   private void maintain(Running now, WalGroup group) throws IOException {
@@ -248,6 +255,8 @@ final class GroupSupervisor {
   }
 
   void awaitStopped() throws InterruptedException {
-    thread.join(STOP_TIMEOUT);
+    if (!thread.join(STOP_TIMEOUT)) {
+      LOG.warn("WAL group {} did not stop in time; it is at {}", id, List.of(thread.getStackTrace()));
+    }
   }
 }

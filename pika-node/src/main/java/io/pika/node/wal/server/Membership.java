@@ -66,6 +66,11 @@ final class Membership {
     if (next.equals(voters) || !voters.equals(member.voters())) {
       return false;
     }
+    if (!next.contains(member.id())) {
+      // The successor removes this member, which saves the clients an election timeout.
+      change = member.transferLeadership(next.stream().filter(running::contains).findFirst().orElseThrow());
+      return true;
+    }
     LOG.info("WAL group {}: changing the voters from {} to {}", group.id(), voters, next);
     change = member.reconfigure(next);
     return true;

@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -26,6 +27,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -36,7 +38,9 @@ import org.apache.ratis.util.LifeCycle;
 /** One running member of a group: a Ratis server of its own, so that it can fail, restart and change identity alone. Thread-safe. */
 final class RaftMember implements RaftRpc.Local, AutoCloseable {
   private static final long SNAPSHOT_TIMEOUT_MS = 10_000;
+  private static final long TRANSFER_TIMEOUT_MS = 1_000;
 
+  private final MemberDirectory directory;
   private final MemberId id;
   private final RaftServer server;
   private final RaftServer.Division division;
@@ -48,6 +52,7 @@ final class RaftMember implements RaftRpc.Local, AutoCloseable {
   private final AtomicLong calls = new AtomicLong();
 
   RaftMember(MemberDirectory directory, List<Integer> founders, RaftTransport transport) throws IOException {
+    this.directory = directory;
     id = directory.id();
     group = RaftGroupId.valueOf(directory.groupUuid());
     rpc = new RaftRpc(transport, directory.group());
@@ -134,6 +139,11 @@ final class RaftMember implements RaftRpc.Local, AutoCloseable {
     snapshots.discardReceived();
   }
 
+  @Override
+  public void syncVote() throws IOException {
+    directory.syncVote();
+  }
+
   /** Commits one entry. If the future fails, the outcome is unknown. */
   CompletableFuture<List<WalReply>> propose(List<WalCommand> commands) {
     try {
@@ -142,7 +152,8 @@ final class RaftMember implements RaftRpc.Local, AutoCloseable {
           .setCallId(calls.incrementAndGet()).setType(RaftClientRequest.writeRequestType())
           .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(WalFormat.encodeEntry(commands))))
           .build();
-      return server.submitClientRequestAsync(request)
+      // Going through the server would add a hop to an executor, where a task can deadlock with a division that closes itself.
+      return ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request)
           .thenCompose(reply -> reply.getMessage() instanceof WalStateMachine.Replies replies
               ? CompletableFuture.completedFuture(replies.all())
               : CompletableFuture
@@ -156,6 +167,11 @@ final class RaftMember implements RaftRpc.Local, AutoCloseable {
   Future<RaftClientReply> reconfigure(List<MemberId> voters) throws IOException {
     return server.setConfigurationAsync(
         new SetConfigurationRequest(client, server.getId(), group, calls.incrementAndGet(), peers(voters)));
+  }
+
+  Future<RaftClientReply> transferLeadership(MemberId successor) throws IOException {
+    return server.transferLeadershipAsync(new TransferLeadershipRequest(client, server.getId(), group,
+        calls.incrementAndGet(), RaftPeerId.valueOf(successor.toString()), TRANSFER_TIMEOUT_MS));
   }
 
   /** Publishes the drafted snapshot, then deletes the log and the snapshots before it. */

@@ -101,7 +101,15 @@ final class WalGroupService implements AutoCloseable {
     return WalGroupStatus.newBuilder().setLeader(leader).setTerm(member.info().getCurrentTerm())
         .setAppliedIndex(Math.max(0, member.info().getLastAppliedIndex())).addAllVoters(voters)
         .setRetainedBytes(budget.retainedBytes()).addAllTables(leader ? largest : List.of())
-        .setError(budget.isDiskLow() ? "the WAL's disk is almost full" : "");
+        .setError(error());
+  }
+
+  private String error() {
+    if (member.isJoining()) {
+      // The leader may still list this node as a voter, meaning an earlier incarnation.
+      return "this node is not a voter and waits for the leader";
+    }
+    return budget.isDiskLow() ? "the WAL's disk is almost full" : "";
   }
 
   @Override

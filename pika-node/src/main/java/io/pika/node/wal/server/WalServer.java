@@ -13,7 +13,6 @@ import io.pika.node.wal.transport.RaftTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,10 +23,9 @@ import org.slf4j.LoggerFactory;
 /** The WAL role. Runs a raft member for each group that the topology assigns to this node. See docs/wal.md. */
 public final class WalServer implements Role {
   private static final Logger LOG = LoggerFactory.getLogger(WalServer.class);
-  private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(30);
 
   private final Options options;
-  private final Duration snapshotInterval;
+  private final GroupSupervisor.Intervals intervals;
   private final RaftTransport transport;
   private final WalMetrics metrics = new WalMetrics();
   private final Map<Integer, GroupSupervisor> groups = new ConcurrentHashMap<>();
@@ -42,21 +40,21 @@ public final class WalServer implements Role {
   public record Options(int self, Path directory, InetSocketAddress raftAddress, Topology topology,
       Credentials credentials, long tableLimitBytes) {}
 
-  private WalServer(Options options, Duration snapshotInterval) throws IOException {
+  private WalServer(Options options, GroupSupervisor.Intervals intervals) throws IOException {
     this.options = options;
-    this.snapshotInterval = snapshotInterval;
+    this.intervals = intervals;
     transport = new RaftTransport(options.raftAddress(), options.topology(), options.credentials());
   }
 
   /** Returns once raft-port is bound. The members start in the background. */
   public static WalServer start(Options options) throws IOException {
-    return start(options, SNAPSHOT_INTERVAL);
+    return start(options, GroupSupervisor.Intervals.DEFAULT);
   }
 
-  static WalServer start(Options options, Duration snapshotInterval) throws IOException {
+  static WalServer start(Options options, GroupSupervisor.Intervals intervals) throws IOException {
     ExitUtils.disableSystemExit();
     DirectoryDisk.at(options.directory());
-    WalServer server = new WalServer(options, snapshotInterval);
+    WalServer server = new WalServer(options, intervals);
     options.topology().listen(_ -> server.followTopology());
     server.followTopology();
     return server;
@@ -70,7 +68,7 @@ public final class WalServer implements Role {
     followed = wanted;
     for (WalGroup group : wanted) {
       groups.computeIfAbsent(group.id(),
-          id -> new GroupSupervisor(id, options, transport, metrics, snapshotInterval)).wake();
+          id -> new GroupSupervisor(id, options, transport, metrics, intervals)).wake();
     }
   }
 

@@ -1,14 +1,16 @@
 package io.pika.node.wal.state;
 
+import io.pika.core.model.Table;
 import io.pika.core.rpc.WalSnapshot.Claim;
 import io.pika.core.rpc.WalWriter;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A table's fences. A claim is kept until a later one covers all of its slots, and is void once a later one takes any of them. */
+/** A table's fences, oldest first. A claim is kept until later ones cover all of its slots, and is void once a later one takes any of them. */
 final class Claims {
-  private final List<Claim.Builder> claims = new ArrayList<>();
+  private List<Claim.Builder> claims = new ArrayList<>();
 
   Claims(List<Claim> saved) {
     saved.forEach(claim -> claims.add(claim.toBuilder()));
@@ -16,19 +18,29 @@ final class Claims {
 
   /** Adds the writer's claim, unless it exists or another one shuts it out. Returns whether it was added. */
   boolean acquire(WalWriter writer) {
-    boolean released = true;
-    for (Claim.Builder other : claims) {
-      if (overlap(other.getWriter(), writer)) {
-        if (other.getWriter().getEpoch() >= writer.getEpoch()) {
-          return false;
-        }
-        released &= other.getReleased();
+    List<Claim.Builder> previous = owners(writer.getFromSlot(), writer.getToSlot());
+    if (previous.stream().anyMatch(other -> other.getWriter().getEpoch() >= writer.getEpoch())) {
+      return false;
+    }
+    claims.add(Claim.newBuilder().setWriter(writer)
+        .setPredecessorsReleased(previous.stream().allMatch(Claim.Builder::getReleased)));
+    claims = owners(0, Table.MAX_SLOTS - 1);
+    return true;
+  }
+
+  /** The claims that are the latest for at least one of these slots. */
+  private List<Claim.Builder> owners(int fromSlot, int toSlot) {
+    List<Claim.Builder> owners = new ArrayList<>();
+    BitSet unowned = new BitSet();
+    unowned.set(fromSlot, toSlot + 1);
+    for (Claim.Builder claim : claims.reversed()) {
+      int before = unowned.cardinality();
+      unowned.clear(claim.getWriter().getFromSlot(), claim.getWriter().getToSlot() + 1);
+      if (unowned.cardinality() < before) {
+        owners.addFirst(claim);
       }
     }
-    claims.removeIf(other -> other.getWriter().getFromSlot() >= writer.getFromSlot()
-        && other.getWriter().getToSlot() <= writer.getToSlot());
-    claims.add(Claim.newBuilder().setWriter(writer).setPredecessorsReleased(released));
-    return true;
+    return owners;
   }
 
   /** The writer's claim, to be updated in place; null if it has none or is fenced. */

@@ -31,7 +31,10 @@ final class RaftEndpoint implements RaftTransport.Handler {
       case Frame.REQUEST_VOTE -> {
         var request = RequestVoteRequestProto.parseFrom(frame.body);
         checkAddressee(request.getServerRequest());
-        yield server.requestVote(request).toByteArray();
+        // A removed candidate is stopped by its own node, once that has confirmed the removal.
+        byte[] reply = server.requestVote(request).toBuilder().setShouldShutdown(false).build().toByteArray();
+        syncVote(request);
+        yield reply;
       }
       case Frame.START_ELECTION -> {
         var request = StartLeaderElectionRequestProto.parseFrom(frame.body);
@@ -42,6 +45,13 @@ final class RaftEndpoint implements RaftTransport.Handler {
       case Frame.INSTALL_SNAPSHOT -> exclusively(this::installSnapshot, frame);
       default -> throw new IOException("unknown raft message type " + frame.type);
     };
+  }
+
+  /** Both the candidate and the voter call this before the vote leaves the node. */
+  void syncVote(RequestVoteRequestProto request) throws IOException {
+    if (!request.getPreVote()) {
+      local.syncVote();
+    }
   }
 
   private byte[] exclusively(RaftTransport.Handler handler, Frame frame) throws IOException {

@@ -49,6 +49,8 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     WalMemberStatus status();
 
     void beginSnapshotTransfer() throws IOException;
+
+    void syncVote() throws IOException;
   }
 
   /** Ratis instantiates this by name. */
@@ -94,6 +96,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    requireOpen().syncVote(request);
     return RequestVoteReplyProto.parseFrom(
         call(request.getServerRequest(), Frame.REQUEST_VOTE, request.toByteArray(), RaftTransport.TIMEOUT));
   }
@@ -125,11 +128,17 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     }
   }
 
-  private byte[] call(RaftRpcRequestProto header, int type, byte[] body, Duration timeout)
-      throws IOException {
-    if (endpoint == null) {
+  private RaftEndpoint requireOpen() throws IOException {
+    RaftEndpoint opened = endpoint;
+    if (opened == null) {
       throw new IOException("the member is not running");
     }
+    return opened;
+  }
+
+  private byte[] call(RaftRpcRequestProto header, int type, byte[] body, Duration timeout)
+      throws IOException {
+    requireOpen();
     int node = MemberId.parse(header.getReplyId().toStringUtf8()).node();
     try {
       byte[] reply = transport.call(node, new Frame(type, group, body), timeout);

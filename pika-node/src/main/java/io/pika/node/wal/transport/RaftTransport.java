@@ -4,6 +4,7 @@ import io.pika.core.model.NodeInfo;
 import io.pika.core.rpc.WalMemberStatus;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.Credentials;
+import io.pika.node.wal.state.MemberId;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -71,11 +72,12 @@ public final class RaftTransport implements AutoCloseable {
     return (InetSocketAddress) listener.getLocalSocketAddress();
   }
 
-  /** Empty if the node does not answer or runs no member of the group. */
+  /** Empty if the node does not answer, runs no member of the group, or has left its address to another node. */
   public Optional<WalMemberStatus> status(int node, int group) {
     try {
       return Optional
-          .of(WalMemberStatus.parseFrom(call(node, new Frame(Frame.STATUS, group, new byte[0]), TIMEOUT)));
+          .of(WalMemberStatus.parseFrom(call(node, new Frame(Frame.STATUS, group, new byte[0]), TIMEOUT)))
+          .filter(status -> MemberId.parse(status.getMember()).node() == node);
     } catch (IOException unreachable) {
       return Optional.empty();
     }

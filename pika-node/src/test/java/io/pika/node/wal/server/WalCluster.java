@@ -61,8 +61,10 @@ final class WalCluster implements AutoCloseable {
   }
 
   WalCluster(Path root, Credentials credentials) throws IOException {
-    ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger("org.apache.ratis")
-        .setLevel(Level.toLevel(System.getProperty("ratis.log"), Level.OFF));
+    LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
+    logs.getLogger("org.apache.ratis").setLevel(Level.OFF);
+    logs.getLogger("io.grpc").setLevel(Level.WARN);
+    logs.getLogger("io.pika.node.wal").setLevel(Level.INFO);
     this.root = root;
     this.credentials = credentials;
     channels = new ServiceChannels(topology, credentials);
@@ -80,7 +82,8 @@ final class WalCluster implements AutoCloseable {
     InetAddress host = InetAddress.getLoopbackAddress();
     int raftPort = FreePort.any();
     WalServer server = WalServer.start(new WalServer.Options(id, directory(id),
-        new InetSocketAddress(host, raftPort), topology, own, LIMIT_BYTES), Duration.ZERO);
+        new InetSocketAddress(host, raftPort), topology, own, LIMIT_BYTES),
+        new GroupSupervisor.Intervals(Duration.ofMillis(100), Duration.ZERO));
     ServiceServer service = new ServiceServer(new InetSocketAddress(host, 0), own, server.services());
     FaultProxy proxy = FaultProxy.to(service.port());
     nodes.put(id, new Node(server, service, proxy));
@@ -139,7 +142,7 @@ final class WalCluster implements AutoCloseable {
   /** Until the node is a voter under its present identity and has applied what the leader has. */
   void awaitCaughtUp(int id) {
     eventually(() -> {
-      assertThat(server(id).problems()).noneMatch(problem -> problem.contains("not a voter"));
+      assertThat(status(id).getError()).isEmpty();
       assertThat(status(id).getVotersList()).contains(id);
       assertThat(status(id).getAppliedIndex()).isEqualTo(status(leader()).getAppliedIndex());
     });

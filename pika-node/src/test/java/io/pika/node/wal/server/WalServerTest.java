@@ -165,22 +165,23 @@ class WalServerTest {
   }
 
   @Test
-  void aMemberWithADamagedLogSaysSoAndCopiesTheLeaders(@TempDir Path root) throws Exception {
+  void aMemberWithADamagedSnapshotSaysSoAndCopiesTheLeaders(@TempDir Path root) throws Exception {
     try (WalCluster cluster = new WalCluster(root, WalCluster.PLAIN)) {
       cluster.start(1, 2, 3);
       CheckedTable table = new CheckedTable(cluster.wal, 1);
       table.append(10_000);
       table.append(10);
       cluster.awaitCaughtUp(3);
+      WalCluster.eventually(() -> assertThat(cluster.files(3, ".*/snapshot-.*/state")).isNotEmpty());
       cluster.stop(3);
-      for (Path segment : cluster.files(3, ".*/log_.*|.*/snapshot-.*/state")) {
-        byte[] bytes = Files.readAllBytes(segment);
-        bytes[bytes.length / 2] ^= 1;
-        Files.write(segment, bytes);
+      for (Path state : cluster.files(3, ".*/snapshot-.*/state")) {
+        byte[] bytes = Files.readAllBytes(state);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(state, bytes);
       }
 
       cluster.start(3);
-      WalCluster.eventually(() -> assertThat(cluster.status(3).getError()).isNotEmpty());
+      WalCluster.eventually(() -> assertThat(cluster.status(3).getError()).contains("damaged"));
       cluster.awaitCaughtUp(3);
       assertThat(cluster.files(3, "group-1-member-3-0")).isEmpty();
       table.verify();

@@ -1,0 +1,76 @@
+package io.pika.node.wal.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.pika.core.rpc.WalCommand;
+import io.pika.core.rpc.WalReply;
+import io.pika.core.rpc.WalReply.Status;
+import io.pika.node.wal.state.WalFormat;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class GroupCommitTest {
+  private final BlockingQueue<Entry> entries = new LinkedBlockingQueue<>();
+  private final GroupCommit commits = new GroupCommit(1, commands -> {
+    Entry entry = new Entry(commands, new CompletableFuture<>());
+    if (!commands.isEmpty()) {
+      entries.add(entry);
+    }
+    return entry.replies();
+  }, new WalMetrics());
+
+  private record Entry(List<WalCommand> commands, CompletableFuture<List<WalReply>> replies) {}
+
+  @AfterEach
+  void close() {
+    commits.close();
+  }
+
+  @Test
+  void commandsThatArriveDuringACommitShareTheNextEntry() throws Exception {
+    Future<WalReply> first = submit(1, 10);
+    Entry inFlight = entries.take();
+    List<Future<WalReply>> waiting = List.of(submit(2, 10), submit(3, 10),
+        submit(4, WalFormat.FRAGMENT_BYTES));
+    inFlight.replies().completeExceptionally(new IOException("deposed"));
+    assertThat(first.get().getStatus()).isEqualTo(Status.UNAVAILABLE);
+
+    Entry next = entries.take();
+    assertThat(next.commands()).extracting(WalCommand::getTable).containsExactly(2, 3);
+    next.replies().complete(Stream.of(Status.OK, Status.FENCED)
+        .map(status -> WalReply.newBuilder().setStatus(status).build()).toList());
+    assertThat(waiting.get(0).get().getStatus()).isEqualTo(Status.OK);
+    assertThat(waiting.get(1).get().getStatus()).isEqualTo(Status.FENCED);
+    assertThat(entries.take().commands()).extracting(WalCommand::getTable).containsExactly(4);
+  }
+
+  @Test
+  void aFullQueueRefusesAndClosingAnswersTheRest() throws Exception {
+    List<Future<WalReply>> replies = new ArrayList<>(List.of(submit(1, 10)));
+    entries.take();
+    for (int bytes = 0; bytes <= GroupCommit.MAX_QUEUED_BYTES; bytes += WalFormat.FRAGMENT_BYTES) {
+      replies.add(submit(1, WalFormat.FRAGMENT_BYTES));
+    }
+    assertThat(replies.getLast().resultNow().getMessage()).isEqualTo("its commit queue is full");
+    commits.close();
+    for (Future<WalReply> reply : replies) {
+      assertThat(reply.get().getStatus()).isEqualTo(Status.UNAVAILABLE);
+    }
+  }
+
+  private Future<WalReply> submit(int table, int bytes) {
+    return commits.submit(
+        WalCommand.newBuilder().setTable(table).setAppend(ByteString.copyFrom(new byte[bytes])).build());
+  }
+}

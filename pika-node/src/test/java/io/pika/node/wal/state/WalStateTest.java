@@ -1,0 +1,106 @@
+package io.pika.node.wal.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.Table;
+import io.pika.core.model.TableState;
+import io.pika.core.rpc.WalCommand;
+import io.pika.core.rpc.WalFragment;
+import io.pika.core.rpc.WalReply.Status;
+import io.pika.core.rpc.WalSnapshot;
+import io.pika.core.topology.Topology;
+import io.pika.core.topology.TopologyChange;
+import io.pika.node.wal.TestRecords;
+import io.pika.node.wal.Wal;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class WalStateTest {
+  private static final Wal.Writer WRITER = new Wal.Writer(7, 0, 1, 3, 99);
+
+  private final MemoryRecords store = new MemoryRecords();
+  private final WalState state = new WalState(WalSnapshot.getDefaultInstance(), store);
+
+  @BeforeEach
+  void fenceAtTopologyVersion10() throws IOException {
+    state.apply(TestRecords.command(WRITER).setFence(10).build());
+  }
+
+  @Test
+  void anAppendWithOneBadRecordChangesNothing() throws IOException {
+    ByteString good = TestRecords.record(WRITER, 0, 1, 10);
+    ByteString next = TestRecords.record(WRITER, 0, 2, 10);
+    WalSnapshot before = state.save().build();
+    for (ByteString bad : List.of(good, TestRecords.record(WRITER, 0, 3, 10),
+        TestRecords.record(WRITER, 2, 1, 10),
+        TestRecords.record(new Wal.Writer(8, 0, 1, 3, 99), 0, 2, 10),
+        TestRecords.record(new Wal.Writer(7, 0, 1, 2, 99), 0, 2, 10),
+        next.substring(0, 20), next.substring(0, 50), ByteString.copyFrom(new byte[60]),
+        ByteString.fromHex("7fffffff".repeat(20)))) {
+      assertThat(append(good.concat(bad))).isEqualTo(Status.OUT_OF_ORDER);
+      assertThat(state.save().build()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aDifferentRecordWithACommittedIndexIsNotTakenForARetry() throws IOException {
+    assertThat(append(TestRecords.record(WRITER, 0, 1, 10))).isEqualTo(Status.OK);
+    assertThat(append(TestRecords.record(WRITER, 0, 1, 11))).isEqualTo(Status.OUT_OF_ORDER);
+  }
+
+  @Test
+  void aTrimBeyondTheEndIsRefused() throws IOException {
+    assertThat(state.apply(TestRecords.command(WRITER).setTrim(1).build()).getStatus())
+        .isEqualTo(Status.OUT_OF_ORDER);
+  }
+
+  @Test
+  void onlyANewerTopologyProvesThatATableIsGone() throws IOException {
+    state.apply(TestRecords.command(new Wal.Writer(8, 0, 0, 1, 1)).setFence(0).build());
+    assertThat(state.obsoleteTables(topology(9))).isEmpty();
+    assertThat(state.obsoleteTables(topology(11, TableState.READY))).isEmpty();
+    assertThat(state.obsoleteTables(topology(11, TableState.DROPPING))).containsExactly(7);
+    assertThat(state.obsoleteTables(topology(11))).containsExactly(7);
+  }
+
+  @Test
+  void aDroppedTableFreesItsRecordsAndStaysDropped() throws IOException {
+    append(TestRecords.record(WRITER, 0, 1, 10));
+    state.apply(WalCommand.newBuilder().setTable(7).setDrop(true).build());
+    assertThat(store.bytes(7)).isEmpty();
+    assertThat(state.backlog()).isEmpty();
+    WalState reloaded = new WalState(state.save().build(), store);
+    assertThat(reloaded.apply(TestRecords.command(WRITER).setFence(10).build()).getStatus())
+        .isEqualTo(Status.FENCED);
+    assertThat(reloaded.read(7, 0).getMessage()).contains("dropped");
+  }
+
+  @Test
+  void commandsThatWouldStopAMemberAreNotWellFormed() {
+    WalFragment.Builder fragment = WalFragment.newBuilder().setUpload(1).setTotalBytes(1)
+        .setData(ByteString.fromHex("0102"));
+    assertThat(List.of(TestRecords.command(WRITER), TestRecords.command(WRITER).setDrop(true),
+        TestRecords.command(WRITER).setFragment(fragment),
+        TestRecords.command(WRITER).setAppend(ByteString.copyFrom(new byte[1 << 20])),
+        TestRecords.command(new Wal.Writer(7, 1, 0, 1, 1)).setFence(0)))
+        .noneMatch(command -> WalState.isWellFormed(command.build()));
+  }
+
+  private Status append(ByteString records) throws IOException {
+    return state.apply(TestRecords.command(WRITER).setAppend(records).build()).getStatus();
+  }
+
+  private static Topology topology(long version, TableState... table) {
+    List<Table> tables = Stream.of(table)
+        .map(each -> new Table(7, "shop", 1, each, false, "", List.of(new SlotRange(0, 0, 1, 1, List.of(1)))))
+        .toList();
+    Topology topology = new Topology();
+    topology.apply(new TopologyChange(version, true, List.of(), tables, List.of(), List.of()));
+    return topology;
+  }
+}
