@@ -260,6 +260,7 @@ class StoredTableTest {
     server.settle();
     assertThat(server.blocks.readManifest(store.objects.lastKey()).getImage().getIndexCount())
         .isGreaterThan(1);
+    assertThat(store.bytes()).as("compressed size").isLessThan(model.extent().end() / 10);
     server.assertLoadsTheModel();
   }
 

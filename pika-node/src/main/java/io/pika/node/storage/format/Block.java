@@ -30,6 +30,7 @@ public enum Block {
   private static final int HEADER_BYTES = 8;
   private static final int TRAILER_BYTES = 4;
   private static final int BUFFER_BYTES = 32 << 10;
+  private static final int SAMPLE_BYTES = 4 << 10;
 
   private final int magic;
 
@@ -42,7 +43,8 @@ public enum Block {
     int offset = out.size();
     CRC32C crc = new CRC32C();
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).putInt(magic).putInt(VERSION);
-    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED, true)) {
+    try (Deflater deflater = new Deflater(compressesWell(raw) ? Deflater.BEST_SPEED : Deflater.NO_COMPRESSION,
+        true)) {
       deflater.setInput(raw.duplicate());
       deflater.finish();
       while (!deflater.finished()) {
@@ -55,6 +57,19 @@ public enum Block {
     out.writeInt((int) crc.getValue());
     return BlockRef.newBuilder().setObject(object).setOffset(offset).setLength(out.size() - offset)
         .setChecksum((int) crc.getValue()).build();
+  }
+
+  /** Deflate is slowest where it gains least, so a large block is compressed only if a sample shrinks by a third. */
+  private static boolean compressesWell(ByteBuffer raw) {
+    if (raw.remaining() < 2 * SAMPLE_BYTES) {
+      return true;
+    }
+    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED, true)) {
+      deflater.setInput(raw.slice(raw.position() + raw.remaining() / 2, SAMPLE_BYTES));
+      deflater.finish();
+      deflater.deflate(new byte[SAMPLE_BYTES * 2 / 3]);
+      return deflater.finished();
+    }
   }
 
   /** Whether these bytes are exactly the block that was written. */
