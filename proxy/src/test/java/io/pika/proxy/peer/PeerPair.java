@@ -63,6 +63,10 @@ final class PeerPair implements AutoCloseable {
             List.of(), List.of(), List.of()));
   }
 
+  void remove(int node) {
+    topology.apply(new TopologyChange(++version, false, List.of(), List.of(), List.of(node), List.of()));
+  }
+
   /** Table 7 with one slot range. */
   void lead(int leader, long epoch) {
     lead(new SlotRange(0, 15, epoch, leader, List.of(leader)));

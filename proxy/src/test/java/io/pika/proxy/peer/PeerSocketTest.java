@@ -224,6 +224,32 @@ final class PeerSocketTest {
   }
 
   @Test
+  void aRemovedNodeIsDisconnectedAndANewIdMayTakeItsAddress() throws Exception {
+    FakePeer frozen = new FakePeer() {
+      @Override
+      void answer(PeerRequest request, PeerService.Answer answer) {
+        request.command().release();
+      }
+    };
+    try (PeerPair pair = new PeerPair(frozen)) {
+      CompletableFuture<PeerOutcome> outcome = pair.send(1, PeerPair.bytes("blocked"), PeerRequest.FOR_EVER);
+      await().until(() -> frozen.seen.size() == 1);
+      pair.remove(2);
+      assertThat(outcome.get()).isEqualTo(new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.CONNECTION_LOST));
+      await().until(() -> frozen.connections.get() == 0 && pair.pool.stats().connections().sum() == 0);
+
+      pair.server.close();
+      pair.server = pair.serve(3, new FakePeer(), PeerPair.OPTIONS);
+      pair.place(3, pair.server.start(pair.address).getPort());
+      CompletableFuture<PeerOutcome> next = new CompletableFuture<>();
+      pair.pool.send(3,
+          new PeerRequest(7, 1, 1, 2, PeerRequest.Order.FIRST, 2, 20_000, PeerPair.bytes("next")),
+          next::complete);
+      assertThat(PeerPair.text(next.get())).isEqualTo("next");
+    }
+  }
+
+  @Test
   void aNodeThatIsNotKnownIsUnreachable() throws Exception {
     try (PeerPair pair = new PeerPair(new FakePeer())) {
       CompletableFuture<PeerOutcome> outcome = new CompletableFuture<>();
