@@ -1,0 +1,227 @@
+package io.pika.tests.serverless;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.pika.core.model.NodeRole;
+import io.pika.testkit.process.ServerlessCluster;
+import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.RespValue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What clients and job queues see through the gateway while their table suspends and wakes. */
+class GatewayIT {
+  private static final String PASSWORD = "shop-secret";
+  private static final AtomicInteger TABLES = new AtomicInteger();
+  private static ServerlessCluster cluster;
+
+  private final String table = "shop" + TABLES.incrementAndGet();
+  private final List<RespConnection> clients = new ArrayList<>();
+  private boolean created;
+
+  @BeforeAll
+  static void start() {
+    cluster = ServerlessCluster.prepare(ServerlessCluster.layout().nodeSetting("request-timeout", "60s"));
+    cluster.nodes(NodeRole.COMPUTE).forEach(node -> node.set("notify-keyspace-events", "Kh"));
+    cluster.startAll();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @AfterEach
+  void dropTable() throws IOException {
+    for (RespConnection client : clients) {
+      client.close();
+    }
+    if (created) {
+      cluster.dropTable(table);
+    }
+  }
+
+  private void create(Map<String, ?> options) {
+    Map<String, Object> all = new HashMap<>(options);
+    all.put("password", PASSWORD);
+    cluster.createTable(table, all);
+    created = true;
+    cluster.awaitIdleCompute();
+  }
+
+  private RespConnection connect() throws IOException {
+    RespConnection client = cluster.gateway().connect();
+    clients.add(client);
+    client.timeout(ServerlessCluster.TIMEOUT);
+    call(client, "AUTH " + table + " " + PASSWORD);
+    return client;
+  }
+
+  /** Runs commands that must succeed, and returns the last reply. */
+  private static RespValue call(RespConnection client, String... lines) throws IOException {
+    RespValue reply = RespValue.OK;
+    for (String line : lines) {
+      reply = client.call(line.split(" ", -1));
+      assertThat(reply.isError()).as("%s: %s", line, reply).isFalse();
+    }
+    return reply;
+  }
+
+  /** A new client that is blocked in the command. A first attempt, which times out, makes sure that the compute node has seen it. */
+  private RespConnection blocked(String format, String shortTimeout) throws IOException {
+    RespConnection client = connect();
+    assertThat(call(client, format.formatted(shortTimeout)).isNull()).isTrue();
+    client.send(format.formatted("0").split(" ", -1));
+    client.flush();
+    return client;
+  }
+
+  private long epoch() {
+    return cluster.processes().table(table).get("ranges").get(0).get("epoch").asLong();
+  }
+
+  /** For a table whose clients may wake it again at once. */
+  private void suspendUnderLoad() {
+    cluster.awaitIdleCompute();
+    long before = epoch();
+    cluster.api().post("/tables/" + table + "/suspend", Map.of()).good();
+    ServerlessCluster.await("the table has suspended",
+        () -> cluster.state(table).equals("suspended") || epoch() > before);
+  }
+
+  private String url() {
+    return "redis://" + table + ":" + PASSWORD + "@127.0.0.1:" + cluster.gateway().clientPort();
+  }
+
+  @Test
+  void sessionsSurviveASuspendAndDoNotWakeTheTable() throws IOException {
+    create(Map.of());
+    RespConnection client = connect();
+    RespConnection subscriber = connect();
+    RespConnection watcher = connect();
+    call(subscriber, "SUBSCRIBE news", "PSUBSCRIBE __keyspace@*");
+    call(client, "MSET a 1 b 2 c 3", "ACL SETUSER ann on >ann-secret ~a +@all");
+    call(watcher, "WATCH a");
+    List<RespValue> firstPage = call(client, "SET a 4", "SCAN 0 COUNT 1").items();
+    String sha = client.call("SCRIPT", "LOAD", "redis.call('publish', 'news', 'script') return 7").text();
+    cluster.suspend(table);
+
+    call(connect(), "HELLO 3", "SELECT " + table, "PING", "CLIENT LIST", "COMMAND COUNT", "CONFIG GET save",
+        "SCRIPT EXISTS " + sha, "PUBSUB CHANNELS", "ACL WHOAMI");
+    assertThat(client.call("FUNCTION", "LOAD",
+        "#!lua name=lib\nredis.register_function('get', function(keys) return redis.call('get', keys[1]) end)")
+        .text()).isEqualTo("lib");
+    await().atMost(ServerlessCluster.TIMEOUT).untilAsserted(
+        () -> assertThat(call(client, "SELECT 0", "INFO").text()).contains("table:" + table, ":keys=3,"));
+    call(client, "INFO KEYSPACE 1", "PUBLISH news client");
+    assertThat(subscriber.read().items()).endsWith(RespValue.bulk("client"));
+    assertThat(cluster.state(table)).isEqualTo("suspended");
+
+    assertThat(call(client, "MULTI", "EVALSHA " + sha + " 0", "EVALSHA " + sha + " 0", "EXEC").items())
+        .containsOnly(new RespValue.Int(7));
+    assertThat(List.of(subscriber.read(), subscriber.read()))
+        .allSatisfy(message -> assertThat(message.items()).endsWith(RespValue.bulk("script")));
+    assertThat(call(watcher, "MULTI", "SET a 5", "EXEC").isNull()).isTrue();
+    assertThat(call(watcher, "AUTH ann@" + table + " ann-secret", "FCALL get 1 a").text()).isEqualTo("4");
+    assertThat(call(client, "SCAN " + firstPage.getFirst().text()).items().getLast().items()).hasSize(2)
+        .doesNotContainAnyElementsOf(firstPage.getLast().items());
+    call(client, "HSET h f v");
+    assertThat(subscriber.read().items()).endsWith(RespValue.bulk("hset"));
+    try (RespConnection direct = cluster.compute(table).orElseThrow().connect()) {
+      assertThat(direct.call("PING").text()).isEqualTo("PONG");
+      assertThat(List.of(direct.call("GET", "a"), direct.call("SUBSCRIBE", "news")))
+          .allSatisfy(reply -> assertThat(reply.text()).contains("connect to a gateway",
+              ":" + cluster.gateway().clientPort()));
+    }
+  }
+
+  @Test
+  void idleWorkersLetTheTableSuspendAndMissNothing() throws IOException {
+    create(Map.of("suspendAfter", "2s"));
+    RespConnection client = connect();
+    call(client, "XADD s 1-1 f old", "XGROUP CREATE s g $", "RPUSH full one two", "BLPOP full 1");
+    RespConnection popper = blocked("BLPOP q %s", "0.001");
+    RespConnection reader = blocked("XREAD BLOCK %s STREAMS s $", "1");
+    RespConnection consumer = blocked("XREADGROUP GROUP g c BLOCK %s STREAMS s >", "1");
+    await().atMost(ServerlessCluster.TIMEOUT).until(
+        () -> call(client, "INFO", "BRPOP a b 0.01").isNull() && cluster.state(table).equals("suspended"));
+    long epoch = epoch();
+    assertThat(call(client, "BRPOP b a 0.2").isNull()).isTrue();
+    assertThat(epoch()).isEqualTo(epoch);
+
+    assertThat(call(client, "BLPOP full 0.001").items()).endsWith(RespValue.bulk("two"));
+    call(client, "RPUSH q job", "XADD s 2-1 f new");
+    assertThat(popper.read().items()).endsWith(RespValue.bulk("job"));
+    assertThat(List.of(reader.read(), consumer.read()))
+        .allSatisfy(reply -> assertThat(reply.toString()).contains("new").doesNotContain("old"));
+  }
+
+  @Test
+  void suspendsRacingPipelinedWritesCauseNoErrorDuplicateOrReordering() throws Exception {
+    create(Map.of("slots", 4, "crossSlot", "serve"));
+    RespConnection client = connect();
+    call(client, "MSET n0 0 n1 0 n2 0 n3 0", "SADD {n0}set a", "SADD {n1}set b");
+    CompletableFuture<Void> suspends = CompletableFuture.runAsync(() -> IntStream.range(0, 2).forEach(_ -> {
+      suspendUnderLoad();
+      cluster.awaitState(table, "active");
+    }));
+    for (long done = 0; !suspends.isDone(); done += 16) {
+      for (int i = 0; i < 64; i++) {
+        client.send("INCR", "n" + i % 4);
+      }
+      client.flush();
+      for (int i = 0; i < 64; i++) {
+        assertThat(client.read()).isEqualTo(new RespValue.Int(done + i / 4 + 1));
+      }
+    }
+    suspends.get();
+    cluster.suspend(table);
+    assertThat(call(client, "SUNION {n0}set {n1}set").items()).hasSize(2);
+  }
+
+  @Test
+  void bullMqRunsJobsAcrossASuspend(@TempDir Path logs) throws IOException {
+    assumeTrue(Files.isDirectory(Application.DIRECTORY.resolve("node_modules/bullmq")),
+        "run tests/apps/prepare.sh");
+    create(Map.of());
+    try (Application app = new Application(logs.resolve("app"), url(), "node", "bullmq-app.js")) {
+      app.assertSquares(3);
+      suspendUnderLoad();
+      app.assertSquares(4);
+    }
+    assertThat(call(connect(), "ZCARD bull:squares:completed").number()).isEqualTo(2);
+  }
+
+  @Test
+  void celeryRunsTasksAcrossASuspend(@TempDir Path logs) throws IOException {
+    Optional<String> python = Application.pythonWithCelery();
+    assumeTrue(python.isPresent(), "install python3-celery and python3-redis");
+    create(Map.of());
+    try (
+        Application worker = new Application(logs.resolve("worker"), url() + "/0", python.get(), "-m",
+            "celery", "-A", "celery_app", "worker");
+        Application app = new Application(logs.resolve("app"), url() + "/0", python.get(), "celery_app.py")) {
+      app.assertSquares(3);
+      suspendUnderLoad();
+      app.assertSquares(4);
+      assertThat(worker.output()).doesNotContain("Traceback");
+    }
+    assertThat(call(connect(), "KEYS celery-task-meta-*").items()).hasSize(2);
+  }
+}
