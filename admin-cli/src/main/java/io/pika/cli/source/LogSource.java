@@ -88,7 +88,7 @@ final class LogSource {
           if (isBetweenDatabases(request)) {
             tally.refused(request.text(0).toUpperCase(Locale.ROOT),
                 "it tells databases apart, and a table is one");
-          } else if (choice.takesDatabase(database) || request.command() == Command.FLUSHALL) {
+          } else if (choice.takesDatabase(database) || isServerWide(request)) {
             for (int key : KeyFinder.keyPositions(request)) {
               samples.forget(request.arg(key));
             }
@@ -99,6 +99,11 @@ final class LogSource {
     } finally {
       request.release();
     }
+  }
+
+  private static boolean isServerWide(Request request) {
+    return request.command() == Command.FLUSHALL || request.command() == Command.FUNCTION
+        || request.command() == Command.SCRIPT;
   }
 
   /** Whether it changes what is taken in a way that a table cannot follow. */

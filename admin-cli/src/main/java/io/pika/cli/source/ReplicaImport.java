@@ -84,7 +84,10 @@ public final class ReplicaImport {
         if (!(start instanceof Place.InLog)) {
           readRdb(directory, start);
         }
-        Place.InLog from = start instanceof Place.InLog log ? log : new Place.InLog(identity.start(), 0);
+        Place.InLog from = start instanceof Place.InLog log
+            ? log
+            : new Place.InLog(identity.start(),
+                RdbHeader.read(directory.resolve("dump.rdb")).streamDatabase());
         new Follower(spool, receiver, from).run();
       }
     }
