@@ -23,6 +23,7 @@ import io.pika.proxy.protocol.Glob;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -64,8 +65,8 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(names = "--dir", paramLabel = "DIR", description = "The local cluster's directory. Default: .pika in the checkout, or PIKA_DIR.") private @Nullable Path dir;
 
-  @Option(names = "--db", paramLabel = "N", defaultValue = "0", description = "The source's database; keys of others are counted and left out. all: every database, into one key space; a key that is in several"
-      + " comes from the last. Default: ${DEFAULT-VALUE}.") private String database = "0";
+  @Option(names = "--db", paramLabel = "N", description = "The source's database; keys of others are counted and left out. all: every database, into one key space; a key that is in several"
+      + " comes from the last. Default: the one in the source's address, else 0.") private @Nullable String database;
 
   @Option(names = "--match", paramLabel = "PATTERN", description = "Only keys of this pattern, as KEYS understands it.") private @Nullable String match;
 
@@ -192,11 +193,27 @@ final class ImportCommand implements Callable<Integer> {
     return Optional.of(given.skip ? Existing.SKIP : Existing.REPLACE);
   }
 
-  private Choice choice() {
-    OptionalLong number = database.equals("all")
-        ? OptionalLong.empty()
-        : OptionalLong.of((long) number(database, "--db"));
-    return new Choice(number, match == null ? null : new Glob(match.getBytes(StandardCharsets.UTF_8)));
+  private Choice choice() throws IOException {
+    return new Choice(database(), match == null ? null : new Glob(match.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Empty: all databases. */
+  private OptionalLong database() throws IOException {
+    String path = RedisAddress.isAddress(source) ? sourceAddress().database() : null;
+    // A path that is not a number names a table of another cluster.
+    String inAddress = path != null && path.matches("\\d+") ? path : null;
+    if (inAddress != null && database != null && !inAddress.equals(database)) {
+      throw usage("the source's address names database " + inAddress + " and --db names " + database
+          + "; give only one");
+    }
+    String chosen = database != null ? database : Objects.requireNonNullElse(inAddress, "0");
+    if (chosen.equalsIgnoreCase("all")) {
+      return OptionalLong.empty();
+    }
+    if (!chosen.matches("\\d{1,9}")) {
+      throw usage("--db is " + chosen + "; it must be a database number, or all");
+    }
+    return OptionalLong.of(Long.parseLong(chosen));
   }
 
   private double number(String text, String option) {

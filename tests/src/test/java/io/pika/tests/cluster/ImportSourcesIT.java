@@ -3,6 +3,7 @@ package io.pika.tests.cluster;
 import static io.pika.tests.cluster.ImportTarget.awaitReply;
 import static io.pika.tests.cluster.ImportTarget.contents;
 import static io.pika.tests.cluster.ImportTarget.send;
+import static io.pika.tests.cluster.ImportTarget.url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,6 +13,7 @@ import io.pika.testkit.redis.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +42,21 @@ class ImportSourcesIT {
         follower.terminate();
       }
       assertThat(table.contents()).containsOnlyKeys("stays", "last").isEqualTo(contents(master));
+    }
+  }
+
+  @Test
+  void addressChoosesTheDatabase(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-database", directory);
+    try (RedisServer redis = redis("source")) {
+      send(redis, "SET zero 0", "SELECT 3", "SET three 3");
+      for (String form : List.of("/3", "/3/ --scan", "?db=3 --until-caught-up")) {
+        table.run(0, (url(redis) + form).split(" "));
+        assertThat(table.contents()).as(form).containsOnlyKeys("three");
+        table.call("FLUSHDB");
+      }
+      assertThat(table.run(2, url(redis) + "/3", "--db", "0")).contains("give only one");
+      assertThat(table.run(2, url(redis), "--db", "-1")).contains("must be a database number");
     }
   }
 
