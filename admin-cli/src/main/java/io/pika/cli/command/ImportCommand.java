@@ -117,11 +117,12 @@ final class ImportCommand implements Callable<Integer> {
     Tally tally = new Tally(strict ? OnRefusal.STOP : OnRefusal.GO_ON);
     Meter meter = new Meter();
     long began = System.nanoTime();
-    try (Stop stop = new Stop(); ImportWatch watch = new ImportWatch(screen, tally, meter)) {
+    try (Stop stop = new Stop(meter::expiryChecks);
+        ImportWatch watch = new ImportWatch(screen, tally, meter)) {
       ImportResult result = run(options, tally, meter, stop);
       watch.close();
       new ImportReport(options, result, System.nanoTime() - began).show(screen);
-      return result.isGood() ? ExitCode.OK : ExitCode.FAILED;
+      return stop.exitWith(result.isGood() ? ExitCode.OK : ExitCode.FAILED);
     } catch (ImportTrouble trouble) {
       screen.hint("pika: " + trouble.getMessage());
       return ExitCode.REFUSED;

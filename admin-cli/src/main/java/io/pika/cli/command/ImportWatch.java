@@ -48,6 +48,9 @@ final class ImportWatch implements AutoCloseable {
   }
 
   private String line() {
+    if (meter.expiryChecks() > 0) {
+      return String.format(Locale.ROOT, "setting expiry times, %,d keys checked", meter.expiryChecks());
+    }
     double seconds = seconds();
     long bytes = meter.bytes();
     long total = meter.totalBytes();

@@ -1,10 +1,11 @@
 package io.pika.cli.source;
 
-import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.CommandTaker;
+import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.Tally;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.rdb.RdbDamage;
 import io.pika.proxy.rdb.RdbFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -30,32 +31,53 @@ public final class FileImport {
   /** @param input the standard input */
   public ImportResult run(InputStream input) throws IOException, ImportTrouble {
     try (run) {
-      if (options.source().equals(STANDARD_INPUT)) {
-        // Nothing is written down: who reads from a pipe begins at its start.
-        run.begin(null);
-        readPart(input, new Part("the standard input", 0, true));
-        return run.end("");
+      try {
+        return options.source().equals(STANDARD_INPUT) ? readInput(input) : readFiles();
+      } catch (LogDamage | RdbDamage damage) {
+        // No later run gets past the damage, so none would restore the deadlines.
+        run.restoreExpiry();
+        throw damage;
       }
-      LogFiles files = LogFiles.of(Path.of(options.source()));
+    }
+  }
+
+  private ImportResult readInput(InputStream input) throws IOException, ImportTrouble {
+    BufferedInputStream in = new BufferedInputStream(input);
+    // Nothing is written down: who reads from a pipe begins at its start.
+    run.begin(null);
+    if (isLog(in)) {
+      run.expectLog();
+    }
+    readPart(in, new Part("the standard input", 0, true));
+    return run.end("");
+  }
+
+  private ImportResult readFiles() throws IOException, ImportTrouble {
+    LogFiles files = LogFiles.of(Path.of(options.source()));
+    try (BufferedInputStream in = new BufferedInputStream(
+        Files.newInputStream(files.parts().getFirst().path()))) {
       run.begin(files.identity());
-      run.meter().totalBytes(files.bytes());
-      long from = switch (run.start()) {
-        case Place.InRdb(RdbFile.Position at) -> at.offset();
-        case Place.InLog(long offset, long _) -> offset;
-        case Place.InScan _ -> 0;
-        case null -> 0;
-      };
-      for (LogFiles.Part part : files.parts()) {
-        boolean last = part.equals(files.parts().getLast());
-        if (last || part.end() > from) {
-          try (InputStream in = Files.newInputStream(part.path())) {
-            in.skipNBytes(Math.max(0, from - part.start()));
-            readPart(in, new Part(part.path().toString(), part.start(), last));
-          }
+      if (files.parts().size() > 1 || isLog(in)) {
+        run.expectLog();
+      }
+    }
+    run.meter().totalBytes(files.bytes());
+    long from = switch (run.start()) {
+      case Place.InRdb(RdbFile.Position at) -> at.offset();
+      case Place.InLog(long offset, long _) -> offset;
+      case Place.InScan _ -> 0;
+      case null -> 0;
+    };
+    for (LogFiles.Part part : files.parts()) {
+      boolean last = part.equals(files.parts().getLast());
+      if (last || part.end() > from) {
+        try (InputStream in = Files.newInputStream(part.path())) {
+          in.skipNBytes(Math.max(0, from - part.start()));
+          readPart(in, new Part(part.path().toString(), part.start(), last));
         }
       }
-      return run.end(from == 0 ? "" : "byte " + from);
     }
+    return run.end(from == 0 ? "" : "byte " + from);
   }
 
   /** @param start its first byte's offset in all files @param isLast only then it may end anywhere */
@@ -78,7 +100,7 @@ public final class FileImport {
 
   private void readRdb(InputStream in, Part part, RdbFile.Position from) throws IOException {
     RdbFile file = new RdbFile(in, from, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
-    new RdbSource(options.choice(), run.keys(), run.samples(), run.tally(), run.meter()).read(file);
+    new RdbSource(run).read(file);
     run.compare();
     readLog(file.rest(), part, new Place.InLog(part.start + file.offset(), 0));
   }
@@ -101,6 +123,10 @@ public final class FileImport {
       run.tally().note(where + "; all before it is done, as Redis would do");
     }
     taker.end(source.safe());
+  }
+
+  private static boolean isLog(BufferedInputStream in) throws IOException {
+    return !isRdb(in) || RdbHeader.peek(in).startsLog();
   }
 
   private static boolean isRdb(BufferedInputStream in) throws IOException {

@@ -4,6 +4,7 @@ import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.transfer.Choice;
 import io.pika.cli.transfer.CommandFeed;
 import io.pika.cli.transfer.CommandTaker;
+import io.pika.cli.transfer.DeferredExpiry;
 import io.pika.cli.transfer.DryLog;
 import io.pika.cli.transfer.DryRun;
 import io.pika.cli.transfer.Existing;
@@ -43,6 +44,9 @@ final class ImportRun implements AutoCloseable {
   private final Random random = new Random();
   private Samples samples;
   private final List<Tally.Failure> different = new ArrayList<>();
+  private final DeferredExpiry expiry = new DeferredExpiry();
+  private boolean resumed;
+  private boolean replaysLog;
   private int compared;
   private @Nullable Lanes lanes;
   private @Nullable Marks marks;
@@ -75,7 +79,8 @@ final class ImportRun implements AutoCloseable {
     State state = begun.orElseGet(
         () -> new State(identity == null ? "" : identity, options.table().toString(), newRun(), null));
     start = state.place();
-    existing = existing(begun.isPresent());
+    resumed = begun.isPresent();
+    existing = existing();
     Lanes opened = new Lanes(options.lanes(), options.table(), tally);
     lanes = opened;
     marks = Marks.load(options.table(), state.run());
@@ -88,6 +93,31 @@ final class ImportRun implements AutoCloseable {
   @Nullable
   Place start() {
     return start;
+  }
+
+  /** A log will be replayed, so no key may expire before the end. */
+  void expectLog() {
+    replaysLog = true;
+    if (resumed) {
+      expiry.resume();
+    }
+  }
+
+  /** The deadline with which a key of the snapshot is written. */
+  long deadline(long expireAtMs) {
+    return replaysLog ? expiry.defer(expireAtMs) : expireAtMs;
+  }
+
+  /** Waits for the writes in flight, then gives all keys their real deadlines. */
+  void restoreExpiry() throws IOException {
+    if (lanes != null) {
+      lanes.drain();
+      expiry.restore(options.table(), tally, meter);
+    }
+  }
+
+  ImportOptions options() {
+    return options;
   }
 
   Tally tally() {
@@ -111,7 +141,7 @@ final class ImportRun implements AutoCloseable {
   CommandTaker commands() {
     return lanes == null || marks == null
         ? new DryLog(tally)
-        : new CommandFeed(lanes, marks, options.choice());
+        : new CommandFeed(lanes, marks, options.choice(), expiry);
   }
 
   /** All keys are in the table as they were in the source, and no command has changed them yet: they are compared now. */
@@ -159,6 +189,7 @@ final class ImportRun implements AutoCloseable {
       keeper.close();
       keeper = null;
     }
+    restoreExpiry();
     // Only now: whoever is killed here goes on at the end, and has no command to do twice.
     if (marks != null) {
       marks.delete();
@@ -215,7 +246,7 @@ final class ImportRun implements AutoCloseable {
         + state.table() + "; delete it, or name another file with --state");
   }
 
-  private Existing existing(boolean resumed) throws IOException, ImportTrouble {
+  private Existing existing() throws IOException, ImportTrouble {
     if (options.existing().isPresent()) {
       return options.existing().get();
     }

@@ -51,4 +51,9 @@ record RdbHeader(Map<String, String> fields) {
       throw new IOException("the source's repl-stream-db is not a number", malformed);
     }
   }
+
+  /** Whether commands follow this snapshot. */
+  boolean startsLog() {
+    return "1".equals(fields.get("aof-base")) || "1".equals(fields.get("aof-preamble"));
+  }
 }

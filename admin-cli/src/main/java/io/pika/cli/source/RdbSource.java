@@ -20,18 +20,20 @@ import java.io.IOException;
 
 /** Gives the keys of an RDB file to a taker. */
 final class RdbSource {
+  private final ImportRun run;
   private final Choice choice;
   private final KeyTaker taker;
   private final Samples samples;
   private final Tally tally;
   private final Meter meter;
 
-  RdbSource(Choice choice, KeyTaker taker, Samples samples, Tally tally, Meter meter) {
-    this.choice = choice;
-    this.taker = taker;
-    this.samples = samples;
-    this.tally = tally;
-    this.meter = meter;
+  RdbSource(ImportRun run) {
+    this.run = run;
+    this.choice = run.options().choice();
+    this.taker = run.keys();
+    this.samples = run.samples();
+    this.tally = run.tally();
+    this.meter = run.meter();
   }
 
   /** Returns when the file has ended, its checksum is right, and everything is where it belongs. */
@@ -45,7 +47,8 @@ final class RdbSource {
           taker.end(before);
           return;
         }
-        case Key key -> readKey(file, key);
+        case Key key ->
+          readKey(file, new Key(key.database(), key.name(), key.type(), run.deadline(key.expireAtMs())));
         case Library(byte[] code) -> taker.library(code);
         case Aux _,Sizes _ -> {
           continue;

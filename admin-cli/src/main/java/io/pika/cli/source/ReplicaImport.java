@@ -74,6 +74,10 @@ public final class ReplicaImport {
       throws IOException, ImportTrouble {
     Place start = run.start();
     ReplicaIdentity identity = ReplicaIdentity.load(directory.resolve("source"));
+    // A resumed import may have followed the source before.
+    if (following != Following.SNAPSHOT || start != null) {
+      run.expectLog();
+    }
     if (following == Following.SNAPSHOT || options.dryRun()) {
       readRdb(directory, start);
     } else {
@@ -116,7 +120,7 @@ public final class ReplicaImport {
     run.meter().totalBytes(Files.size(file));
     try (InputStream in = Files.newInputStream(file)) {
       in.skipNBytes(from.offset());
-      new RdbSource(options.choice(), run.keys(), run.samples(), run.tally(), run.meter())
+      new RdbSource(run)
           .read(new RdbFile(in, from, Runtime.getRuntime().maxMemory() / HEAP_SHARE));
     }
     run.compare();

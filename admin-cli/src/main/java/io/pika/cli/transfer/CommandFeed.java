@@ -26,6 +26,7 @@ public final class CommandFeed implements CommandTaker {
   private final Lanes lanes;
   private final Marks marks;
   private final Choice choice;
+  private final DeferredExpiry expiry;
   private final Map<Integer, Group> groups = new TreeMap<>();
   private int commands;
   private long bytes;
@@ -36,10 +37,11 @@ public final class CommandFeed implements CommandTaker {
     long after;
   }
 
-  public CommandFeed(Lanes lanes, Marks marks, Choice choice) {
+  public CommandFeed(Lanes lanes, Marks marks, Choice choice, DeferredExpiry expiry) {
     this.lanes = lanes;
     this.marks = marks;
     this.choice = choice;
+    this.expiry = expiry;
   }
 
   @Override
@@ -57,7 +59,7 @@ public final class CommandFeed implements CommandTaker {
         add(request.arg(key), new byte[][]{ascii("SET"), request.arg(key), request.arg(key + 1)}, after);
       }
     } else if (keys.length > 0 && isOneSlot(request, keys)) {
-      add(request.arg(keys[0]), request.args(), after);
+      add(request.arg(keys[0]), expiry.rewrite(request), after);
     } else {
       alone(request, keys, after);
     }

@@ -72,7 +72,7 @@ public final class Lanes implements AutoCloseable {
   }
 
   /** Waits until everything is done. */
-  void drain() throws IOException {
+  public void drain() throws IOException {
     try {
       while (!ledger.isEmpty()) {
         check();

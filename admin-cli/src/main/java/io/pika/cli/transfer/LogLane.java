@@ -106,8 +106,8 @@ final class LogLane {
         refusals++;
       } else if (replies.get(i) instanceof Int(long found) && found == 0
           && prolongs(step.commands().get(i))) {
-        tally.refused(name(step.commands().get(i)), "the key had expired here before the source's prolonging"
-            + " came, and is missing: import again with --scan --skip-existing");
+        tally.refused(name(step.commands().get(i)),
+            "its key exists in the source but not in the table: import again with --scan --skip-existing");
         refusals++;
       }
     }
@@ -120,7 +120,8 @@ final class LogLane {
     return switch (name(command)) {
       case "PERSIST" -> true;
       case "PEXPIREAT" -> command.length == 3
-          && Long.parseLong(new String(command[2], StandardCharsets.US_ASCII)) > System.currentTimeMillis();
+          && DeferredExpiry.real(Long.parseLong(new String(command[2], StandardCharsets.US_ASCII))) > System
+              .currentTimeMillis();
       default -> false;
     };
   }

@@ -7,6 +7,7 @@ public final class Meter {
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong totalBytes = new AtomicLong();
   private final AtomicLong lagBytes = new AtomicLong(-1);
+  private final AtomicLong expiryChecks = new AtomicLong();
 
   /** Of the source, from its start. */
   public long bytes() {
@@ -33,5 +34,14 @@ public final class Meter {
 
   public void lagBytes(long lag) {
     lagBytes.set(lag);
+  }
+
+  /** Keys that the final pass over deferred deadlines has visited. */
+  public long expiryChecks() {
+    return expiryChecks.get();
+  }
+
+  void addExpiryChecks(long keys) {
+    expiryChecks.addAndGet(keys);
   }
 }

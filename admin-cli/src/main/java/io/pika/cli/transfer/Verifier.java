@@ -49,14 +49,17 @@ public final class Verifier {
     Kind kind = keys.kind(sample.key());
     long expireAtMs = sample.expireAtMs();
     if (expireAtMs > 0 && expireAtMs <= System.currentTimeMillis()) {
-      return kind == null ? null : "it has expired in the source and is in the table";
+      boolean deferred = DeferredExpiry.real(expires.number()) != expires.number();
+      return kind == null || deferred ? null : "it has expired in the source and is in the table";
     }
     if (kind != sample.kind()) {
       return "it is a " + name(sample.kind()) + " in the source and "
           + (kind == null ? "not in the table" : "a " + name(kind) + " in the table");
     }
-    if (expireAtMs != Sample.UNKNOWN && expires.number() != (expireAtMs == 0 ? STAYS : expireAtMs)) {
-      return "it expires at " + expireAtMs + " in the source and at " + expires.number() + " in the table";
+    long expectedMs = expireAtMs == 0 ? STAYS : DeferredExpiry.real(expireAtMs);
+    long actualMs = DeferredExpiry.real(expires.number());
+    if (expireAtMs != Sample.UNKNOWN && actualMs != expectedMs) {
+      return "it expires at " + expectedMs + " in the source and at " + actualMs + " in the table";
     }
     ValueDigest digest = new ValueDigest();
     keys.read(sample.key(), kind, digest);

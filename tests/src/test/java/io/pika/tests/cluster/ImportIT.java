@@ -183,9 +183,9 @@ class ImportIT {
     Run run = run(cluster, "log-lossy", Files.writeString(directory.resolve("lossy.aof"), log).toString());
 
     assertThat(run.exitCode).as(run.output).isEqualTo(1);
-    assertThat(run.output).contains("1 times PEXPIREAT refused", "1 times MOVE refused",
+    assertThat(run.output).contains("1 times MOVE refused",
         "1 times SWAPDB refused");
-    assertThat(contents(cluster, "log-lossy")).hasSize(1);
+    assertThat(contents(cluster, "log-lossy")).containsOnlyKeys("session", "stays");
   }
 
   @Test

@@ -7,12 +7,17 @@ import static io.pika.tests.cluster.ImportTarget.url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pika.proxy.protocol.Request;
 import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,6 +46,7 @@ class ImportSourcesIT {
       } finally {
         follower.terminate();
       }
+      assertThat(follower.awaitExit(Duration.ofMinutes(1))).as("%s", follower.log()).isZero();
       assertThat(table.contents()).containsOnlyKeys("stays", "last").isEqualTo(contents(master));
     }
   }
@@ -60,10 +66,51 @@ class ImportSourcesIT {
     }
   }
 
+  @Test
+  void lateReplayExpiresWhatRedisWould(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-late", directory);
+    table.run(0, log("SET cnt 5 PXAT 3000", "INCR cnt", "HSET s a 1", "PEXPIREAT s 3000", "HSET s b 2",
+        "PEXPIREAT s 4000000000000 GT", "SET {r}a 1 EXAT 3", "RENAME {r}a {r}b", "APPEND {r}b x",
+        "SET kept 1", "EXPIREAT kept 3",
+        "PERSIST kept", "SETEX relative 100000 v"));
+    assertThat(table.contents()).containsOnlyKeys("s", "kept", "relative");
+    assertThat(table.call("HLEN s").number()).isEqualTo(2);
+    assertThat(table.call("PEXPIRETIME s").number()).isEqualTo(4_000_000_000_000L);
+    assertThat(table.call("TTL kept").number()).isEqualTo(-1);
+    assertThat(table.call("TTL relative").number()).isBetween(1L, 100_000L);
+  }
+
+  @Test
+  void logSeesExpiredKeysOfItsPreamble(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-preamble", directory);
+    // The field aof-base = 1, then the keys a and b with value 5, which expired in 1970.
+    Path file = rdb(
+        "fa08616f662d62617365c001" + "fc01000000000000000001610135" + "fc01000000000000000001620135");
+    Files.write(file, Files.readAllBytes(Path.of(log("INCR a", "INCR b", "PERSIST b"))),
+        StandardOpenOption.APPEND);
+    table.run(0, file.toString());
+    assertThat(table.contents()).containsOnlyKeys("b");
+    assertThat(table.call("GET b").text()).isEqualTo("6");
+  }
+
   private RedisServer redis(String name, String... settings) throws IOException {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     RedisServer redis = RedisServer.start(Files.createDirectory(directory.resolve(name)), settings);
     send(redis, "CONFIG SET repl-diskless-sync-delay 0");
     return redis;
+  }
+
+  /** A version 10 file without a checksum. */
+  private Path rdb(String entriesHex) throws IOException {
+    return Files.write(directory.resolve("made.rdb"),
+        HexFormat.of().parseHex("524544495330303130" + entriesHex + "ff" + "00".repeat(8)));
+  }
+
+  private String log(String... commands) throws IOException {
+    StringBuilder log = new StringBuilder();
+    for (String command : commands) {
+      log.append(Request.of(command.split(" ")).raw().toString(StandardCharsets.US_ASCII));
+    }
+    return Files.writeString(directory.resolve("made.aof"), log).toString();
   }
 }
