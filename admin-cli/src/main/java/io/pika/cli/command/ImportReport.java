@@ -4,6 +4,7 @@ import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
 import io.pika.cli.source.ImportOptions;
 import io.pika.cli.source.ImportResult;
+import io.pika.cli.transfer.Omissions;
 import io.pika.cli.transfer.Tally;
 import java.util.List;
 import java.util.Locale;
@@ -52,6 +53,7 @@ final class ImportReport {
     tally.byOtherDatabase().forEach((number, keys) -> left(screen, keys, "of database " + number
         + " left out (--db " + number + ", or --db all)"));
     tally.notes().forEach(screen::say);
+    tally.omissions().forEach(each -> screen.say("left out " + describe(each)));
     tally.refusedCommands().forEach((command, count) -> screen.say(number(count) + " times " + command
         + " refused: " + tally.refusal(command)));
     listed(screen, tally.failedKeys(), tally.failures(), "keys were refused by the table");
@@ -63,6 +65,10 @@ final class ImportReport {
           + (result.different().isEmpty() ? "all the same" : number(result.different().size()) + " differ"));
     }
     listed(screen, result.different().size(), result.different(), "keys differ");
+  }
+
+  private static String describe(Omissions.Omission omission) {
+    return number(omission.count()) + " " + omission.what() + ": " + String.join(", ", omission.names());
   }
 
   private static void left(Screen screen, long keys, String why) {
@@ -93,6 +99,7 @@ final class ImportReport {
     tally.byOtherDatabase().forEach((number, keys) -> databases.put(number.toString(), keys));
     ObjectNode refused = node.putObject("refusedCommands");
     tally.refusedCommands().forEach(refused::put);
+    node.set("leftOut", JSON.valueToTree(tally.omissions()));
     node.put("compared", result.compared());
     list(node.putArray("failed"), tally.failures());
     list(node.putArray("different"), result.different());

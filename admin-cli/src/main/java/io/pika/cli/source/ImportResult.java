@@ -15,7 +15,5 @@ public record ImportResult(Tally tally, int compared, List<Tally.Failure> differ
     different = List.copyOf(different);
   }
 
-  public boolean isGood() {
-    return different.isEmpty() && tally.failedKeys() == 0 && tally.refusedCommands().isEmpty();
-  }
+  public boolean isGood() { return different.isEmpty() && tally.losses().isEmpty(); }
 }

@@ -77,15 +77,17 @@ final class ImportRun implements AutoCloseable {
       begun = begun(stateFile, identity);
     }
     State state = begun.orElseGet(
-        () -> new State(identity == null ? "" : identity, options.table().toString(), newRun(), null));
+        () -> new State(identity == null ? "" : identity, options.table().toString(), newRun(), null,
+            List.of()));
     start = state.place();
+    tally.resume(state.losses());
     resumed = begun.isPresent();
     existing = existing();
     Lanes opened = new Lanes(options.lanes(), options.table(), tally);
     lanes = opened;
     marks = Marks.load(options.table(), state.run());
     if (stateFile != null) {
-      keeper = new StateKeeper(stateFile, state, opened::reached);
+      keeper = new StateKeeper(stateFile, state, opened::reached, tally);
     }
   }
 

@@ -74,7 +74,7 @@ final class RdbSource {
 
   private boolean isWanted(Key key) {
     if (!choice.takesDatabase(key.database())) {
-      tally.otherDatabase(key.database());
+      tally.otherDatabase(key.database(), 1);
       return false;
     }
     if (!choice.takesKey(key.name())) {

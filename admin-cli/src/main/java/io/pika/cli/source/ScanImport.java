@@ -74,11 +74,14 @@ public final class ScanImport {
       boolean resumed = place.part() != 0 || !place.cursor().equals("0");
       began = System.nanoTime();
       KeyTaker taker = run.keys();
+      ScanExtras extras = new ScanExtras(ServerInfo.read(connection), run.tally());
+      extras.countOtherDatabases(options.choice());
+      extras.copyFunctions(connection, taker);
       boolean codis = connection.call("SCAN", "0", "COUNT", "1").isError();
       tellsInstants = !connection.call("PEXPIRETIME", "0").isError();
       do {
         List<RedisReply> page = page(connection, place, codis).items();
-        copy(connection, page.get(1).items(), taker, place);
+        copy(connection, page.get(1).items(), taker, place, extras);
         String cursor = page.get(0).text();
         place = cursor.equals("0") && codis
             ? new Place.InScan(place.part() + 1, "0")
@@ -103,7 +106,8 @@ public final class ScanImport {
     return page;
   }
 
-  private void copy(RedisConnection connection, List<RedisReply> names, KeyTaker taker, Place.InScan place)
+  private void copy(RedisConnection connection, List<RedisReply> names, KeyTaker taker, Place.InScan place,
+      ScanExtras extras)
       throws IOException {
     List<Seen> small = new ArrayList<>();
     List<Seen> large = new ArrayList<>();
@@ -132,6 +136,9 @@ public final class ScanImport {
       ValueTaker value = watched(key, taker);
       keys.read(key.name, key.kind, value);
       value.end(null);
+      if (key.kind == Kind.HASH) {
+        extras.countFieldExpiry(connection, key.name);
+      }
       taker.reached(place);
     }
     slowDown(names.size());
@@ -189,7 +196,7 @@ public final class ScanImport {
       return true;
     }
     if (reply.isError()) {
-      dumps = !reply.text().toLowerCase(Locale.ROOT).contains("unknown command") && dumps;
+      dumps = !ScanExtras.isUnknownCommand(reply) && dumps;
       return false;
     }
     byte[] dump = reply.bytes();

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -34,10 +35,15 @@ public record StateFile(Path path) {
    * @param table where it goes
    * @param run names this import in the table, through all its starts
    * @param place null: nothing is in the table yet
+   * @param losses see {@link Tally#losses}
    */
-  public record State(String source, String table, String run, @Nullable Place place) {
-    public State at(Place reached) {
-      return new State(source, table, run, reached);
+  public record State(String source, String table, String run, @Nullable Place place, List<String> losses) {
+    public State {
+      losses = List.copyOf(losses);
+    }
+
+    public State at(Place reached, List<String> lost) {
+      return new State(source, table, run, reached, lost);
     }
   }
 
@@ -52,7 +58,8 @@ public record StateFile(Path path) {
         throw new IOException(path + " is no state of an import of this version");
       }
       return Optional.of(new State(node.path("source").asString(), node.path("table").asString(),
-          node.path("run").asString(), place(node)));
+          node.path("run").asString(), place(node),
+          node.path("losses").valueStream().map(JsonNode::asString).toList()));
     } catch (JacksonException damaged) {
       throw new IOException(path + " is no state of an import: " + damaged.getOriginalMessage(), damaged);
     }
@@ -62,6 +69,7 @@ public record StateFile(Path path) {
   public void save(State state) throws IOException {
     ObjectNode node = JSON.createObjectNode();
     node.put("format", FORMAT).put("source", state.source).put("table", state.table).put("run", state.run);
+    state.losses.forEach(node.putArray("losses")::add);
     switch (state.place) {
       case null -> node.put("in", "nothing");
       case Place.InRdb(RdbFile.Position at) ->

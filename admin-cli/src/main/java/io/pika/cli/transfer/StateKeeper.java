@@ -12,10 +12,13 @@ public final class StateKeeper implements AutoCloseable {
   private final StateFile file;
   private final State first;
   private final Supplier<@Nullable Place> reached;
+  private final Tally tally;
   private final Thread thread;
   private @Nullable Place saved;
 
-  public StateKeeper(StateFile file, State first, Supplier<@Nullable Place> reached) throws IOException {
+  public StateKeeper(StateFile file, State first, Supplier<@Nullable Place> reached, Tally tally)
+      throws IOException {
+    this.tally = tally;
     this.file = file;
     this.first = first;
     this.reached = reached;
@@ -40,7 +43,7 @@ public final class StateKeeper implements AutoCloseable {
   private synchronized void save() throws IOException {
     Place place = reached.get();
     if (place != null && !place.equals(saved)) {
-      file.save(first.at(place));
+      file.save(first.at(place, tally.losses()));
       saved = place;
     }
   }

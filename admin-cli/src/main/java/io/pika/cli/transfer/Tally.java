@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** What became of everything, in numbers. Safe for all threads. */
 public final class Tally {
@@ -24,6 +26,8 @@ public final class Tally {
   private final Map<String, String> refusals = new TreeMap<>();
   private final List<Failure> failures = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private final Omissions omissions = new Omissions();
+  private final Set<String> earlierLosses = new TreeSet<>();
   private long keys;
   private long existing;
   private long unmatched;
@@ -58,8 +62,8 @@ public final class Tally {
     expired++;
   }
 
-  public synchronized void otherDatabase(long number) {
-    otherDatabases.merge(number, 1L, Long::sum);
+  public synchronized void otherDatabase(long number, long count) {
+    otherDatabases.merge(number, count, Long::sum);
   }
 
   synchronized void failed(byte[] key, String reason) throws RedisTrouble {
@@ -78,6 +82,34 @@ public final class Tally {
     stopIfAsked("the table refuses " + command + ": " + reason);
     refusedCommands.merge(command, 1L, Long::sum);
     refusals.putIfAbsent(command, reason);
+  }
+
+  /** Records what cannot be copied; the import will not succeed. @param what a plural noun phrase */
+  public void leftOut(String what, long count, String name) throws RedisTrouble {
+    stopIfAsked("cannot import " + what + ": " + name);
+    omissions.add(what, count, name);
+  }
+
+  public List<Omissions.Omission> omissions() {
+    return omissions.all();
+  }
+
+  /** Takes over the {@link #losses} of an interrupted run. */
+  public synchronized void resume(List<String> losses) {
+    earlierLosses.addAll(losses);
+    losses.forEach(loss -> note("an earlier run left out " + loss));
+  }
+
+  /** One line for each kind of thing that was refused or left out, by this run or an earlier one. */
+  public synchronized List<String> losses() {
+    Set<String> losses = new TreeSet<>(earlierLosses);
+    omissions.all().forEach(
+        each -> losses.add(each.count() + " " + each.what() + ", such as " + each.names().getFirst()));
+    refusedCommands.forEach((command, count) -> losses.add(count + " times " + command));
+    if (failed > 0) {
+      losses.add(failed + " keys, such as " + failures.getFirst().key());
+    }
+    return List.copyOf(losses);
   }
 
   /** Something that a person should know, once. */

@@ -11,6 +11,7 @@ import io.pika.proxy.protocol.Request;
 import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
+import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +93,46 @@ class ImportSourcesIT {
     table.run(0, file.toString());
     assertThat(table.contents()).containsOnlyKeys("b");
     assertThat(table.call("GET b").text()).isEqualTo("6");
+  }
+
+  @Test
+  void scanCopiesFunctionsAndNamesWhatItLeavesOut(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-extras", directory);
+    try (RedisServer redis = redis("source"); RespConnection client = redis.connect()) {
+      client.call("FUNCTION", "LOAD",
+          "#!lua name=lib\nredis.register_function('seven', function() return 7 end)");
+      send(redis, "XADD s 1-1 a b", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >", "XDEL s 1-1",
+          "SELECT 1", "MSET a 1 b 2");
+      assertThat(table.run(0, url(redis), "--scan")).contains("2 keys of database 1 left out");
+      assertThat(table.contents()).isEqualTo(contents(redis));
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !table.call("FCALL seven 1 s").isError());
+      assertThat(table.call("FCALL seven 1 s").number()).isEqualTo(7);
+
+      send(redis, "ACL SETUSER default -dump -function");
+      assertThat(table.run(1, url(redis), "--scan", "--replace", "--verify", "0"))
+          .contains("left out 1 function libraries",
+              "left out 1 pending entries of deleted stream messages: s");
+    }
+  }
+
+  @Test
+  void resumedImportReportsEarlierLossesAndRestoresExpiry(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-resumed", directory);
+    try (RedisServer redis = redis("source")) {
+      send(redis, "SET first 1 PXAT 4000000000000");
+      JavaProcess follower = table.follow(redis);
+      try {
+        table.awaitKey("first", follower);
+        send(redis, "SELECT 1", "SET moved 1", "MOVE moved 0");
+        Awaitility.await().atMost(Duration.ofMinutes(1))
+            .until(() -> Files.readString(directory.resolve("import-resumed.state")).contains("MOVE"));
+      } finally {
+        follower.kill();
+      }
+      assertThat(table.run(1, url(redis), "--until-caught-up", "--verify", "0"))
+          .contains("an earlier run left out 1 times MOVE");
+      assertThat(table.call("PEXPIRETIME first").number()).isEqualTo(4_000_000_000_000L);
+    }
   }
 
   private RedisServer redis(String name, String... settings) throws IOException {

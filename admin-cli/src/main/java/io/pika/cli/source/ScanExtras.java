@@ -1,0 +1,109 @@
+package io.pika.cli.source;
+
+import io.pika.cli.redis.RedisConnection;
+import io.pika.cli.redis.RedisReply;
+import io.pika.cli.transfer.Choice;
+import io.pika.cli.transfer.KeyTaker;
+import io.pika.cli.transfer.Tally;
+import io.pika.proxy.protocol.Numbers;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Copies or counts what a scan of keys and values does not show. For one thread. */
+final class ScanExtras {
+  private final ServerInfo info;
+  private final Tally tally;
+  private boolean mayExpireFields;
+
+  ScanExtras(ServerInfo info, Tally tally) {
+    this.info = info;
+    this.tally = tally;
+    // Field expiry came with Redis 7.4. Valkey reports 7.2 in every version.
+    this.mayExpireFields = !info.field("redis_version").matches("([1-6]|7\\.0)\\..*");
+  }
+
+  void countOtherDatabases(Choice choice) {
+    if (info.text().isEmpty()) {
+      tally.note("the source refuses INFO, so keys of other databases are not counted");
+    }
+    info.keysByDatabase().forEach((database, keys) -> {
+      if (!choice.takesDatabase(database)) {
+        tally.otherDatabase(database, keys);
+      }
+    });
+  }
+
+  void copyFunctions(RedisConnection source, KeyTaker taker) throws IOException {
+    String count = info.field("number_of_libraries");
+    if (count.equals("0") || info.field("redis_version").matches("[1-6]\\..*")) {
+      return;
+    }
+    RedisReply libraries = source.call("FUNCTION", "LIST", "WITHCODE");
+    if (libraries.isError()) {
+      if (count.matches("\\d{1,9}")) {
+        tally.leftOut("function libraries", Long.parseLong(count), libraries.text());
+      } else if (!isUnknownCommand(libraries)) {
+        tally.leftOut("checks for function libraries", 1, libraries.text());
+      }
+      return;
+    }
+    for (RedisReply library : libraries.items()) {
+      List<RedisReply> fields = library.items();
+      for (int i = 0; i + 1 < fields.size(); i += 2) {
+        if (fields.get(i).text().equals("library_code")) {
+          taker.library(fields.get(i + 1).bytes());
+        }
+      }
+    }
+  }
+
+  /** Counts the fields of a hash that have an expiry time, which a table cannot store. */
+  void countFieldExpiry(RedisConnection source, byte[] key) throws IOException {
+    byte[] cursor = ascii("0");
+    while (mayExpireFields) {
+      List<RedisReply> page = source.call(ascii("HSCAN"), key, cursor, ascii("COUNT"), ascii("1000")).items();
+      if (!countPage(source, key, page.get(1).items()) || page.get(0).text().equals("0")) {
+        return;
+      }
+      cursor = page.get(0).bytes();
+    }
+  }
+
+  /** False if the source does not tell. */
+  private boolean countPage(RedisConnection source, byte[] key, List<RedisReply> fieldsAndValues)
+      throws IOException {
+    if (fieldsAndValues.isEmpty()) {
+      return true;
+    }
+    List<byte[]> command = new ArrayList<>(
+        List.of(ascii("HPTTL"), key, ascii("FIELDS"), Numbers.format(fieldsAndValues.size() / 2)));
+    for (int i = 0; i < fieldsAndValues.size(); i += 2) {
+      command.add(fieldsAndValues.get(i).bytes());
+    }
+    RedisReply times = source.call(command.toArray(byte[][]::new));
+    if (times.isError()) {
+      mayExpireFields = !isUnknownCommand(times);
+      if (mayExpireFields) {
+        tally.leftOut("checks for hash field expiry (the source refuses HPTTL)", 1, Tally.shown(key));
+      }
+      return false;
+    }
+    for (RedisReply time : times.items()) {
+      if (time.number() >= 0) {
+        tally.leftOut("expiry times of hash fields", 1, Tally.shown(key));
+      }
+    }
+    return true;
+  }
+
+  static boolean isUnknownCommand(RedisReply error) {
+    return error.text().toLowerCase(Locale.ROOT).matches(".*unknown (or unsupported )?command.*");
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+}
