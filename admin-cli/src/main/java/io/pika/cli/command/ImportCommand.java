@@ -10,9 +10,7 @@ import io.pika.cli.source.Following;
 import io.pika.cli.source.ImportOptions;
 import io.pika.cli.source.ImportResult;
 import io.pika.cli.source.ImportTrouble;
-import io.pika.cli.source.ReplicaImport;
-import io.pika.cli.source.ReplicationRefusedException;
-import io.pika.cli.source.ScanImport;
+import io.pika.cli.source.ServerImport;
 import io.pika.cli.transfer.Choice;
 import io.pika.cli.transfer.Existing;
 import io.pika.cli.transfer.Meter;
@@ -135,7 +133,7 @@ final class ImportCommand implements Callable<Integer> {
   }
 
   private ImportResult run(ImportOptions options, Tally tally, Meter meter, Stop stop)
-      throws IOException, ImportTrouble {
+      throws IOException, ImportTrouble, InterruptedException {
     if (!RedisAddress.isAddress(source)) {
       if (follow || untilCaughtUp || scan || rate != 0) {
         throw usage(
@@ -146,22 +144,14 @@ final class ImportCommand implements Callable<Integer> {
     Following following = untilCaughtUp
         ? Following.UNTIL_CAUGHT_UP
         : follow ? Following.UNTIL_STOPPED : Following.SNAPSHOT;
-    RedisAddress from = sourceAddress();
-    if (!scan) {
-      try {
-        return new ReplicaImport(options, from, following, tally, meter, stop).run();
-      } catch (ReplicationRefusedException refused) {
-        if (following != Following.SNAPSHOT) {
-          throw new IOException(
-              "the source takes no replicas, so it cannot be followed: " + refused.getMessage()
-                  + " (without --follow it is read by SCAN)",
-              refused);
-        }
-        surroundings.screen()
-            .hint("the source takes no replicas (" + refused.getMessage() + "); it is read by SCAN");
-      }
+    if (scan && following != Following.SNAPSHOT) {
+      throw usage("a scan does not see later writes; use --follow and --until-caught-up without --scan");
     }
-    return new ScanImport(options, from, rate, tally, meter).run();
+    ServerImport.Reading reading = new ServerImport.Reading(following, scan, rate, stop,
+        surroundings.screen()::hint);
+    try (ServerImport server = new ServerImport(options, reading, tally, meter)) {
+      return server.run(sourceAddress());
+    }
   }
 
   private RedisAddress sourceAddress() throws IOException {

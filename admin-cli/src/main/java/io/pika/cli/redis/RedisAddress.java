@@ -57,6 +57,11 @@ public record RedisAddress(String host, int port, boolean tls, @Nullable String 
     return text.startsWith("redis://") || text.startsWith("rediss://");
   }
 
+  /** Another server with the same credentials. */
+  public RedisAddress at(String otherHost, int otherPort) {
+    return new RedisAddress(otherHost, otherPort, tls, user, password, database);
+  }
+
   public RedisAddress withPassword(@Nullable String given) {
     return given == null ? this : new RedisAddress(host, port, tls, user, given, database);
   }

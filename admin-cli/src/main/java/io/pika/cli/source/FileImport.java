@@ -1,6 +1,7 @@
 package io.pika.cli.source;
 
 import io.pika.cli.transfer.CommandTaker;
+import io.pika.cli.transfer.DeferredExpiry;
 import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.Tally;
@@ -25,7 +26,7 @@ public final class FileImport {
 
   public FileImport(ImportOptions options, Tally tally, Meter meter) {
     this.options = options;
-    this.run = new ImportRun(options, tally, meter);
+    this.run = new ImportRun(options, tally, meter, new DeferredExpiry(), "");
   }
 
   /** @param input the standard input */
@@ -108,7 +109,7 @@ public final class FileImport {
   private void readLog(InputStream in, Part part, Place.InLog from) throws IOException {
     CommandTaker taker = run.commands();
     LogReader reader = new LogReader(in, from.offset());
-    LogSource source = new LogSource(options.choice(), taker, run.samples(), run.tally(), from);
+    LogSource source = new LogSource(run, taker, from);
     for (Request request = reader.next(); request != null; request = reader.next()) {
       source.take(request, reader.offset());
       run.meter().bytes(reader.offset());

@@ -44,7 +44,8 @@ final class ImportRun implements AutoCloseable {
   private final Random random = new Random();
   private Samples samples;
   private final List<Tally.Failure> different = new ArrayList<>();
-  private final DeferredExpiry expiry = new DeferredExpiry();
+  private final DeferredExpiry expiry;
+  private final String shardSuffix;
   private boolean resumed;
   private boolean replaysLog;
   private int compared;
@@ -55,7 +56,10 @@ final class ImportRun implements AutoCloseable {
   private @Nullable Place start;
   private Existing existing = Existing.REPLACE;
 
-  ImportRun(ImportOptions options, Tally tally, Meter meter) {
+  /** @param shardSuffix see {@link Shard#suffix} */
+  ImportRun(ImportOptions options, Tally tally, Meter meter, DeferredExpiry expiry, String shardSuffix) {
+    this.expiry = expiry;
+    this.shardSuffix = shardSuffix;
     this.options = options;
     this.tally = tally;
     this.meter = meter;
@@ -85,7 +89,7 @@ final class ImportRun implements AutoCloseable {
     existing = existing();
     Lanes opened = new Lanes(options.lanes(), options.table(), tally);
     lanes = opened;
-    marks = Marks.load(options.table(), state.run());
+    marks = Marks.load(options.table(), state.run(), shardSuffix);
     if (stateFile != null) {
       keeper = new StateKeeper(stateFile, state, opened::reached, tally);
     }
@@ -224,12 +228,21 @@ final class ImportRun implements AutoCloseable {
 
   Path statePath() {
     Path chosen = options.state();
-    return chosen != null
+    Path base = chosen != null
         ? chosen
         : Path.of("pika-import-"
             + Fingerprint.of((options.source() + " " + options.table()).getBytes(StandardCharsets.UTF_8))
             + ".state");
+    return base.resolveSibling(base.getFileName() + shardSuffix);
   }
+
+  /** A dry run has its own, so that it cannot remove that of a real import. */
+  Path spoolDirectory() {
+    return statePath().resolveSibling(statePath().getFileName() + (options.dryRun() ? ".dry-run" : ".spool"));
+  }
+
+  /** Whether other shards write to the table too. */
+  boolean isShard() { return !shardSuffix.isEmpty(); }
 
   /** The state of this import if it was begun before, even if it had not come to its first place. */
   private Optional<State> begun(StateFile file, String identity) throws IOException, ImportTrouble {

@@ -24,6 +24,7 @@ final class LogSource {
   private final CommandTaker taker;
   private final Samples samples;
   private final Tally tally;
+  private final ImportRun run;
   private long database;
   /** Of an open transaction; null: there is none. */
   private @Nullable List<Held> open;
@@ -32,11 +33,12 @@ final class LogSource {
   /** @param after offset behind it */
   private record Held(Request request, long after) {}
 
-  LogSource(Choice choice, CommandTaker taker, Samples samples, Tally tally, Place.InLog from) {
-    this.choice = choice;
+  LogSource(ImportRun run, CommandTaker taker, Place.InLog from) {
+    this.run = run;
+    this.choice = run.options().choice();
     this.taker = taker;
-    this.samples = samples;
-    this.tally = tally;
+    this.samples = run.samples();
+    this.tally = run.tally();
     this.database = from.database();
     this.safe = from;
   }
@@ -89,16 +91,25 @@ final class LogSource {
             tally.refused(request.text(0).toUpperCase(Locale.ROOT),
                 "it tells databases apart, and a table is one");
           } else if (choice.takesDatabase(database) || isServerWide(request)) {
-            for (int key : KeyFinder.keyPositions(request)) {
-              samples.forget(request.arg(key));
-            }
-            taker.command(request, after);
+            apply(request, after);
           }
         }
       }
     } finally {
       request.release();
     }
+  }
+
+  private void apply(Request request, long after) throws IOException {
+    if (run.isShard() && (request.command() == Command.FLUSHALL || request.command() == Command.FLUSHDB)) {
+      tally.refused(request.text(0).toUpperCase(Locale.ROOT),
+          "it emptied one shard, and would delete the keys of all shards here; import again into an empty table");
+      return;
+    }
+    for (int key : KeyFinder.keyPositions(request)) {
+      samples.forget(request.arg(key));
+    }
+    taker.command(request, after);
   }
 
   private static boolean isServerWide(Request request) {

@@ -3,10 +3,8 @@ package io.pika.cli.source;
 import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.transfer.CommandTaker;
-import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.Samples;
-import io.pika.cli.transfer.Tally;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.rdb.RdbFile;
 import java.io.IOException;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * on. Both are kept on disk until the table has them, so the source is done with its file soon, and a killed importer goes
  * on.
  */
-public final class ReplicaImport {
+final class ReplicaImport {
   private static final int HEAP_SHARE = 4;
   private static final Duration REPLY = Duration.ofSeconds(30);
   private static final long WAIT_MS = 100;
@@ -41,36 +39,32 @@ public final class ReplicaImport {
   private final ImportRun run;
 
   /** @param stopped somebody has said stop */
-  public ReplicaImport(ImportOptions options, RedisAddress source, Following following, Tally tally,
-      Meter meter,
-      BooleanSupplier stopped) {
-    this.options = options;
+  ReplicaImport(ImportRun run, RedisAddress source, Following following, BooleanSupplier stopped) {
+    this.options = run.options();
     this.source = source;
     this.following = following;
     this.stopped = stopped;
-    this.run = new ImportRun(options, tally, meter);
+    this.run = run;
   }
 
-  public ImportResult run() throws IOException, ImportTrouble {
-    try (run) {
-      run.begin("replica of " + source + ", " + options.choice().database());
-      Path directory = run.statePath().resolveSibling(run.statePath().getFileName() + ".spool");
-      Path identityFile = directory.resolve("source");
-      if (!Files.exists(identityFile)) {
-        try (ReplicaLink link = ReplicaLink.full(source)) {
-          delete(directory);
-          Files.createDirectories(directory);
-          link.saveRdb(directory.resolve("dump.rdb"), run.meter()::totalBytes, run.meter()::bytes);
-          new ReplicaIdentity(link.id(), link.offset()).save(identityFile);
-          return imported(directory, link);
-        }
+  void transfer() throws IOException, ImportTrouble {
+    Path directory = run.spoolDirectory();
+    Path identityFile = directory.resolve("source");
+    if (!Files.exists(identityFile) || options.dryRun()) {
+      try (ReplicaLink link = ReplicaLink.full(source)) {
+        delete(directory);
+        Files.createDirectories(directory);
+        link.saveRdb(directory.resolve("dump.rdb"), run.meter()::totalBytes, run.meter()::bytes);
+        new ReplicaIdentity(link.id(), link.offset()).save(identityFile);
+        apply(directory, link);
       }
-      return imported(directory, null);
+    } else {
+      apply(directory, null);
     }
   }
 
   /** @param open a connection that stands at the end of the spool; null: there is none yet */
-  private ImportResult imported(Path directory, @Nullable ReplicaLink open)
+  private void apply(Path directory, @Nullable ReplicaLink open)
       throws IOException, ImportTrouble {
     Place start = run.start();
     ReplicaIdentity identity = ReplicaIdentity.load(directory.resolve("source"));
@@ -95,9 +89,6 @@ public final class ReplicaImport {
         new Follower(spool, receiver, from).run();
       }
     }
-    ImportResult result = run.end(start == null ? "" : "where an earlier run had come to");
-    delete(directory);
-    return result;
   }
 
   private ReplicaLink resumed(ReplicaIdentity identity, Spool spool) throws IOException, ImportTrouble {
@@ -146,7 +137,7 @@ public final class ReplicaImport {
       this.in = spool.from(from.offset());
       this.reader = new LogReader(in, from.offset());
       this.taker = run.commands();
-      this.log = new LogSource(options.choice(), taker, run.samples(), run.tally(), from);
+      this.log = new LogSource(run, taker, from);
       this.sourceOffset = from.offset();
     }
 
@@ -209,7 +200,7 @@ public final class ReplicaImport {
     }
   }
 
-  private static void delete(Path directory) throws IOException {
+  static void delete(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;
     }

@@ -6,9 +6,7 @@ import io.pika.cli.redis.RedisReply;
 import io.pika.cli.redis.RedisTrouble;
 import io.pika.cli.transfer.KeyTaker;
 import io.pika.cli.transfer.LiveKeys;
-import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.Place;
-import io.pika.cli.transfer.Tally;
 import io.pika.cli.transfer.ValueTaker;
 import io.pika.proxy.rdb.Payload;
 import io.pika.proxy.rdb.RdbType.Kind;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * without it by commands that every Redis and Pika has, page by page. What is written there meanwhile may be missed. Codis
  * proxies know no {@code SCAN}; there each of 1,024 slots is scanned.
  */
-public final class ScanImport {
+final class ScanImport {
   private static final Duration REPLY = Duration.ofSeconds(60);
   private static final byte[] PAGE = ascii("200");
   private static final int CODIS_SLOTS = 1024;
@@ -41,6 +39,7 @@ public final class ScanImport {
   private final RedisAddress source;
   private final long keysPerSecond;
   private final ImportRun run;
+  private final ScanExtras extras;
   private boolean dumps = true;
   /** Whether the source tells at which instant a key ends, and not only how long it has left. */
   private boolean tellsInstants;
@@ -48,40 +47,37 @@ public final class ScanImport {
   private long began;
 
   /** @param keysPerSecond no more than that; 0: as many as can be */
-  public ScanImport(ImportOptions options, RedisAddress source, long keysPerSecond, Tally tally,
-      Meter meter) {
-    this.options = options;
-    this.source = source;
+  ScanImport(ImportRun run, Shard shard, long keysPerSecond) {
+    this.options = run.options();
+    this.source = shard.address();
+    this.extras = new ScanExtras(shard.info(), run.tally());
     this.keysPerSecond = keysPerSecond;
-    this.run = new ImportRun(options, tally, meter);
+    this.run = run;
   }
 
   /** A key, and what it takes to decide how it is read. */
   private record Seen(byte[] name, Kind kind, long expireAtMs) {}
 
-  public ImportResult run() throws IOException, ImportTrouble {
+  void transfer() throws IOException, ImportTrouble {
     if (options.choice().database().isEmpty()) {
       throw new ImportTrouble("a server that is scanned gives one database at a time: --db N");
     }
-    try (run;
-        RedisConnection connection = RedisConnection.open(
-            source.withDatabase(options.choice().database().getAsLong() == 0
-                ? null
-                : Long.toString(options.choice().database().getAsLong())),
-            REPLY)) {
-      run.begin("scan of " + source + ", " + options.choice().database());
+    try (RedisConnection connection = RedisConnection.open(
+        source.withDatabase(options.choice().database().getAsLong() == 0
+            ? null
+            : Long.toString(options.choice().database().getAsLong())),
+        REPLY)) {
       Place.InScan place = run.start() instanceof Place.InScan found ? found : new Place.InScan(0, "0");
-      boolean resumed = place.part() != 0 || !place.cursor().equals("0");
       began = System.nanoTime();
       KeyTaker taker = run.keys();
-      ScanExtras extras = new ScanExtras(ServerInfo.read(connection), run.tally());
       extras.countOtherDatabases(options.choice());
       extras.copyFunctions(connection, taker);
       boolean codis = connection.call("SCAN", "0", "COUNT", "1").isError();
-      tellsInstants = !connection.call("PEXPIRETIME", "0").isError();
+      RedisReply probe = connection.call("PEXPIRETIME", "0");
+      tellsInstants = !probe.isError() || probe.text().startsWith("MOVED");
       do {
         List<RedisReply> page = page(connection, place, codis).items();
-        copy(connection, page.get(1).items(), taker, place, extras);
+        copy(connection, page.get(1).items(), taker, place);
         String cursor = page.get(0).text();
         place = cursor.equals("0") && codis
             ? new Place.InScan(place.part() + 1, "0")
@@ -90,7 +86,6 @@ public final class ScanImport {
       } while (codis ? place.part() < CODIS_SLOTS : !place.cursor().equals("0"));
       taker.end(place);
       run.compare();
-      return run.end(resumed ? "the middle of the scan" : "");
     }
   }
 
@@ -106,8 +101,7 @@ public final class ScanImport {
     return page;
   }
 
-  private void copy(RedisConnection connection, List<RedisReply> names, KeyTaker taker, Place.InScan place,
-      ScanExtras extras)
+  private void copy(RedisConnection connection, List<RedisReply> names, KeyTaker taker, Place.InScan place)
       throws IOException {
     List<Seen> small = new ArrayList<>();
     List<Seen> large = new ArrayList<>();

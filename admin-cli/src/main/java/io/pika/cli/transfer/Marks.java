@@ -14,7 +14,7 @@ import java.util.Arrays;
  * Keys of our own in the table, one in each slot, that say up to which offset of a log the slot's commands are done. They
  * are written in the same transaction as the commands, and go away when an import is complete.
  *
- * <pre>pika:import:{tag}:mark = run SPACE offset</pre>
+ * <pre>pika:import:{tag}:mark[.shard-N] = run SPACE offset</pre>
  */
 public final class Marks {
   private static final String PREFIX = "pika:import:";
@@ -28,18 +28,18 @@ public final class Marks {
   private final byte[][] names;
   private final long[] done;
 
-  private Marks(RedisAddress table, String run, int slots) {
+  private Marks(RedisAddress table, String run, int slots, String shardSuffix) {
     this.table = table;
     this.run = run;
-    this.names = names(slots);
+    this.names = names(slots, shardSuffix);
     this.done = new long[slots];
     Arrays.fill(done, NONE);
   }
 
   /** What earlier starts of this import have done. */
-  public static Marks load(RedisAddress table, String run) throws IOException {
+  public static Marks load(RedisAddress table, String run, String shardSuffix) throws IOException {
     try (RedisConnection connection = RedisConnection.open(table, REPLY)) {
-      Marks marks = new Marks(table, run, slots(connection));
+      Marks marks = new Marks(table, run, slots(connection), shardSuffix);
       for (byte[] name : marks.names) {
         connection.send(ascii("GET"), name);
       }
@@ -110,14 +110,15 @@ public final class Marks {
     return reply instanceof RedisReply.Items(var slots) ? (int) slots.getFirst().number() + 1 : 1;
   }
 
-  private static byte[][] names(int slots) {
+  private static byte[][] names(int slots, String shardSuffix) {
     byte[][] names = new byte[slots][];
     int found = 0;
     for (int i = 0; found < slots; i++) {
       byte[] tag = ascii(Integer.toString(i, Character.MAX_RADIX));
       int slot = SlotHash.slot(tag, slots);
       if (names[slot] == null) {
-        names[slot] = ascii(PREFIX + "{" + new String(tag, StandardCharsets.US_ASCII) + "}" + SUFFIX);
+        names[slot] = ascii(
+            PREFIX + "{" + new String(tag, StandardCharsets.US_ASCII) + "}" + SUFFIX + shardSuffix);
         found++;
       }
     }

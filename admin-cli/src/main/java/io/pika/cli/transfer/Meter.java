@@ -1,5 +1,7 @@
 package io.pika.cli.transfer;
 
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** How far the reading is, for whoever shows it. Safe for all threads. */
@@ -8,10 +10,18 @@ public final class Meter {
   private final AtomicLong totalBytes = new AtomicLong();
   private final AtomicLong lagBytes = new AtomicLong(-1);
   private final AtomicLong expiryChecks = new AtomicLong();
+  private final List<Meter> parts = new CopyOnWriteArrayList<>();
+
+  /** A meter for one shard, whose figures are included in this one's. */
+  public Meter addPart() {
+    Meter part = new Meter();
+    parts.add(part);
+    return part;
+  }
 
   /** Of the source, from its start. */
   public long bytes() {
-    return bytes.get();
+    return bytes.get() + parts.stream().mapToLong(Meter::bytes).sum();
   }
 
   public void bytes(long read) {
@@ -20,7 +30,7 @@ public final class Meter {
 
   /** 0: not known. */
   public long totalBytes() {
-    return totalBytes.get();
+    return totalBytes.get() + parts.stream().mapToLong(Meter::totalBytes).sum();
   }
 
   public void totalBytes(long total) {
@@ -29,7 +39,8 @@ public final class Meter {
 
   /** How far the table is behind a source that goes on; negative: it is not followed. */
   public long lagBytes() {
-    return lagBytes.get();
+    return parts.stream().mapToLong(Meter::lagBytes).filter(lag -> lag >= 0).reduce(Long::sum)
+        .orElse(lagBytes.get());
   }
 
   public void lagBytes(long lag) {
@@ -38,7 +49,7 @@ public final class Meter {
 
   /** Keys that the final pass over deferred deadlines has visited. */
   public long expiryChecks() {
-    return expiryChecks.get();
+    return expiryChecks.get() + parts.stream().mapToLong(Meter::expiryChecks).sum();
   }
 
   void addExpiryChecks(long keys) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.proxy.protocol.Request;
+import io.pika.testkit.process.FreePort;
 import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
@@ -20,6 +21,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -135,6 +138,42 @@ class ImportSourcesIT {
     }
   }
 
+  @Test
+  void oneNodeOfARedisClusterLeadsToAllShards(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-shards", directory);
+    try (RedisServer a = shard("a", "0 5000");
+        RedisServer b = shard("b", "5001 10000");
+        RedisServer c = shard("c", "10001 16383")) {
+      assertThat(table.run(1, url(a))).contains("only 5001 of");
+      String meet = "CLUSTER MEET 127.0.0.1 " + a.port() + " "
+          + send(a, "CONFIG GET cluster-port").items().get(1).text();
+      send(b, meet);
+      send(c, meet);
+      List<RedisServer> shards = List.of(a, b, c);
+      Map<String, String> expected = incrementAll(shards);
+      for (String mode : List.of("", " --scan", " --until-caught-up")) {
+        assertThat(table.run(0, (url(b) + mode).split(" "))).contains("Redis Cluster of 3 shards");
+        assertThat(table.contents()).as(mode).hasSize(100).isEqualTo(expected);
+        table.call("FLUSHDB");
+      }
+      JavaProcess follower = table.follow(c);
+      try {
+        for (String key : expected.keySet()) {
+          table.awaitKey(key, follower);
+        }
+        Map<String, String> changed = incrementAll(shards);
+        Awaitility.await().atMost(Duration.ofMinutes(2))
+            .until(() -> table.contents().entrySet().containsAll(changed.entrySet()));
+        send(a, "FLUSHALL", "SET b 1");
+        table.awaitKey("b", follower);
+      } finally {
+        follower.terminate();
+      }
+      assertThat(follower.log()).contains("1 times FLUSHALL refused");
+      assertThat(table.contents()).hasSize(101).containsAllEntriesOf(contents(c));
+    }
+  }
+
   private RedisServer redis(String name, String... settings) throws IOException {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     RedisServer redis = RedisServer.start(Files.createDirectory(directory.resolve(name)), settings);
@@ -154,5 +193,27 @@ class ImportSourcesIT {
       log.append(Request.of(command.split(" ")).raw().toString(StandardCharsets.US_ASCII));
     }
     return Files.writeString(directory.resolve("made.aof"), log).toString();
+  }
+
+  private RedisServer shard(String name, String slots) throws IOException {
+    RedisServer shard = redis(name, "cluster-enabled", "yes", "cluster-port",
+        Integer.toString(FreePort.any()));
+    send(shard, "CLUSTER ADDSLOTSRANGE " + slots);
+    return shard;
+  }
+
+  /** Offers 100 counters to each shard, which takes its own. Returns the cluster's contents. */
+  private static Map<String, String> incrementAll(List<RedisServer> shards) throws IOException {
+    Map<String, String> all = new TreeMap<>();
+    for (RedisServer shard : shards) {
+      awaitReply(shard, "CLUSTER INFO", "cluster_state:ok");
+      try (RespConnection client = shard.connect()) {
+        for (int i = 0; i < 100; i++) {
+          client.call("INCR", "key" + i);
+        }
+      }
+      all.putAll(contents(shard));
+    }
+    return all;
   }
 }

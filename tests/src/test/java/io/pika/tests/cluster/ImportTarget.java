@@ -58,7 +58,7 @@ final class ImportTarget {
   }
 
   void awaitKey(String key, JavaProcess follower) {
-    Awaitility.await().atMost(Duration.ofMinutes(2))
+    Awaitility.await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(2))
         .until(() -> call("EXISTS " + key).number() == 1 || !follower.isAlive());
     assertThat(follower.isAlive()).as("%s", follower.log()).isTrue();
   }

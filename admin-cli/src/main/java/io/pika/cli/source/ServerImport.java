@@ -1,0 +1,140 @@
+package io.pika.cli.source;
+
+import io.pika.cli.redis.RedisAddress;
+import io.pika.cli.redis.RedisTrouble;
+import io.pika.cli.transfer.DeferredExpiry;
+import io.pika.cli.transfer.Meter;
+import io.pika.cli.transfer.Tally;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Imports a running source: one server, or all shards of a Redis Cluster in parallel. No shard writes before all have checked the
+ * table, and none drops its resume state before all have finished.
+ */
+public final class ServerImport implements AutoCloseable {
+  /**
+   * How the source is read.
+   *
+   * @param scan by SCAN, even if it accepts replicas
+   * @param keysPerSecond limit of a scan, over all shards; 0: none
+   * @param stopped the user has asked to stop following
+   * @param hints takes messages for the user, from any thread
+   */
+  public record Reading(Following following, boolean scan, long keysPerSecond, BooleanSupplier stopped,
+      Consumer<String> hints) {}
+
+  private final ImportOptions options;
+  private final Reading reading;
+  private final Tally tally;
+  private final Meter meter;
+  private final Map<Shard, ImportRun> runs = new LinkedHashMap<>();
+
+  public ServerImport(ImportOptions options, Reading reading, Tally tally, Meter meter) {
+    this.options = options;
+    this.reading = reading;
+    this.tally = tally;
+    this.meter = meter;
+  }
+
+  public ImportResult run(RedisAddress source) throws IOException, ImportTrouble, InterruptedException {
+    List<Shard> shards = Shard.discover(source);
+    DeferredExpiry expiry = new DeferredExpiry();
+    for (Shard shard : shards) {
+      ImportRun run = new ImportRun(options, tally, meter.addPart(), expiry, shard.suffix());
+      runs.put(shard, run);
+      run.begin((reading.scan ? "scan of " : "replica of ") + source
+          + (shard.isClustered() ? " slots " + shard.slots() : "") + ", " + options.choice().database());
+    }
+    transferAll();
+    ImportResult result = end();
+    if (shards.getFirst().isClustered()) {
+      tally.note("the source is a Redis Cluster of " + shards.size() + " shards");
+      if (!layout(Shard.discover(source)).equals(layout(shards))) {
+        throw new RedisTrouble(
+            "slots moved between the source's shards during the import, so keys may be missing; import again into an empty table");
+      }
+    }
+    return result;
+  }
+
+  private static List<String> layout(List<Shard> shards) {
+    return shards.stream().map(Shard::slots).toList();
+  }
+
+  /** The first failure interrupts the other shards. */
+  private void transferAll() throws IOException, ImportTrouble, InterruptedException {
+    ExecutorService threads = Executors
+        .newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("shard-", 0).factory());
+    try {
+      ExecutorCompletionService<Shard> finished = new ExecutorCompletionService<>(threads);
+      runs.forEach((shard, run) -> finished.submit(() -> {
+        transfer(shard, run);
+        return shard;
+      }));
+      for (int i = 0; i < runs.size(); i++) {
+        finished.take().get();
+      }
+    } catch (ExecutionException failure) {
+      switch (failure.getCause()) {
+        case IOException error -> throw error;
+        case UncheckedIOException error -> throw error.getCause();
+        case ImportTrouble refusal -> throw refusal;
+        case null, default -> throw new IllegalStateException("the import failed unexpectedly", failure);
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private void transfer(Shard shard, ImportRun run) throws IOException, ImportTrouble {
+    if (!reading.scan) {
+      try {
+        new ReplicaImport(run, shard.address(), reading.following, reading.stopped).transfer();
+        return;
+      } catch (ReplicationRefusedException refused) {
+        if (reading.following != Following.SNAPSHOT) {
+          throw new IOException(
+              "the source takes no replicas, so it cannot be followed: " + refused.getMessage()
+                  + " (without --follow it is read by SCAN)",
+              refused);
+        }
+        reading.hints
+            .accept("the source takes no replicas (" + refused.getMessage() + "); it is read by SCAN");
+      }
+    }
+    new ScanImport(run, shard, Math.ceilDiv(reading.keysPerSecond, runs.size())).transfer();
+  }
+
+  private ImportResult end() throws IOException {
+    String from = runs.values().stream().anyMatch(run -> run.start() != null)
+        ? "where an earlier run had come to"
+        : "";
+    int compared = 0;
+    List<Tally.Failure> different = new ArrayList<>();
+    for (ImportRun run : runs.values()) {
+      ImportResult result = run.end(from);
+      ReplicaImport.delete(run.spoolDirectory());
+      compared += result.compared();
+      different.addAll(result.different());
+    }
+    return new ImportResult(tally, compared, different, from);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (ImportRun run : runs.values()) {
+      run.close();
+    }
+  }
+}
