@@ -43,13 +43,13 @@ record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encryp
   private static List<InetAddress> clientHosts(Settings settings, Setting<String> setting)
       throws StartException {
     List<InetAddress> hosts = new ArrayList<>();
-    for (String name : settings.get(setting).strip().split("\\s+")) {
+    for (String name : settings.get(setting).strip().split("[\\s,]+")) {
       InetAddress host = resolve(setting, name);
       refuseUnlessSafe(setting, host, settings.get(NodeSettings.REQUIRE_PASSWORD),
           "require-password yes, so that only tables with a password are served");
       hosts.add(host);
     }
-    return hosts;
+    return hosts.stream().distinct().toList();
   }
 
   private static List<InetSocketAddress> encrypted(Settings settings, List<InetAddress> bind)

@@ -101,4 +101,12 @@ class NodeSettingsTest {
     assertThatThrownBy(() -> Listeners.of(settings)).isInstanceOfSatisfying(StartException.class,
         refused -> assertThat(refused.exitCode()).isEqualTo(exitCode)).hasMessageContaining(words);
   }
+
+  @Test
+  void bindTakesAListAndListensOnceOnEachAddress() throws StartException {
+    Settings settings = Settings.of(NodeSettings.SPEC, "bind=127.0.0.1,localhost", "port=0", "peer-port=0",
+        "admin-port=0");
+    assertThat(Listeners.of(settings).clients()).extracting(each -> each.getAddress().getHostAddress())
+        .containsExactly("127.0.0.1");
+  }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,6 +115,33 @@ class SettingsTest {
     assertThat(problemsOf("- port\n"))
         .containsExactly("FILE:1: settings are written as \"name: value\", one to a line");
     assertThat(problemsOf("port: [1\n").getFirst()).startsWith("FILE:").contains("this is not YAML");
+  }
+
+  @Test
+  void fileIsReadAsPeopleTypeAndSaveIt() throws Exception {
+    for (String line : List.of("port:\t777", "port:777", "port : 777\t",
+        "\t# gr\u00f6\u00dfe\r\nport: 777\t# \u00e4")) {
+      for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "ISO-8859-1")) {
+        String text = (charset.startsWith("UTF") ? "\uFEFF" : "") + line + "\r\nstrict: yes\r\n";
+        Settings settings = Settings.load(SPEC,
+            Files.write(directory.resolve("typed.yaml"), text.getBytes(charset)), List.of());
+        assertThat(settings.get(PORT)).as("%s in %s", line, charset).isEqualTo(777);
+        assertThat(settings.get(STRICT)).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void unreadableLineIsNamedWithItsCause() throws Exception {
+    assertThat(problemsOf("strict: no\nport 777\nlease=5s\n")).containsExactly(
+        "FILE:2: a colon is missing; write \"port: value\"",
+        "FILE:3: a colon is missing; write \"lease: value\"");
+    assertThat(problemsOf("p\0o\0"))
+        .containsExactly("FILE:1: this line contains a zero byte; save the file as UTF-8");
+    Path latin = Files.writeString(directory.resolve("latin.yaml"), "port: 1\ndir: d\u00e4ta\n",
+        StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> Settings.load(SPEC, latin, List.of()))
+        .hasMessageContaining(":2: the value of dir is not UTF-8");
   }
 
   @Test
