@@ -105,6 +105,13 @@ public final class Setting<T> {
     return checked;
   }
 
+  /** Also accepts another word, in any case, for one of its values. */
+  public Setting<T> alias(String word, T value) {
+    SettingType<T> wider = new SettingType<>(type.name(), type.allowed(),
+        text -> text.equalsIgnoreCase(word) ? value : type.parse().apply(text), type.format());
+    return new Setting<>(name, wider, defaultValue, allowed, check, doc, traits);
+  }
+
   /** May be changed while the process runs (CONFIG SET). */
   public Setting<T> changeable() {
     return with(new Traits(true, traits.secret, traits.since));

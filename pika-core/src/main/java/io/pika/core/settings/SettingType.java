@@ -1,5 +1,6 @@
 package io.pika.core.settings;
 
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,16 +21,21 @@ import java.util.stream.Collectors;
  */
 public record SettingType<T>(String name, String allowed, Function<String, T> parse,
     Function<T, String> format) {
-  /** Units of Redis's configuration: {@code k} is 1000, {@code kb} is 1024. */
+  /** Units of Redis's configuration: {@code k} is 1000, {@code kb} is 1024, as are {@code Ki} and {@code KiB}. */
   private static final Map<String, Long> BYTE_UNITS = Map.ofEntries(Map.entry("", 1L), Map.entry("b", 1L),
       Map.entry("k", 1000L), Map.entry("kb", 1L << 10), Map.entry("m", 1000_000L), Map.entry("mb", 1L << 20),
       Map.entry("g", 1000_000_000L), Map.entry("gb", 1L << 30), Map.entry("t", 1000_000_000_000L),
-      Map.entry("tb", 1L << 40));
+      Map.entry("tb", 1L << 40), Map.entry("ki", 1L << 10), Map.entry("kib", 1L << 10),
+      Map.entry("mi", 1L << 20), Map.entry("mib", 1L << 20), Map.entry("gi", 1L << 30),
+      Map.entry("gib", 1L << 30), Map.entry("ti", 1L << 40), Map.entry("tib", 1L << 40));
   private static final Map<String, Long> DURATION_UNITS_MS = Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h",
       3600_000L, "d", 86_400_000L);
+  private static final Pattern TIME_WORD = Pattern
+      .compile("(?i)(?<![a-z])(?:sec|second|min|minute|hr|hour|day)s?$");
   private static final List<String> WRITTEN_BYTE_UNITS = List.of("tb", "gb", "mb", "kb");
   private static final List<String> WRITTEN_DURATION_UNITS = List.of("d", "h", "m", "s", "ms");
-  private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,18})\\s*([a-zA-Z]*)");
+  private static final Pattern NUMBER_AND_UNIT = Pattern
+      .compile("(\\d{1,18}(?:\\.\\d{1,9})?)\\s*([a-zA-Z]*)");
 
   static final SettingType<Integer> INT = new SettingType<>("int", "a whole number", Integer::valueOf,
       String::valueOf);
@@ -75,7 +81,10 @@ public record SettingType<T>(String name, String allowed, Function<String, T> pa
   }
 
   private static Duration parseDuration(String text) {
-    return text.equals("0") ? Duration.ZERO : Duration.ofMillis(withUnit(text, DURATION_UNITS_MS));
+    return text.equals("0")
+        ? Duration.ZERO
+        : Duration.ofMillis(withUnit(
+            TIME_WORD.matcher(text).replaceFirst(word -> word.group().substring(0, 1)), DURATION_UNITS_MS));
   }
 
   private static long withUnit(String text, Map<String, Long> units) {
@@ -85,7 +94,12 @@ public record SettingType<T>(String name, String allowed, Function<String, T> pa
       throw new IllegalArgumentException("unknown number or unit in " + text);
     }
     try {
-      return Math.multiplyExact(Long.parseLong(matcher.group(1)), unit);
+      BigDecimal amount = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit));
+      // 1.000 may mean a thousand, and rounding down to 0 would often mean "no limit".
+      if (unit == 1 && amount.scale() > 0 || amount.signum() > 0 && amount.compareTo(BigDecimal.ONE) < 0) {
+        throw new IllegalArgumentException("a fraction of the smallest unit in " + text);
+      }
+      return amount.toBigInteger().longValueExact();
     } catch (ArithmeticException tooBig) {
       throw new IllegalArgumentException("too big", tooBig);
     }

@@ -145,6 +145,18 @@ class SettingsTest {
   }
 
   @Test
+  void unitsOfOtherToolsAndFractionsAreAccepted() {
+    Map.of("4Gi", 4L << 30, "1GiB", 1L << 30, "1.5gb", 1536L << 20, "512 Mi", 512L << 20)
+        .forEach((text, bytes) -> assertThat(MEMORY.parse(text)).as(text).isEqualTo(bytes));
+    Map.of("1min", 60_000, "1.5s", 1500, "2 Minutes", 120_000, "30secs", 30_000)
+        .forEach((text, ms) -> assertThat(LEASE.parse(text)).as(text).hasMillis(ms));
+    for (String text : List.of("1.000", "1,5gb", "0.0001kb", "99999999999.5tb")) {
+      assertThatThrownBy(() -> SettingType.BYTES.parse().apply(text)).as(text)
+          .isInstanceOf(IllegalArgumentException.class);
+    }
+  }
+
+  @Test
   void missingFileIsNamed() {
     assertThatThrownBy(() -> Settings.load(SPEC, directory.resolve("none.yaml"), List.of()))
         .isInstanceOf(SettingsException.class).hasMessageContaining("there is no settings file")

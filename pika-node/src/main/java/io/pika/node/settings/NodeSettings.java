@@ -182,7 +182,8 @@ public final class NodeSettings {
   public static final Setting<Integer> SLOWLOG_MAX_LEN = Setting.integer("slowlog-max-len", 128,
       "Entries of SLOWLOG for each table.").between("0", "10000").changeable();
   public static final Setting<LogLevel> LOGLEVEL = Setting.choice("loglevel", LogLevel.NOTICE,
-      "How much the process says about itself.").changeable();
+      "How much the process says about itself.").alias("info", LogLevel.NOTICE)
+      .alias("warn", LogLevel.WARNING).alias("trace", LogLevel.DEBUG).changeable();
   public static final Setting<LogFormat> LOG_FORMAT = Setting.choice("log-format", LogFormat.TEXT,
       "Lines for people, or one JSON object to a line.");
 

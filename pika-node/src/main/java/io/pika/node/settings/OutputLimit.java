@@ -2,7 +2,6 @@ package io.pika.node.settings;
 
 import io.pika.core.settings.SettingType;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -52,7 +51,7 @@ public record OutputLimit(long hardBytes, long softBytes, long softSeconds) {
 
   private static Of kind(String word) {
     for (Of of : Of.values()) {
-      if (of.name().toLowerCase(Locale.ROOT).equals(word)) {
+      if (of.name().equalsIgnoreCase(word)) {
         return of;
       }
     }

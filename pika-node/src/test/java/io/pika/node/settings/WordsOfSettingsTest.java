@@ -2,6 +2,7 @@ package io.pika.node.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.settings.Settings;
 import org.junit.jupiter.api.Test;
 
 /** Settings whose text means something. */
@@ -33,5 +34,15 @@ class WordsOfSettingsTest {
     assertThat(EventClasses.parse("EA").has('z')).isTrue();
     assertThat(EventClasses.parse("EA").has('m')).isFalse();
     assertThat(EventClasses.isValid("KEq")).isFalse();
+  }
+
+  @Test
+  void commonSpellingsAreAccepted() {
+    assertThat(OutputLimit.parse(OutputLimit.Of.NORMAL, "NORMAL 2GB 256MB 61"))
+        .isEqualTo(new OutputLimit(2L << 30, 256L << 20, 61));
+    assertThat(Settings.of(NodeSettings.SPEC, "loglevel=INFO").text(NodeSettings.LOGLEVEL))
+        .isEqualTo("notice");
+    assertThat(Settings.of(NodeSettings.SPEC, "loglevel=warn").text(NodeSettings.LOGLEVEL))
+        .isEqualTo("warning");
   }
 }
