@@ -18,6 +18,7 @@ import io.pika.cli.transfer.OnRefusal;
 import io.pika.cli.transfer.Tally;
 import io.pika.core.text.SecretText;
 import io.pika.proxy.protocol.Glob;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -95,6 +96,12 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(names = "--source-password-file", paramLabel = "FILE", description = "File with the source's password. Default: PIKA_SOURCE_PASSWORD.") private @Nullable Path sourcePasswordFile;
 
+  @Option(names = "--source-ca-file", paramLabel = "FILE", description = "CA certificates, PEM, for a rediss:// source. Default: those that Java trusts.") private @Nullable Path sourceCaFile;
+
+  @Option(names = "--ca-file", paramLabel = "FILE", description = "CA certificates, PEM, for a rediss:// address in --to. Default: those that Java trusts.") private @Nullable Path caFile;
+
+  @Option(names = "--skip-modules", description = "Succeed although keys and commands of modules are left out. They are still counted and named.") private boolean skipModules;
+
   @Option(names = "--strict", description = "End at the first key that the table refuses, instead of listing them.") private boolean strict;
 
   @Mixin private final OutputOptions output = new OutputOptions();
@@ -134,7 +141,7 @@ final class ImportCommand implements Callable<Integer> {
 
   private ImportResult run(ImportOptions options, Tally tally, Meter meter, Stop stop)
       throws IOException, ImportTrouble, InterruptedException {
-    if (!RedisAddress.isAddress(source)) {
+    if (!isServer()) {
       if (follow || untilCaughtUp || scan || rate != 0) {
         throw usage(
             "--follow, --until-caught-up, --scan and --rate are for a source that runs: redis://host:port");
@@ -154,9 +161,11 @@ final class ImportCommand implements Callable<Integer> {
     }
   }
 
+  private boolean isServer() { return RedisAddress.isAddress(source) && !new File(source).exists(); }
+
   private RedisAddress sourceAddress() throws IOException {
     try {
-      return RedisAddress.parse(source).withPassword(SecretText
+      return RedisAddress.parse(source).trusting(sourceCaFile).withPassword(SecretText
           .find(sourcePasswordFile, surroundings.environment(), "PIKA_SOURCE_PASSWORD").orElse(null));
     } catch (IllegalArgumentException wrong) {
       throw usage(wrong.getMessage() == null ? source : wrong.getMessage());
@@ -173,7 +182,7 @@ final class ImportCommand implements Callable<Integer> {
       throw usage("--verify is " + verify + "; it must be a number of keys, or up to 100%");
     }
     return new ImportOptions(source, address(), choice(), existing(), dryRun, workers, state,
-        share ? 0 : (int) amount, share ? amount / 100 : 0);
+        share ? 0 : (int) amount, share ? amount / 100 : 0, skipModules);
   }
 
   private Optional<Existing> existing() {
@@ -190,7 +199,7 @@ final class ImportCommand implements Callable<Integer> {
 
   /** Empty: all databases. */
   private OptionalLong database() throws IOException {
-    String path = RedisAddress.isAddress(source) ? sourceAddress().database() : null;
+    String path = isServer() ? sourceAddress().database() : null;
     // A path that is not a number names a table of another cluster.
     String inAddress = path != null && path.matches("\\d+") ? path : null;
     if (inAddress != null && database != null && !inAddress.equals(database)) {
@@ -218,7 +227,7 @@ final class ImportCommand implements Callable<Integer> {
   private RedisAddress address() throws IOException {
     try {
       RedisAddress given = to == null ? localNode() : RedisAddress.parse(to);
-      return given.withPassword(password()).withDatabase(table);
+      return given.trusting(caFile).withPassword(password()).withDatabase(table);
     } catch (IllegalArgumentException wrong) {
       throw usage("--to: " + wrong.getMessage());
     }

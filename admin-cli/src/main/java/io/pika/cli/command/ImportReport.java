@@ -8,6 +8,7 @@ import io.pika.cli.transfer.Omissions;
 import io.pika.cli.transfer.Tally;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -17,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class ImportReport {
   private static final JsonMapper JSON = JsonMapper.builder().build();
   private static final double NANOS = 1e9;
+  private static final Pattern WITH_LOGIN = Pattern.compile("^(\\w+://|(?=[^/]*:\\d))[^/]*@");
 
   private final ImportOptions options;
   private final ImportResult result;
@@ -54,6 +56,7 @@ final class ImportReport {
         + " left out (--db " + number + ", or --db all)"));
     tally.notes().forEach(screen::say);
     tally.omissions().forEach(each -> screen.say("left out " + describe(each)));
+    tally.skipped().all().forEach(each -> screen.say("skipped " + describe(each)));
     tally.refusedCommands().forEach((command, count) -> screen.say(number(count) + " times " + command
         + " refused: " + tally.refusal(command)));
     listed(screen, tally.failedKeys(), tally.failures(), "keys were refused by the table");
@@ -88,8 +91,9 @@ final class ImportReport {
   private ObjectNode json() {
     Tally tally = result.tally();
     ObjectNode node = JSON.createObjectNode();
-    node.put("source", options.source()).put("table", options.table().toString()).put("dryRun",
-        options.dryRun());
+    node.put("source", WITH_LOGIN.matcher(options.source()).replaceFirst("$1"))
+        .put("table", options.table().toString()).put("dryRun",
+            options.dryRun());
     node.put("seconds", seconds).put("keys", tally.keys()).put("commands", tally.commands());
     ObjectNode kinds = node.putObject("keysByType");
     tally.byKind().forEach((kind, keys) -> kinds.put(kind.name().toLowerCase(Locale.ROOT), keys));
@@ -100,6 +104,7 @@ final class ImportReport {
     ObjectNode refused = node.putObject("refusedCommands");
     tally.refusedCommands().forEach(refused::put);
     node.set("leftOut", JSON.valueToTree(tally.omissions()));
+    node.set("skipped", JSON.valueToTree(tally.skipped().all()));
     node.put("compared", result.compared());
     list(node.putArray("failed"), tally.failures());
     list(node.putArray("different"), result.different());

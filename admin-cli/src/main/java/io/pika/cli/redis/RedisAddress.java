@@ -1,9 +1,14 @@
 package io.pika.cli.redis;
 
+import io.pika.core.tls.PemFiles;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,19 +16,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param user null: the password is the default user's
  * @param database a number, or a table's name; null: the one that a connection begins on
+ * @param trust the certificates to trust with TLS; null: those of the JDK
  */
 public record RedisAddress(String host, int port, boolean tls, @Nullable String user,
-    @Nullable String password, @Nullable String database) {
+    @Nullable String password, @Nullable String database, @Nullable SSLContext trust) {
   private static final int DEFAULT_PORT = 6379;
+  private static final int MAX_PORT = 65535;
   private static final Pattern DATABASE_PARAMETER = Pattern.compile("(?:^|&)(?:db|database)=([^&]+)");
 
-  /** {@code redis://[user:password@]host[:port][/database]}, {@code rediss://} with TLS. */
+  public RedisAddress(String host, int port, boolean tls, @Nullable String user, @Nullable String password,
+      @Nullable String database) {
+    this(host, port, tls, user, password, database, null);
+  }
+
+  /** {@code redis://[user:password@]host[:port][/database]}, {@code rediss://} with TLS; also {@code valkey[s]://}, or no scheme. */
   public static RedisAddress parse(String text) {
     try {
-      URI uri = new URI(text);
-      String scheme = uri.getScheme();
-      boolean tls = "rediss".equals(scheme);
-      if (!tls && !"redis".equals(scheme) || uri.getHost() == null) {
+      URI uri = new URI(text.contains("://") ? text.strip() : "redis://" + text.strip());
+      String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
+      boolean tls = scheme.matches("(redis|valkey)s");
+      if (!scheme.matches("(redis|valkey)s?") || uri.getHost() == null || uri.getPort() > MAX_PORT) {
         throw new IllegalArgumentException("an address is like redis://host:6379, or rediss:// with TLS");
       }
       String path = uri.getPath() == null ? "" : uri.getPath().replaceAll("^/|/$", "");
@@ -53,21 +65,33 @@ public record RedisAddress(String host, int port, boolean tls, @Nullable String 
     return parameter.group(1);
   }
 
+  /** Whether it looks like a URL or {@code host:port}. */
   public static boolean isAddress(String text) {
-    return text.startsWith("redis://") || text.startsWith("rediss://");
+    return text.strip().matches("[\\w+-]+://.*|[^/]+:\\d+(/\\w*)?");
+  }
+
+  /** @param caFile certificates in PEM format; null: no change */
+  public RedisAddress trusting(@Nullable Path caFile) throws IOException {
+    if (caFile != null && !tls) {
+      throw new IllegalArgumentException(
+          "a CA file is given, but " + this + " does not use TLS; write rediss://");
+    }
+    return caFile == null
+        ? this
+        : new RedisAddress(host, port, tls, user, password, database, PemFiles.trusting(caFile));
   }
 
   /** Another server with the same credentials. */
   public RedisAddress at(String otherHost, int otherPort) {
-    return new RedisAddress(otherHost, otherPort, tls, user, password, database);
+    return new RedisAddress(otherHost, otherPort, tls, user, password, database, trust);
   }
 
   public RedisAddress withPassword(@Nullable String given) {
-    return given == null ? this : new RedisAddress(host, port, tls, user, given, database);
+    return given == null ? this : new RedisAddress(host, port, tls, user, given, database, trust);
   }
 
   public RedisAddress withDatabase(@Nullable String given) {
-    return given == null ? this : new RedisAddress(host, port, tls, user, password, given);
+    return given == null ? this : new RedisAddress(host, port, tls, user, password, given, trust);
   }
 
   /** Without secrets. */

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,7 +60,7 @@ public final class RedisConnection implements AutoCloseable {
   }
 
   private static RedisConnection connect(RedisAddress address, Duration replyTimeout) throws IOException {
-    return connect(address, replyTimeout, null);
+    return connect(address, replyTimeout, address.trust());
   }
 
   /**
@@ -83,7 +84,10 @@ public final class RedisConnection implements AutoCloseable {
       return new RedisConnection(socket);
     } catch (IOException trouble) {
       socket.close();
-      throw new IOException(address + " cannot be reached: " + trouble.getMessage(), trouble);
+      String hint = trouble.getCause() instanceof CertificateException
+          ? "; a private CA needs --ca-file, or --source-ca-file for the source of an import"
+          : "";
+      throw new IOException(address + " cannot be reached: " + trouble.getMessage() + hint, trouble);
     }
   }
 

@@ -11,9 +11,9 @@ import io.pika.proxy.rdb.RdbFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.ZipException;
 
 /** Imports files: an RDB file, an append only file with or without one at its start, or several of them. */
 public final class FileImport {
@@ -34,7 +34,7 @@ public final class FileImport {
     try (run) {
       try {
         return options.source().equals(STANDARD_INPUT) ? readInput(input) : readFiles();
-      } catch (LogDamage | RdbDamage damage) {
+      } catch (LogDamage | RdbDamage | ZipException damage) {
         // No later run gets past the damage, so none would restore the deadlines.
         run.restoreExpiry();
         throw damage;
@@ -43,7 +43,7 @@ public final class FileImport {
   }
 
   private ImportResult readInput(InputStream input) throws IOException, ImportTrouble {
-    BufferedInputStream in = new BufferedInputStream(input);
+    BufferedInputStream in = FileFormat.contents(new BufferedInputStream(input), "the standard input");
     // Nothing is written down: who reads from a pipe begins at its start.
     run.begin(null);
     if (isLog(in)) {
@@ -55,14 +55,15 @@ public final class FileImport {
 
   private ImportResult readFiles() throws IOException, ImportTrouble {
     LogFiles files = LogFiles.of(Path.of(options.source()));
-    try (BufferedInputStream in = new BufferedInputStream(
+    try (BufferedInputStream raw = new BufferedInputStream(
         Files.newInputStream(files.parts().getFirst().path()))) {
+      run.meter().totalBytes(FileFormat.peek(raw) == FileFormat.GZIP ? 0 : files.bytes());
+      boolean hasLog = files.parts().size() > 1 || isLog(FileFormat.contents(raw, options.source()));
       run.begin(files.identity());
-      if (files.parts().size() > 1 || isLog(in)) {
+      if (hasLog) {
         run.expectLog();
       }
     }
-    run.meter().totalBytes(files.bytes());
     long from = switch (run.start()) {
       case Place.InRdb(RdbFile.Position at) -> at.offset();
       case Place.InLog(long offset, long _) -> offset;
@@ -72,7 +73,8 @@ public final class FileImport {
     for (LogFiles.Part part : files.parts()) {
       boolean last = part.equals(files.parts().getLast());
       if (last || part.end() > from) {
-        try (InputStream in = Files.newInputStream(part.path())) {
+        try (BufferedInputStream raw = new BufferedInputStream(Files.newInputStream(part.path()));
+            InputStream in = files.parts().size() > 1 ? raw : FileFormat.contents(raw, options.source())) {
           in.skipNBytes(Math.max(0, from - part.start()));
           readPart(in, new Part(part.path().toString(), part.start(), last));
         }
@@ -131,9 +133,6 @@ public final class FileImport {
   }
 
   private static boolean isRdb(BufferedInputStream in) throws IOException {
-    in.mark(RdbFile.MAGIC.length());
-    byte[] head = in.readNBytes(RdbFile.MAGIC.length());
-    in.reset();
-    return new String(head, StandardCharsets.ISO_8859_1).equals(RdbFile.MAGIC);
+    return FileFormat.peek(in) == FileFormat.RDB;
   }
 }

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param state null: beside the working directory, named for source and table
  * @param sampleKeys how many keys are compared at the end; 0: see the share
  * @param sampleShare of all keys, 0 to 1
+ * @param skipModules leaving out the data of modules is not a failure
  */
 public record ImportOptions(String source, RedisAddress table, Choice choice,
     Optional<Existing> existing,
-    boolean dryRun, int lanes, @Nullable Path state, int sampleKeys, double sampleShare) {}
+    boolean dryRun, int lanes, @Nullable Path state, int sampleKeys, double sampleShare,
+    boolean skipModules) {}

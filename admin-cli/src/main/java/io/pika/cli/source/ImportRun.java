@@ -138,6 +138,15 @@ final class ImportRun implements AutoCloseable {
     return samples;
   }
 
+  /** Counts a key or command of a module. @param what a plural noun phrase */
+  void moduleData(String what, byte[] name) throws IOException {
+    if (options.skipModules()) {
+      tally.skipped().add(what, 1, Tally.shown(name));
+    } else {
+      tally.leftOut(what + " (--skip-modules accepts this)", 1, Tally.shown(name));
+    }
+  }
+
   /** Where keys go. */
   KeyTaker keys() {
     return lanes == null ? new DryRun(tally) : new KeyFeed(lanes, options.table(), tally, existing);

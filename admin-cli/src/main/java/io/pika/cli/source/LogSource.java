@@ -106,6 +106,10 @@ final class LogSource {
           "it emptied one shard, and would delete the keys of all shards here; import again into an empty table");
       return;
     }
+    if (request.command() == null && request.text(0).contains(".")) {
+      run.moduleData("commands of modules", request.arg(0));
+      return;
+    }
     for (int key : KeyFinder.keyPositions(request)) {
       samples.forget(request.arg(key));
     }

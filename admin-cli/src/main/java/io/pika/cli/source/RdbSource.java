@@ -19,7 +19,7 @@ import io.pika.proxy.rdb.RdbType.Kind;
 import java.io.IOException;
 
 /** Gives the keys of an RDB file to a taker. */
-final class RdbSource {
+final class RdbSource implements RdbFile.ModuleListener {
   private final ImportRun run;
   private final Choice choice;
   private final KeyTaker taker;
@@ -38,6 +38,7 @@ final class RdbSource {
 
   /** Returns when the file has ended, its checksum is right, and everything is where it belongs. */
   void read(RdbFile file) throws IOException {
+    file.skipModules(this);
     while (true) {
       // From before the end, who goes on finds the end.
       Place before = new Place.InRdb(file.position());
@@ -72,13 +73,32 @@ final class RdbSource {
     value.end(file.keptValue(key.type()));
   }
 
-  private boolean isWanted(Key key) {
-    if (!choice.takesDatabase(key.database())) {
-      tally.otherDatabase(key.database(), 1);
+  @Override
+  public void key(long database, byte[] name, String moduleType) throws IOException {
+    if (isChosen(database, name)) {
+      run.moduleData("keys of type " + moduleType, name);
+    }
+  }
+
+  @Override
+  public void auxiliary(String moduleType) {
+    tally.skipped().add("module records outside keys", 1, moduleType);
+  }
+
+  private boolean isChosen(long database, byte[] name) {
+    if (!choice.takesDatabase(database)) {
+      tally.otherDatabase(database, 1);
       return false;
     }
-    if (!choice.takesKey(key.name())) {
+    if (!choice.takesKey(name)) {
       tally.unmatched();
+      return false;
+    }
+    return true;
+  }
+
+  private boolean isWanted(Key key) {
+    if (!isChosen(key.database(), key.name())) {
       return false;
     }
     if (key.expireAtMs() != 0 && key.expireAtMs() <= System.currentTimeMillis()) {

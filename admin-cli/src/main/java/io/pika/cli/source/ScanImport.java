@@ -7,6 +7,7 @@ import io.pika.cli.redis.RedisTrouble;
 import io.pika.cli.transfer.KeyTaker;
 import io.pika.cli.transfer.LiveKeys;
 import io.pika.cli.transfer.Place;
+import io.pika.cli.transfer.Tally;
 import io.pika.cli.transfer.ValueTaker;
 import io.pika.proxy.rdb.Payload;
 import io.pika.proxy.rdb.RdbType.Kind;
@@ -154,13 +155,16 @@ final class ScanImport {
     connection.flush();
     List<Seen> seen = new ArrayList<>();
     for (byte[] name : wanted) {
-      String type = connection.read().text().toUpperCase(Locale.ROOT);
+      RedisReply type = connection.read();
       RedisReply expiry = connection.read();
-      Kind kind = kind(type);
+      Kind kind = kind(type.text().toUpperCase(Locale.ROOT));
       if (kind != null) {
         seen.add(new Seen(name, kind, instantMs(expiry)));
-      } else if (!type.equals("NONE")) {
-        run.tally().refused("a key of type " + type.toLowerCase(Locale.ROOT), "there is no such type here");
+      } else if (type.isError()) {
+        run.tally().leftOut("keys that the source refuses to read (" + type.text().split(" ")[0] + ")", 1,
+            Tally.shown(name));
+      } else if (!type.text().equalsIgnoreCase("none")) {
+        run.moduleData("keys of type " + type.text(), name);
       }
     }
     for (Seen key : seen) {

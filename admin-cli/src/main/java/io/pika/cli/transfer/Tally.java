@@ -27,6 +27,7 @@ public final class Tally {
   private final List<Failure> failures = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private final Omissions omissions = new Omissions();
+  private final Omissions skipped = new Omissions();
   private final Set<String> earlierLosses = new TreeSet<>();
   private long keys;
   private long existing;
@@ -92,6 +93,11 @@ public final class Tally {
 
   public List<Omissions.Omission> omissions() {
     return omissions.all();
+  }
+
+  /** What is left out without failing the import. */
+  public Omissions skipped() {
+    return skipped;
   }
 
   /** Takes over the {@link #losses} of an interrupted run. */

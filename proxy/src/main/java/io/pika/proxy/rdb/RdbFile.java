@@ -54,8 +54,17 @@ public final class RdbFile {
     public static final Position START = new Position(0, 0, 0, 0);
   }
 
+  /** Hears of the module data that is skipped. */
+  public interface ModuleListener {
+    void key(long database, byte[] name, String moduleType) throws IOException;
+
+    /** Data outside any key, such as the definition of a search index. */
+    void auxiliary(String moduleType);
+  }
+
   private final RdbInput in;
   private final RdbReader reader;
+  private @Nullable ModuleListener modules;
   private int version;
   private long database;
   /** Of the key whose value is next. */
@@ -70,6 +79,11 @@ public final class RdbFile {
     this.reader = RdbReader.ofFile(this.in, stringBytesMax);
     this.version = from.version;
     this.database = from.database;
+  }
+
+  /** Skips the data of modules from now on. By default it is refused. */
+  public void skipModules(ModuleListener listener) {
+    modules = listener;
   }
 
   /** Between two entries: where the next one begins. */
@@ -169,6 +183,10 @@ public final class RdbFile {
         case FUNCTION_2 -> {
           return Optional.of(new Library(reader.takeString()));
         }
+        case MODULE_2, MODULE_AUX -> {
+          skipModule(code);
+          expireAtMs = 0;
+        }
         case END -> {
           checkSum();
           return Optional.empty();
@@ -195,13 +213,29 @@ public final class RdbFile {
     }
   }
 
+  private void skipModule(int code) throws IOException {
+    if (modules == null) {
+      throw unsupported(code);
+    }
+    if (code == MODULE_AUX) {
+      modules.auxiliary(ModuleDump.skip(reader));
+    } else {
+      byte[] name = reader.takeString();
+      modules.key(database, name, ModuleDump.skip(reader));
+    }
+  }
+
   private RdbType known(int code) throws RdbDamage {
     RdbType known = RdbType.of(code);
     if (known != null) {
       return known;
     }
+    throw unsupported(code);
+  }
+
+  private RdbDamage unsupported(int code) {
     long at = in.offset() - 1;
-    throw switch (code) {
+    return switch (code) {
       case MODULE_AUX -> new RdbDamage(at, "data of a module; there are no modules here");
       case MODULE, MODULE_2 -> new RdbDamage(at, "a key of a module's type; there are no modules here");
       case FUNCTION_EARLY -> new RdbDamage(at, "functions of a release candidate of Redis 7.0");

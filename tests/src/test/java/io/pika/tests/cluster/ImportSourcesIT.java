@@ -12,8 +12,10 @@ import io.pika.testkit.process.FreePort;
 import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
+import io.pika.testkit.tls.TestCertificate;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.GZIPOutputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -171,6 +174,43 @@ class ImportSourcesIT {
       }
       assertThat(follower.log()).contains("1 times FLUSHALL refused");
       assertThat(table.contents()).hasSize(101).containsAllEntriesOf(contents(c));
+    }
+  }
+
+  @Test
+  void gzipIsReadAndModuleKeysAreNamed(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-files", directory);
+    // The JSON key j with an expiry time, then the string a without one.
+    Path plain = rdb("fc0000000000100000" + "07016a8145e25238df912c0305027b7d00" + "0001610135");
+    Path packed = directory.resolve("dump.rdb.gz");
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
+      Files.copy(plain, out);
+    }
+    assertThat(table.run(0, packed.toString(), "--skip-modules"))
+        .contains("skipped 1 keys of type ReJSON-RL: j");
+    assertThat(table.call("GET a").text()).isEqualTo("5");
+    assertThat(table.call("TTL a").number()).isEqualTo(-1);
+    assertThat(table.run(1, plain.toString(), "--replace")).contains("left out 1 keys of type ReJSON-RL");
+    assertThat(table.run(1, log())).contains("made.aof is empty");
+    assertThat(table.run(1, "-")).contains("the standard input is empty");
+    assertThat(table.run(1, Files.writeString(plain, "BZh9").toString())).contains("bzip2 archive");
+  }
+
+  @Test
+  void serverIsReachedByEveryFormOfAddress(TestCluster cluster) throws Exception {
+    ImportTarget table = ImportTarget.create(cluster, "import-addresses", directory);
+    String pem = TestCertificate.of("ca", directory).save(directory, "ca").toString();
+    String tlsPort = Integer.toString(FreePort.any());
+    try (RedisServer redis = redis("source", "tls-port", tlsPort, "tls-cert-file", pem, "tls-key-file",
+        directory.resolve("ca.key").toString(), "tls-auth-clients", "no")) {
+      send(redis, "SET a 1", "ACL SETUSER ann on >s3cret ~* +@all");
+      String host = "127.0.0.1:" + redis.port();
+      assertThat(table.run(1, "rediss://127.0.0.1:" + tlsPort)).contains("--source-ca-file");
+      for (String source : List.of(host, "valkey://ann:s3cret@" + host,
+          "rediss://127.0.0.1:" + tlsPort + " --source-ca-file " + pem)) {
+        assertThat(table.run(0, (source + " -o json").split(" "))).doesNotContain("s3cret");
+        assertThat(table.call("GETDEL a").text()).isEqualTo("1");
+      }
     }
   }
 
