@@ -47,7 +47,8 @@ final class ImportReport {
         + (options.dryRun() ? "" : String.format(Locale.ROOT, " written in %.1f s", seconds))
         + (kinds.isEmpty() ? "" : ": " + kinds));
     if (tally.commands() > 0) {
-      screen.say(number(tally.commands()) + " commands of the log done");
+      screen.say(
+          number(tally.commands()) + " commands of the log " + (options.dryRun() ? "would be done" : "done"));
     }
     left(screen, tally.existingKeys(), "the table had already, left as they are");
     left(screen, tally.expiredKeys(), "have expired");

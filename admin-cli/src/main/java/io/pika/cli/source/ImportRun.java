@@ -155,7 +155,7 @@ final class ImportRun implements AutoCloseable {
   /** Where the commands of a log go. */
   CommandTaker commands() {
     return lanes == null || marks == null
-        ? new DryLog(tally)
+        ? new DryLog(tally, options.table(), options.choice())
         : new CommandFeed(lanes, marks, options.choice(), expiry);
   }
 

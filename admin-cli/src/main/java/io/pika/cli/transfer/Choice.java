@@ -1,6 +1,8 @@
 package io.pika.cli.transfer;
 
 import io.pika.proxy.protocol.Glob;
+import io.pika.proxy.protocol.Request;
+import java.util.Arrays;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,5 +19,10 @@ public record Choice(OptionalLong database, @Nullable Glob match) {
 
   public boolean takesKey(byte[] key) {
     return match == null || match.matches(key);
+  }
+
+  /** @param keys positions in the request */
+  boolean takesAnyKey(Request request, int[] keys) {
+    return match == null || Arrays.stream(keys).anyMatch(key -> takesKey(request.arg(key)));
   }
 }

@@ -47,7 +47,7 @@ public final class CommandFeed implements CommandTaker {
   @Override
   public void command(Request request, long after) throws IOException {
     int[] keys = KeyFinder.keyPositions(request);
-    if (keys.length > 0 && !isWanted(request, keys)) {
+    if (keys.length > 0 && !choice.takesAnyKey(request, keys)) {
       return;
     }
     if (request.command() == Command.DEL || request.command() == Command.UNLINK) {
@@ -56,7 +56,9 @@ public final class CommandFeed implements CommandTaker {
       }
     } else if (request.command() == Command.MSET) {
       for (int key : keys) {
-        add(request.arg(key), new byte[][]{ascii("SET"), request.arg(key), request.arg(key + 1)}, after);
+        if (choice.takesKey(request.arg(key))) {
+          add(request.arg(key), new byte[][]{ascii("SET"), request.arg(key), request.arg(key + 1)}, after);
+        }
       }
     } else if (keys.length > 0 && isOneSlot(request, keys)) {
       add(request.arg(keys[0]), expiry.rewrite(request), after);
@@ -84,15 +86,6 @@ public final class CommandFeed implements CommandTaker {
   public void end(Place.InLog place) throws IOException {
     flush(place);
     lanes.drain();
-  }
-
-  private boolean isWanted(Request request, int[] keys) {
-    for (int key : keys) {
-      if (choice.takesKey(request.arg(key))) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private boolean isOneSlot(Request request, int[] keys) {

@@ -104,7 +104,7 @@ public final class Marks {
   }
 
   /** A server that has no slots has one. */
-  private static int slots(RedisConnection connection) throws IOException {
+  static int slots(RedisConnection connection) throws IOException {
     byte[] last = SlotTags.inSlot(SLOTS_MAX - 1, SLOTS_MAX);
     RedisReply reply = connection.call(ascii("SLOTSHASHKEY"), last);
     return reply instanceof RedisReply.Items(var slots) ? (int) slots.getFirst().number() + 1 : 1;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Decision: commands over several slots.
  */
-final class CrossSlotCommands {
+public final class CrossSlotCommands {
   private static final Logger LOG = LoggerFactory.getLogger(CrossSlotCommands.class);
   private static final Set<Command> SERVED = EnumSet.of(Command.SUNION, Command.SINTER, Command.SDIFF,
       Command.SUNIONSTORE, Command.SINTERSTORE, Command.SDIFFSTORE, Command.SINTERCARD, Command.ZUNION,
@@ -48,6 +48,11 @@ final class CrossSlotCommands {
     this.executor = executor;
     this.random = random;
     this.options = options;
+  }
+
+  /** Whether a table that serves commands over several slots serves this one. */
+  public static boolean serves(Command command) {
+    return SERVED.contains(command);
   }
 
   /** Whether a request is one for here: its table wants it, and its keys lie in several slots. */

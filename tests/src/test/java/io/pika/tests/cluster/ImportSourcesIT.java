@@ -214,6 +214,30 @@ class ImportSourcesIT {
     }
   }
 
+  @Test
+  void dryRunPredictsRefusals(TestCluster cluster) throws IOException {
+    String log = log("SET a v", "RENAME a b", "MSET a 1 b 2", "BITOP OR a a b");
+    ImportTarget refusing = ImportTarget.create(cluster, "import-dry", directory);
+    cluster.createCrossSlotTable("import-dry-cross", 4);
+    cluster.createTable("import-dry-one", 1, "");
+    for (String mode : List.of("--dry-run", "--replace")) {
+      assertThat(refusing.contents()).isEmpty();
+      assertThat(refusing.run(1, log, mode))
+          .contains("1 times RENAME refused: CROSSSLOT", "1 times BITOP refused").doesNotContain("MSET");
+      assertThat(new ImportTarget(cluster, "import-dry-cross", directory).run(1, log, mode))
+          .contains("RENAME").doesNotContain("BITOP");
+      new ImportTarget(cluster, "import-dry-one", directory).run(0, log, mode);
+    }
+    assertThat(refusing.run(1, log("NOSUCH a"), "--dry-run")).contains("1 times NOSUCH refused");
+  }
+
+  @Test
+  void matchAppliesToEachKeyOfAnMset(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-match", directory);
+    table.run(0, log("MSET a 1 b 2"), "--match", "a");
+    assertThat(table.contents()).containsOnlyKeys("a");
+  }
+
   private RedisServer redis(String name, String... settings) throws IOException {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     RedisServer redis = RedisServer.start(Files.createDirectory(directory.resolve(name)), settings);
