@@ -170,16 +170,16 @@ final class ImportRun implements AutoCloseable {
   }
 
   /** Compares keys of a source that goes on; those that differ, perhaps because they have just changed. */
-  List<Samples.Sample> compareLive(RedisConnection source, Choice choice) throws IOException {
+  List<Samples.Sample> compareLive(SourceClient source, Choice choice) throws IOException {
     int count = options.sampleKeys() > 0 || options.sampleShare() == 0 ? options.sampleKeys() : LIVE_SAMPLES;
-    List<Samples.Sample> drawn = LiveSamples.draw(source, count, choice);
+    List<Samples.Sample> drawn = source.ask(connection -> LiveSamples.draw(connection, count, choice));
     compared += drawn.size();
     return differing(drawn);
   }
 
   /** Compares these keys again. */
-  List<Samples.Sample> compareAgain(RedisConnection source, List<Samples.Sample> before) throws IOException {
-    return differing(LiveSamples.again(source, before));
+  List<Samples.Sample> compareAgain(SourceClient source, List<Samples.Sample> before) throws IOException {
+    return differing(source.ask(connection -> LiveSamples.again(connection, before)));
   }
 
   /** These keys differ in the end. */

@@ -1,7 +1,6 @@
 package io.pika.cli.source;
 
 import io.pika.cli.redis.RedisAddress;
-import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.transfer.CommandTaker;
 import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.Samples;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaImport {
   private static final int HEAP_SHARE = 4;
-  private static final Duration REPLY = Duration.ofSeconds(30);
+  private static final Duration MAX_OUTAGE = Duration.ofMinutes(10);
   private static final long WAIT_MS = 100;
   private static final int ROUNDS = 10;
   private static final Pattern OFFSET = Pattern.compile("(?m)^master_repl_offset:(\\d+)");
@@ -143,7 +142,7 @@ final class ReplicaImport {
 
     /** Until it has caught up or was stopped; then keys of both sides are compared, as often as the source changes them. */
     void run() throws IOException {
-      try (in; RedisConnection questions = RedisConnection.open(address(), REPLY)) {
+      try (in; SourceClient questions = new SourceClient(address(), MAX_OUTAGE)) {
         follow(questions);
         List<Samples.Sample> different = run.compareLive(questions, ReplicaImport.this.options.choice());
         for (int round = 0; round < ROUNDS && !different.isEmpty(); round++) {
@@ -161,7 +160,7 @@ final class ReplicaImport {
               : null);
     }
 
-    private void follow(RedisConnection questions) throws IOException {
+    private void follow(SourceClient questions) throws IOException {
       while (true) {
         receiver.check();
         Request request = reader.taken();
@@ -182,8 +181,9 @@ final class ReplicaImport {
       }
     }
 
-    private boolean isOver(RedisConnection questions) throws IOException {
-      Matcher told = OFFSET.matcher(questions.demand("INFO", "replication").text());
+    private boolean isOver(SourceClient questions) throws IOException {
+      Matcher told = OFFSET
+          .matcher(questions.ask(connection -> connection.demand("INFO", "replication")).text());
       sourceOffset = told.find() ? Long.parseLong(told.group(1)) : spool.end();
       run.meter().lagBytes(Math.max(0, sourceOffset - reader.offset()));
       boolean caughtUp = sourceOffset <= in.at() && !log.isInTransaction();

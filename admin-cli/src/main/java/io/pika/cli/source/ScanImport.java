@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * proxies know no {@code SCAN}; there each of 1,024 slots is scanned.
  */
 final class ScanImport {
-  private static final Duration REPLY = Duration.ofSeconds(60);
+  private static final Duration MAX_OUTAGE = Duration.ofSeconds(60);
   private static final byte[] PAGE = ascii("200");
   private static final int CODIS_SLOTS = 1024;
   /** Of what is longer nobody asks for the whole. */
@@ -63,23 +63,25 @@ final class ScanImport {
     if (options.choice().database().isEmpty()) {
       throw new ImportTrouble("a server that is scanned gives one database at a time: --db N");
     }
-    try (RedisConnection connection = RedisConnection.open(
+    try (SourceClient client = new SourceClient(
         source.withDatabase(options.choice().database().getAsLong() == 0
             ? null
             : Long.toString(options.choice().database().getAsLong())),
-        REPLY)) {
+        MAX_OUTAGE)) {
       Place.InScan place = run.start() instanceof Place.InScan found ? found : new Place.InScan(0, "0");
       began = System.nanoTime();
       KeyTaker taker = run.keys();
       extras.countOtherDatabases(options.choice());
-      extras.copyFunctions(connection, taker);
-      boolean codis = connection.call("SCAN", "0", "COUNT", "1").isError();
-      RedisReply probe = connection.call("PEXPIRETIME", "0");
-      tellsInstants = !probe.isError() || probe.text().startsWith("MOVED");
+      boolean codis = client.ask(connection -> {
+        extras.copyFunctions(connection, taker);
+        RedisReply probe = connection.call("PEXPIRETIME", "0");
+        tellsInstants = !probe.isError() || probe.text().startsWith("MOVED");
+        return connection.call("SCAN", "0", "COUNT", "1").isError();
+      });
       do {
-        List<RedisReply> page = page(connection, place, codis).items();
-        copy(connection, page.get(1).items(), taker, place);
-        String cursor = page.get(0).text();
+        Place.InScan from = place;
+        String cursor = client
+            .ask(connection -> copyPage(connection, page(connection, from, codis).items(), taker, from));
         place = cursor.equals("0") && codis
             ? new Place.InScan(place.part() + 1, "0")
             : new Place.InScan(place.part(), cursor);
@@ -87,6 +89,19 @@ final class ScanImport {
       } while (codis ? place.part() < CODIS_SLOTS : !place.cursor().equals("0"));
       taker.end(place);
       run.compare();
+    }
+  }
+
+  /** Returns the next cursor. */
+  private String copyPage(RedisConnection connection, List<RedisReply> page, KeyTaker taker,
+      Place.InScan place) throws IOException {
+    try {
+      copy(connection, page.get(1).items(), taker, place);
+      return page.get(0).text();
+    } catch (IOException lost) {
+      // The page may be read again; pieces of this attempt must not arrive among those of the next.
+      taker.end(place);
+      throw lost;
     }
   }
 

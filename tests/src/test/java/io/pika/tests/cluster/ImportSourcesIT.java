@@ -238,6 +238,27 @@ class ImportSourcesIT {
     assertThat(table.contents()).containsOnlyKeys("a");
   }
 
+  @Test
+  void followerReconnectsWhenTheSourceKillsItsClients(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-reconnect", directory);
+    try (RedisServer redis = redis("source")) {
+      JavaProcess follower = table.follow(redis);
+      try {
+        awaitReply(redis, "INFO replication", "state=online");
+        for (String type : List.of("normal", "replica")) {
+          Awaitility.await().atMost(Duration.ofMinutes(1))
+              .until(() -> send(redis, "CLIENT KILL TYPE " + type).number() > 0);
+          send(redis, "INCR " + type);
+          table.awaitKey(type, follower);
+        }
+      } finally {
+        follower.terminate();
+      }
+      assertThat(follower.awaitExit(Duration.ofMinutes(1))).as("%s", follower.log()).isZero();
+      assertThat(table.contents()).isEqualTo(contents(redis));
+    }
+  }
+
   private RedisServer redis(String name, String... settings) throws IOException {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     RedisServer redis = RedisServer.start(Files.createDirectory(directory.resolve(name)), settings);
