@@ -11,9 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /** Copies or counts what a scan of keys and values does not show. For one thread. */
 final class ScanExtras {
+  /** Classic Pika stores a HyperLogLog as a string of one-byte registers without a header. */
+  private static final int PIKA_REGISTERS = 1 << 17;
+  private static final int PIKA_MAX_RANK = 16;
+
   private final ServerInfo info;
   private final Tally tally;
   private boolean mayExpireFields;
@@ -22,7 +27,8 @@ final class ScanExtras {
     this.info = info;
     this.tally = tally;
     // Field expiry came with Redis 7.4. Valkey reports 7.2 in every version.
-    this.mayExpireFields = !info.field("redis_version").matches("([1-6]|7\\.0)\\..*");
+    this.mayExpireFields = !info.isClassicPika()
+        && !info.field("redis_version").matches("([1-6]|7\\.0)\\..*");
   }
 
   void countOtherDatabases(Choice choice) {
@@ -38,7 +44,7 @@ final class ScanExtras {
 
   void copyFunctions(RedisConnection source, KeyTaker taker) throws IOException {
     String count = info.field("number_of_libraries");
-    if (count.equals("0") || info.field("redis_version").matches("[1-6]\\..*")) {
+    if (count.equals("0") || info.isClassicPika() || info.field("redis_version").matches("[1-6]\\..*")) {
       return;
     }
     RedisReply libraries = source.call("FUNCTION", "LIST", "WITHCODE");
@@ -97,6 +103,14 @@ final class ScanExtras {
       }
     }
     return true;
+  }
+
+  /** Names a string of classic Pika that looks like a HyperLogLog. Its hash function differs, so it cannot be converted. */
+  void checkPikaString(byte[] key, byte[] value) throws IOException {
+    if (value.length == PIKA_REGISTERS
+        && IntStream.range(0, value.length).allMatch(i -> value[i] >= 0 && value[i] <= PIKA_MAX_RANK)) {
+      tally.leftOut("HyperLogLogs of Pika (not convertible; copied as plain strings)", 1, Tally.shown(key));
+    }
   }
 
   static boolean isUnknownCommand(RedisReply error) {

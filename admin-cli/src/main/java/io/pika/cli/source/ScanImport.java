@@ -41,6 +41,7 @@ final class ScanImport {
   private final long keysPerSecond;
   private final ImportRun run;
   private final ScanExtras extras;
+  private final boolean classicPika;
   private boolean dumps = true;
   /** Whether the source tells at which instant a key ends, and not only how long it has left. */
   private boolean tellsInstants;
@@ -51,6 +52,7 @@ final class ScanImport {
   ScanImport(ImportRun run, Shard shard, long keysPerSecond) {
     this.options = run.options();
     this.source = shard.address();
+    this.classicPika = shard.info().isClassicPika();
     this.extras = new ScanExtras(shard.info(), run.tally());
     this.keysPerSecond = keysPerSecond;
     this.run = run;
@@ -141,10 +143,19 @@ final class ScanImport {
     } else {
       paged.addAll(small);
     }
-    LiveKeys keys = new LiveKeys(connection);
+    LiveKeys keys = classicPika ? LiveKeys.withoutGroups(connection) : new LiveKeys(connection);
     for (Seen key : paged) {
       ValueTaker value = watched(key, taker);
-      keys.read(key.name, key.kind, value);
+      if (classicPika && key.kind == Kind.STRING) {
+        RedisReply string = connection.call(ascii("GET"), key.name);
+        if (string instanceof RedisReply.Nil) {
+          continue;
+        }
+        extras.checkPikaString(key.name, string.bytes());
+        value.string(string.bytes());
+      } else {
+        keys.read(key.name, key.kind, value);
+      }
       value.end(null);
       if (key.kind == Kind.HASH) {
         extras.countFieldExpiry(connection, key.name);
@@ -261,7 +272,8 @@ final class ScanImport {
 
   private static @Nullable Kind kind(String type) {
     for (Kind kind : Kind.values()) {
-      if (kind.name().equals(type)) {
+      // Classic Pika calls a stream "streams".
+      if (kind.name().equals(type) || kind == Kind.STREAM && type.equals("STREAMS")) {
         return kind;
       }
     }

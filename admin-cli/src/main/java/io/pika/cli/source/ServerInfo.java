@@ -27,4 +27,9 @@ record ServerInfo(String text) {
     return KEYSPACE.matcher(text).results().collect(Collectors.toMap(line -> Long.valueOf(line.group(1)),
         line -> Long.valueOf(line.group(2)), Long::sum));
   }
+
+  /** The C++ Pika. Our own nodes report a pika_version too, but also a redis_mode. */
+  boolean isClassicPika() {
+    return !field("pika_version").isEmpty() && field("redis_mode").isEmpty();
+  }
 }

@@ -29,9 +29,20 @@ public final class LiveKeys {
   private static final byte[] START = ascii("0");
 
   private final RedisConnection connection;
+  private final boolean readsGroups;
 
   public LiveKeys(RedisConnection connection) {
+    this(connection, true);
+  }
+
+  private LiveKeys(RedisConnection connection, boolean readsGroups) {
     this.connection = connection;
+    this.readsGroups = readsGroups;
+  }
+
+  /** For classic Pika, which has no consumer groups and sends no reply at all to XINFO GROUPS. */
+  public static LiveKeys withoutGroups(RedisConnection connection) {
+    return new LiveKeys(connection, false);
   }
 
   /** Null: there is no such key, or its type is not known here. */
@@ -121,6 +132,9 @@ public final class LiveKeys {
     Map<String, RedisReply> facts = map(demand(ascii("XINFO"), ascii("STREAM"), key));
     to.facts(new Facts(length, idOf(facts, "last-generated-id"), Id.ZERO, idOf(facts, "max-deleted-entry-id"),
         facts.containsKey("entries-added") ? facts.get("entries-added").number() : length));
+    if (!readsGroups) {
+      return;
+    }
     for (RedisReply each : demand(ascii("XINFO"), ascii("GROUPS"), key).items()) {
       readGroup(key, map(each), to);
     }

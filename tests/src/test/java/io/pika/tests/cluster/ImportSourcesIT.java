@@ -259,6 +259,18 @@ class ImportSourcesIT {
     }
   }
 
+  @Test
+  void classicPikaIsScannedAcrossALostConnectionAndItsHyperLogLogsAreNamed(TestCluster cluster)
+      throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-classic", directory);
+    try (FakeClassicPika pika = new FakeClassicPika()) {
+      assertThat(table.run(1, pika.url()))
+          .containsPattern("HyperLogLogs of Pika .not convertible.*: visitors");
+      assertThat(pika.received()).contains("XINFO STREAM events").doesNotContain("XINFO GROUPS events");
+      assertThat(table.call("XLEN events").number()).isEqualTo(1);
+    }
+  }
+
   private RedisServer redis(String name, String... settings) throws IOException {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     RedisServer redis = RedisServer.start(Files.createDirectory(directory.resolve(name)), settings);
