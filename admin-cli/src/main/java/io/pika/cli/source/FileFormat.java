@@ -10,7 +10,7 @@ import java.util.zip.GZIPInputStream;
 
 /** What a file is, judged by its first bytes and never by its name. */
 enum FileFormat {
-  EMPTY("$"), RDB("REDIS"), AOF("[*#\\r\\n]"), GZIP("\\x1f\\x8b"), ZSTD("\\x28\\xb5\\x2f\\xfd"),
+  EMPTY("$"), RDB("REDIS|VALKEY"), AOF("[*#\\r\\n]"), GZIP("\\x1f\\x8b"), ZSTD("\\x28\\xb5\\x2f\\xfd"),
   XZ("\\xfd7zXZ"), BZIP2("BZh"), ZIP("PK\\x03\\x04"), TAR(".{257}ustar"), UNKNOWN("");
 
   private static final int HEAD_BYTES = 512;

@@ -20,7 +20,9 @@ import io.pika.cli.transfer.StateFile;
 import io.pika.cli.transfer.StateFile.State;
 import io.pika.cli.transfer.StateKeeper;
 import io.pika.cli.transfer.Tally;
+import io.pika.cli.transfer.ValueTaker;
 import io.pika.cli.transfer.Verifier;
+import io.pika.proxy.rdb.UnsupportedPart;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +148,15 @@ final class ImportRun implements AutoCloseable {
     } else {
       tally.leftOut(what + " (--skip-modules accepts this)", 1, Tally.shown(name));
     }
+  }
+
+  /** Ends a value. RESTORE refuses a dump with skipped parts, so such a value is written by commands. */
+  void endValue(ValueTaker value, byte[] key, byte @Nullable [] dump, Map<UnsupportedPart, Long> skipped)
+      throws IOException {
+    for (Map.Entry<UnsupportedPart, Long> part : skipped.entrySet()) {
+      tally.leftOut(part.getKey().description(), part.getValue(), Tally.shown(key));
+    }
+    value.end(skipped.isEmpty() ? dump : null);
   }
 
   /** Where keys go. */

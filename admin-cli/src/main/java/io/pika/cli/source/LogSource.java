@@ -9,6 +9,7 @@ import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.Request;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -101,6 +102,13 @@ final class LogSource {
   }
 
   private void apply(Request request, long after) throws IOException {
+    // Redis 8 logs HINCRBYFLOAT as HSETEX key KEEPTTL FIELDS 1 field value.
+    if (request.size() == 7 && request.argIs(0, "HSETEX") && request.argIs(2, "KEEPTTL")
+        && request.argIs(3, "FIELDS")) {
+      give(Request.of("HSET".getBytes(StandardCharsets.US_ASCII), request.arg(1), request.arg(5),
+          request.arg(6)), after);
+      return;
+    }
     if (run.isShard() && (request.command() == Command.FLUSHALL || request.command() == Command.FLUSHDB)) {
       tally.refused(request.text(0).toUpperCase(Locale.ROOT),
           "it emptied one shard, and would delete the keys of all shards here; import again into an empty table");

@@ -70,7 +70,7 @@ final class RdbSource implements RdbFile.ModuleListener {
         key.expireAtMs());
     file.keepValue(KeyFeed.WHOLE_BYTES);
     file.value(value);
-    value.end(file.keptValue(key.type()));
+    run.endValue(value, key.name(), file.keptValue(key.type()), file.takeSkipped());
   }
 
   @Override

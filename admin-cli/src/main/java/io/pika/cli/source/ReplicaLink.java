@@ -62,6 +62,8 @@ final class ReplicaLink implements AutoCloseable {
     try {
       connection.call("REPLCONF", "listening-port", "0");
       connection.call("REPLCONF", "capa", "eof", "capa", "psync2");
+      // Valkey sends its own RDB format only to a replica that announces version 9. Redis answers with an error.
+      connection.call("REPLCONF", "version", "9.0.0");
       send(connection, "PSYNC", id, offset < 0 ? "-1" : Long.toString(offset + 1));
       String answer = lineOf(connection);
       String[] words = answer.split(" ");

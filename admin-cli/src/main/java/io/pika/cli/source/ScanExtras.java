@@ -6,11 +6,13 @@ import io.pika.cli.transfer.Choice;
 import io.pika.cli.transfer.KeyTaker;
 import io.pika.cli.transfer.Tally;
 import io.pika.proxy.protocol.Numbers;
+import io.pika.proxy.rdb.UnsupportedPart;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Copies or counts what a scan of keys and values does not show. For one thread. */
@@ -18,6 +20,8 @@ final class ScanExtras {
   /** Classic Pika stores a HyperLogLog as a string of one-byte registers without a header. */
   private static final int PIKA_REGISTERS = 1 << 17;
   private static final int PIKA_MAX_RANK = 16;
+  private static final Map<String, UnsupportedPart> STREAM_COUNTERS = Map.of("iids-tracked",
+      UnsupportedPart.IDEMPOTENCY_IDS, "nacked-count", UnsupportedPart.RELEASED_PENDING);
 
   private final ServerInfo info;
   private final Tally tally;
@@ -99,10 +103,34 @@ final class ScanExtras {
     }
     for (RedisReply time : times.items()) {
       if (time.number() >= 0) {
-        tally.leftOut("expiry times of hash fields", 1, Tally.shown(key));
+        tally.leftOut(UnsupportedPart.FIELD_EXPIRY.description(), 1, Tally.shown(key));
       }
     }
     return true;
+  }
+
+  /** Counts what only the streams of Redis 8 have. */
+  void countStreamParts(RedisConnection source, byte[] key) throws IOException {
+    if (!info.isClassicPika() && !info.field("redis_version").matches("[1-7]\\..*")) {
+      countStreamFields(
+          source.call(ascii("XINFO"), ascii("STREAM"), key, ascii("FULL"), ascii("COUNT"), ascii("1")), key);
+    }
+  }
+
+  /** @param reply names and values in turn, of a stream or of one of its groups */
+  private void countStreamFields(RedisReply reply, byte[] key) throws IOException {
+    List<RedisReply> fields = reply.isError() ? List.of() : reply.items();
+    for (int i = 0; i + 1 < fields.size(); i += 2) {
+      UnsupportedPart part = STREAM_COUNTERS.get(fields.get(i).text());
+      RedisReply value = fields.get(i + 1);
+      if (part != null && value.number() > 0) {
+        tally.leftOut(part.description(), value.number(), Tally.shown(key));
+      } else if (fields.get(i).text().equals("groups")) {
+        for (RedisReply group : value.items()) {
+          countStreamFields(group, key);
+        }
+      }
+    }
   }
 
   /** Names a string of classic Pika that looks like a HyperLogLog. Its hash function differs, so it cannot be converted. */

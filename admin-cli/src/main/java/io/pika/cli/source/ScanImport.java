@@ -9,9 +9,13 @@ import io.pika.cli.transfer.LiveKeys;
 import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.Tally;
 import io.pika.cli.transfer.ValueTaker;
+import io.pika.proxy.rdb.DamagedException;
+import io.pika.proxy.rdb.IgnoredValue;
 import io.pika.proxy.rdb.Payload;
+import io.pika.proxy.rdb.RdbReader;
 import io.pika.proxy.rdb.RdbType.Kind;
 import io.pika.proxy.rdb.RdbValue;
+import io.pika.proxy.rdb.TooLongException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
@@ -159,6 +163,8 @@ final class ScanImport {
       value.end(null);
       if (key.kind == Kind.HASH) {
         extras.countFieldExpiry(connection, key.name);
+      } else if (key.kind == Kind.STREAM) {
+        extras.countStreamParts(connection, key.name);
       }
       taker.reached(place);
     }
@@ -224,17 +230,30 @@ final class ScanImport {
       return false;
     }
     byte[] dump = reply.bytes();
-    if (!Payload.isIntact(dump)) {
-      // Of a later version than is known here.
+    if (!isReadable(dump)) {
       return false;
     }
     ValueTaker value = watched(key, taker);
-    if (run.samples().watches(value)) {
-      var in = Payload.read(dump, DUMP_MAX);
+    RdbReader in = Payload.read(dump, DUMP_MAX);
+    if (run.samples().watches(value) || Payload.isNewer(dump)) {
       RdbValue.read(in.takeType(), in, value);
     }
-    value.end(dump);
+    run.endValue(value, key.name, dump, in.takeSkipped());
     return true;
+  }
+
+  /** False if its version or encoding is unknown, or if it unpacks to too much. */
+  private static boolean isReadable(byte[] dump) {
+    if (!Payload.isIntact(dump)) {
+      return false;
+    }
+    try {
+      RdbReader in = Payload.read(dump, DUMP_MAX);
+      RdbValue.read(in.takeType(), in, new IgnoredValue());
+      return true;
+    } catch (DamagedException | TooLongException unreadable) {
+      return false;
+    }
   }
 
   private ValueTaker watched(Seen key, KeyTaker taker) {

@@ -3,6 +3,7 @@ package io.pika.node.type;
 import io.pika.node.store.ElementWalk;
 import io.pika.node.store.Entry;
 import io.pika.node.store.KeySpace;
+import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.rdb.DamagedException;
 import io.pika.proxy.rdb.HashDump;
 import io.pika.proxy.rdb.Items;
@@ -16,7 +17,8 @@ import io.pika.proxy.rdb.SortedSetDump;
 import io.pika.proxy.rdb.SortedSetDump.Scored;
 import io.pika.proxy.rdb.StringDump;
 import io.pika.proxy.rdb.TooLongException;
-import io.pika.proxy.protocol.RefusalException;
+import io.pika.proxy.rdb.UnsupportedPart;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,11 @@ public final class Dumps {
     try {
       RdbReader in = Payload.read(payload, bytesMax, bytesMax / UNPACKED);
       read(keys, key, in.takeType(), in);
+      Set<UnsupportedPart> skipped = in.takeSkipped().keySet();
+      if (!skipped.isEmpty()) {
+        throw new RefusalException("ERR the payload contains " + skipped.iterator().next().description()
+            + ", which are not supported");
+      }
     } catch (DamagedException e) {
       throw Refusals.BAD_DUMP;
     } catch (TooLongException e) {

@@ -143,7 +143,7 @@ class DumpAgainstRedisTest {
   @RepeatedTest(20)
   void whatEarlierVersionsWroteIsReadAsRedisReadsIt() throws IOException {
     OldForms old = new OldForms(random);
-    for (RdbType type : RdbType.values()) {
+    for (RdbType type : OldForms.TYPES) {
       byte[] payload = old.payload(type);
       assertThat(call("RESTORE", "k", "0", payload, "REPLACE")).as(type.name())
           .isEqualTo(new RespValue.Simple("OK"));

@@ -12,6 +12,10 @@ import java.util.Random;
 
 /** Writes the forms that Redis wrote before version 7 and reads until today. */
 public final class OldForms {
+  /** The types that Redis 7.0 knows. */
+  static final List<RdbType> TYPES = Arrays.stream(RdbType.values())
+      .filter(type -> type.version() == RdbVersion.WRITTEN).toList();
+
   private final Random random;
 
   public OldForms(Random random) {
@@ -28,7 +32,7 @@ public final class OldForms {
 
   /** A payload in any form with a few bytes changed, or cut, and a right checksum. */
   public byte[] damaged() {
-    byte[] payload = payload(RdbType.values()[random.nextInt(RdbType.values().length)]);
+    byte[] payload = payload(TYPES.get(random.nextInt(TYPES.size())));
     byte[] body = Arrays.copyOf(payload, payload.length - 10);
     if (random.nextInt(5) == 0) {
       body = Arrays.copyOf(body, random.nextInt(body.length) + 1);
@@ -82,6 +86,7 @@ public final class OldForms {
         out.putString(listpack(items));
       }
       case STREAM_LISTPACKS, STREAM_LISTPACKS_2 -> putStream(out, type);
+      default -> throw new IllegalArgumentException(type + " is newer than Redis 7.0");
     }
     return Payload.of(out);
   }

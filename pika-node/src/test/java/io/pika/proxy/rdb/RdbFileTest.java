@@ -95,7 +95,7 @@ class RdbFileTest {
     file.writeBytes(HexFormat.of().parseHex("fe00"));
     OldForms forms = new OldForms(random);
     List<String> written = new ArrayList<>();
-    for (RdbType type : RdbType.values()) {
+    for (RdbType type : OldForms.TYPES) {
       byte[] payload = forms.payload(type);
       String time = switch (type.code() % 3) {
         case 0 -> "fd" + "80d0c35d";
@@ -120,7 +120,10 @@ class RdbFileTest {
 
   @Test
   void whatIsNotReadIsRefusedByName() {
-    assertRefused("REDIS0011", "", "at byte 5: RDB version 11; versions up to 10 are read");
+    assertRefused("REDIS0015", "", "at byte 5: RDB version 15; versions up to 14");
+    assertRefused("VALKEY081", "", "RDB version 81");
+    assertRefused("VALKEY080", "18", "a value of a kind that is not known: 24");
+    assertRefused("REDIS0012", "16", "a value of a kind that is not known: 22");
     assertRefused("GIF89a..........", "", "at byte 0: no RDB file");
     assertRefused("REDIS0010", "f70102", "at byte 9: data of a module");
     assertRefused("REDIS0010", "fe0007016101", "at byte 11: a key of a module's type");

@@ -42,7 +42,43 @@ public final class HashDump {
       case HASH_ZIPMAP -> readAll(new Zipmap(in.takePack()), in, each);
       case HASH_ZIPLIST -> readAll(new Ziplist(in.takePack()), in, each);
       case HASH_LISTPACK -> readAll(new Listpack(in.takePack()), in, each);
+      case HASH_METADATA -> readWithMetadata(in, each);
+      case HASH_LISTPACK_EX -> readExpiringListpack(in, each);
+      case HASH_VALKEY -> readValkey(in, each);
       default -> throw new IllegalStateException(type + " is no hash");
+    }
+  }
+
+  /** {@code | earliest expiry 8 | count | expiry as a length, 0: none | field | value | ... |} */
+  private static void readWithMetadata(RdbReader in, BiConsumer<byte[], byte[]> each) {
+    in.takeLong();
+    for (long left = in.takePositiveCount(); left > 0; left--) {
+      if (in.takeLength() != 0) {
+        in.countSkipped(UnsupportedPart.FIELD_EXPIRY);
+      }
+      each.accept(in.takeString(), in.takeString());
+    }
+  }
+
+  /** {@code | earliest expiry 8 | listpack of field, value, expiry (0: none) |} */
+  private static void readExpiringListpack(RdbReader in, BiConsumer<byte[], byte[]> each) {
+    in.takeLong();
+    Listpack items = new Listpack(in.takePack());
+    readAll(items, in, (field, value) -> {
+      if (items.nextLong() != 0) {
+        in.countSkipped(UnsupportedPart.FIELD_EXPIRY);
+      }
+      each.accept(field, value);
+    });
+  }
+
+  /** {@code | count | field | value | expiry 8, -1: none | ... |} */
+  private static void readValkey(RdbReader in, BiConsumer<byte[], byte[]> each) {
+    for (long left = in.takePositiveCount(); left > 0; left--) {
+      each.accept(in.takeString(), in.takeString());
+      if (in.takeLong() != -1) {
+        in.countSkipped(UnsupportedPart.FIELD_EXPIRY);
+      }
     }
   }
 

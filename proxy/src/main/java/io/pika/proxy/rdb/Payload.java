@@ -9,14 +9,13 @@ import java.nio.ByteOrder;
  * <pre>| type u8 | value | version u16 LE | crc64 of all before u64 LE |</pre>
  */
 public final class Payload {
-  private static final int VERSION = 10;
   private static final int FOOTER_BYTES = 10;
 
   private Payload() {}
 
   /** A payload of what was written: type and value. */
   public static byte[] of(RdbWriter value) {
-    value.putLittleEndian(VERSION, 2);
+    value.putLittleEndian(RdbVersion.WRITTEN, 2);
     value.putLittleEndian(value.crc64(), 8);
     return value.bytes();
   }
@@ -25,7 +24,7 @@ public final class Payload {
   static byte[] of(RdbType type, byte[] value) {
     int versionAt = value.length + 1;
     ByteBuffer payload = ByteBuffer.allocate(versionAt + FOOTER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    payload.put((byte) type.code()).put(value).putShort((short) VERSION);
+    payload.put((byte) type.code()).put(value).putShort((short) type.version());
     payload.putLong(Crc64.of(payload.array(), 0, versionAt + 2));
     return payload.array();
   }
@@ -37,7 +36,7 @@ public final class Payload {
     }
     ByteBuffer footer = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
     int versionAt = payload.length - FOOTER_BYTES;
-    return (footer.getShort(versionAt) & 0xffff) <= VERSION
+    return RdbVersion.isKnown(version(payload))
         && footer.getLong(versionAt + 2) == Crc64.of(payload, 0, versionAt + 2);
   }
 
@@ -52,6 +51,17 @@ public final class Payload {
 
   /** The same, where one string may be no longer than so. */
   public static RdbReader read(byte[] payload, long bytesMax, long stringBytesMax) {
-    return RdbReader.of(payload, 0, payload.length - FOOTER_BYTES, bytesMax, stringBytesMax);
+    return RdbReader.of(payload, 0, payload.length - FOOTER_BYTES, bytesMax, stringBytesMax)
+        .inVersion(version(payload));
+  }
+
+  /** Whether an intact payload is of a version after Redis 7.0, and so may hold an {@link UnsupportedPart}. */
+  public static boolean isNewer(byte[] payload) {
+    return version(payload) > RdbVersion.WRITTEN;
+  }
+
+  private static int version(byte[] payload) {
+    return ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN).getShort(payload.length - FOOTER_BYTES)
+        & 0xffff;
   }
 }

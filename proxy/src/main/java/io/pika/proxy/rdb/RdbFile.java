@@ -9,15 +9,16 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an RDB file (Redis 7.0 {@code rdb.c}) from its start, or from a place between two entries where an earlier
+ * Reads an RDB file ({@code rdb.c} of Redis and Valkey) from its start, or from a place between two entries where an earlier
  * reading had come to. Of a value only a piece is in memory at a time. For one thread.
  *
  * <pre>
- * file: | REDIS | version, four digits | entry ... | ff | crc64 u64 LE, from version 5 on; 0: not computed |
+ * file: | REDIS0010 or VALKEY080 | entry ... | ff | crc64 u64 LE, from version 5 on; 0: not computed |
  * entry: | fe | database | , | fb | keys | expiring keys | , | fa | name | value | , | f5 | code of a library |
  *      | | fd | seconds u32 LE | or | fc | milliseconds u64 LE | , | f9 | frequency u8 | , | f8 | idle seconds |
  *      | | type u8 | key | value |
@@ -25,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RdbFile {
   public static final String MAGIC = "REDIS";
-  private static final int VERSION_MAX = 10;
+  private static final String VALKEY_MAGIC = "VALKEY";
   private static final int VERSION_DIGITS = 4;
   private static final int VERSION_WITH_CHECKSUM = 5;
 
+  private static final int SLOT_INFO = 0xf4;
   private static final int FUNCTION_2 = 0xf5;
   private static final int FUNCTION_EARLY = 0xf6;
   private static final int MODULE_AUX = 0xf7;
@@ -109,6 +111,7 @@ public final class RdbFile {
   /** Hands out the value of the last key. It must be read. */
   public void value(RdbValue to) throws IOException {
     RdbType told = takeType();
+    reader.takeSkipped();
     guarded(() -> {
       RdbValue.read(told, reader, to);
       return told;
@@ -128,6 +131,11 @@ public final class RdbFile {
   public byte @Nullable [] keptValue(RdbType told) {
     byte[] value = in.endCopy();
     return value == null ? null : Payload.of(told, value);
+  }
+
+  /** What was skipped of the value that was read last. */
+  public Map<UnsupportedPart, Long> takeSkipped() {
+    return reader.takeSkipped();
   }
 
   private RdbType takeType() {
@@ -173,6 +181,12 @@ public final class RdbFile {
         case EXPIRE_MS -> expireAtMs = reader.takeLong();
         case FREQUENCY -> reader.takeByte();
         case IDLE -> reader.takeLength();
+        case SLOT_INFO -> {
+          // A cluster node's sizing hint: slot, keys, expiring keys.
+          reader.takeLength();
+          reader.takeLength();
+          reader.takeLength();
+        }
         case SELECT -> database = reader.takeLength();
         case AUX -> {
           return Optional.of(new Aux(reader.takeString(), reader.takeString()));
@@ -202,14 +216,14 @@ public final class RdbFile {
 
   private void takeHead() throws RdbDamage {
     String head = new String(reader.take(MAGIC.length() + VERSION_DIGITS), StandardCharsets.ISO_8859_1);
-    String digits = head.substring(MAGIC.length());
-    if (!head.startsWith(MAGIC) || !digits.matches("\\d{4}")) {
+    String digits = head.substring((head.startsWith(MAGIC) ? MAGIC : VALKEY_MAGIC).length());
+    if (!head.matches("(" + MAGIC + "|" + VALKEY_MAGIC + ")\\d+")) {
       throw new RdbDamage(0, "no RDB file: it does not begin with " + MAGIC + " and a version");
     }
     version = Integer.parseInt(digits);
-    if (version < 1 || version > VERSION_MAX) {
-      throw new RdbDamage(MAGIC.length(), "RDB version " + version + "; versions up to " + VERSION_MAX
-          + " are read (Redis 7.0 and before)");
+    if (version < 1 || !RdbVersion.isKnown(version)) {
+      throw new RdbDamage(MAGIC.length(), "RDB version " + version + "; versions up to "
+          + RdbVersion.MAX_REDIS + " (Redis 8.8) and " + RdbVersion.VALKEY + " (Valkey 9) are read");
     }
   }
 
@@ -226,7 +240,7 @@ public final class RdbFile {
   }
 
   private RdbType known(int code) throws RdbDamage {
-    RdbType known = RdbType.of(code);
+    RdbType known = RdbType.of(code, version);
     if (known != null) {
       return known;
     }

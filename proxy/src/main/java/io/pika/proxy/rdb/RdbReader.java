@@ -5,6 +5,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.EnumMap;
+import java.util.Map;
 
 /**
  * Reads the primitives of the RDB format from a payload or a file. Nothing is allocated that the bytes that are left do
@@ -32,6 +34,8 @@ public final class RdbReader {
   private final long bytesMax;
   private final long stringBytesMax;
   private long taken;
+  private int version = RdbVersion.WRITTEN;
+  private final Map<UnsupportedPart, Long> skipped = new EnumMap<>(UnsupportedPart.class);
 
   /**
    * @param left how many bytes the stream has at most
@@ -56,6 +60,23 @@ public final class RdbReader {
   static RdbReader of(byte[] bytes, int from, int to, long bytesMax, long stringBytesMax) {
     return new RdbReader(new ByteArrayInputStream(bytes, from, to - from), to - from, bytesMax,
         stringBytesMax);
+  }
+
+  /** Sets the version by which type codes are interpreted. */
+  RdbReader inVersion(int declared) {
+    version = declared;
+    return this;
+  }
+
+  void countSkipped(UnsupportedPart part) {
+    skipped.merge(part, 1L, Long::sum);
+  }
+
+  /** What was skipped since the last call. A caller that keeps the value must report or refuse it. */
+  public Map<UnsupportedPart, Long> takeSkipped() {
+    Map<UnsupportedPart, Long> parts = new EnumMap<>(skipped);
+    skipped.clear();
+    return parts;
   }
 
   public boolean hasNext() {
@@ -98,7 +119,7 @@ public final class RdbReader {
   }
 
   public RdbType takeType() {
-    RdbType type = RdbType.of(takeByte());
+    RdbType type = RdbType.of(takeByte(), version);
     if (type == null) {
       throw new DamagedException("a form that is not known");
     }

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The forms in which RDB files up to version 10 and payloads of DUMP hold a value (Redis 7.0 {@code rdb.h}). */
+/** The forms in which RDB files and payloads of DUMP hold a value ({@code rdb.h} of Redis and Valkey). */
 public enum RdbType {
   STRING(0, Kind.STRING),
   LIST(1, Kind.LIST),
@@ -25,7 +25,20 @@ public enum RdbType {
   ZSET_LISTPACK(17, Kind.ZSET),
   LIST_QUICKLIST_2(18, Kind.LIST),
   /** With the first and the largest deleted ID. */
-  STREAM_LISTPACKS_2(19, Kind.STREAM);
+  STREAM_LISTPACKS_2(19, Kind.STREAM),
+  SET_LISTPACK(20, Kind.SET, 11),
+  /** With each consumer's active time. */
+  STREAM_LISTPACKS_3(21, Kind.STREAM, 11),
+  /** With field expiry. Release candidates of Redis 7.4 used this code for another layout. */
+  HASH_VALKEY(22, Kind.HASH, RdbVersion.VALKEY),
+  /** With field expiry. */
+  HASH_METADATA(24, Kind.HASH, 12),
+  /** With field expiry. */
+  HASH_LISTPACK_EX(25, Kind.HASH, 12),
+  /** With idempotent producers. */
+  STREAM_LISTPACKS_4(26, Kind.STREAM, 13),
+  /** With pending entries that no consumer owns. */
+  STREAM_LISTPACKS_5(27, Kind.STREAM, 14);
 
   /** What a client calls the type. */
   public enum Kind {
@@ -42,8 +55,14 @@ public enum RdbType {
 
   private final int code;
   private final Kind kind;
+  private final int version;
 
   RdbType(int code, Kind kind) {
+    this(code, kind, RdbVersion.WRITTEN);
+  }
+
+  RdbType(int code, Kind kind, int version) {
+    this.version = version;
     this.code = code;
     this.kind = kind;
   }
@@ -51,6 +70,21 @@ public enum RdbType {
   /** Null: a form that we do not know, such as a module's. */
   public static @Nullable RdbType of(int code) {
     return BY_CODE.get(code);
+  }
+
+  /** Null also if the code means something else, or nothing, in that version. */
+  static @Nullable RdbType of(int code, int version) {
+    RdbType type = of(code);
+    if (type == null || type.version == RdbVersion.WRITTEN) {
+      return type;
+    }
+    boolean redisOnly = type.version > RdbVersion.LAST_SHARED && type.version != RdbVersion.VALKEY;
+    return version < type.version || redisOnly && version == RdbVersion.VALKEY ? null : type;
+  }
+
+  /** The RDB version that a payload of this type declares. */
+  int version() {
+    return version;
   }
 
   public int code() {

@@ -41,6 +41,13 @@ public final class SetDump {
           each.accept(in.takeString());
         }
       }
+      case SET_LISTPACK -> {
+        for (Listpack members = new Listpack(in.takePack()); members.hasNext();) {
+          byte[] member = members.next();
+          in.account(member.length);
+          each.accept(member);
+        }
+      }
       case SET_INTSET -> readIntset(in, each);
       default -> throw new IllegalStateException(type + " is no set");
     }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Reads what {@link StreamWriter} writes, and the form before it, and hands it on as it comes. */
+/** Reads what {@link StreamWriter} writes, and the forms before and after it, and hands it on as it comes. */
 public final class StreamReader {
   /** More than XADD takes. An entry is counted when it is whole, and a megabyte that is compressed holds fifty million empty fields. */
   private static final int MAX_FIELDS = 1 << 19;
@@ -21,18 +21,20 @@ public final class StreamReader {
 
   private final RdbReader in;
   private final Sink sink;
+  private final RdbType type;
   private Id first = Id.ZERO;
   private Id last = Id.ZERO;
   private long length;
 
-  private StreamReader(RdbReader in, Sink sink) {
+  private StreamReader(RdbType type, RdbReader in, Sink sink) {
+    this.type = type;
     this.in = in;
     this.sink = sink;
   }
 
   /** What follows the type. */
   public static void read(RdbType type, RdbReader in, Sink sink) {
-    new StreamReader(in, sink).read(type == RdbType.STREAM_LISTPACKS_2);
+    new StreamReader(type, in, sink).read(type != RdbType.STREAM_LISTPACKS);
   }
 
   private void read(boolean second) {
@@ -48,6 +50,29 @@ public final class StreamReader {
     for (long left = in.takeCount(); left > 0; left--) {
       readGroup(facts, second);
     }
+    if (isAtLeast(RdbType.STREAM_LISTPACKS_4)) {
+      skipProducers();
+    }
+  }
+
+  private boolean isAtLeast(RdbType form) {
+    return type.code() >= form.code();
+  }
+
+  /** {@code | duration | max size | count | producer | count | its ID | stream ID | ... | added | duplicates |} */
+  private void skipProducers() {
+    in.takeLength();
+    in.takeLength();
+    for (long producers = in.takeCount(); producers > 0; producers--) {
+      in.takeString();
+      for (long ids = in.takeCount(); ids > 0; ids--) {
+        in.takeString();
+        takeId();
+        in.countSkipped(UnsupportedPart.IDEMPOTENCY_IDS);
+      }
+    }
+    in.takeLength();
+    in.takeLength();
   }
 
   private void readNode(Id base, Listpack items) {
@@ -148,7 +173,15 @@ public final class StreamReader {
     for (long left = in.takeCount(); left > 0; left--) {
       byte[] consumer = in.takeString();
       sink.consumer(new Consumer(consumer, in.takeLong()));
+      if (isAtLeast(RdbType.STREAM_LISTPACKS_3)) {
+        in.takeLong(); // The active time, which XINFO does not report here.
+      }
       pending -= readOwned();
+    }
+    for (long left = isAtLeast(RdbType.STREAM_LISTPACKS_5) ? in.takeCount() : 0; left > 0; left--) {
+      in.take(ID_BYTES);
+      in.countSkipped(UnsupportedPart.RELEASED_PENDING);
+      pending--;
     }
     if (pending != 0) {
       throw new DamagedException("pending entries without consumer");

@@ -1,0 +1,162 @@
+package io.pika.tests.cluster;
+
+import static io.pika.tests.cluster.ImportTarget.awaitReply;
+import static io.pika.tests.cluster.ImportTarget.contents;
+import static io.pika.tests.cluster.ImportTarget.send;
+import static io.pika.tests.cluster.ImportTarget.url;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.pika.proxy.protocol.Request;
+import io.pika.proxy.rdb.IgnoredValue;
+import io.pika.proxy.rdb.RdbDamage;
+import io.pika.proxy.rdb.RdbEntry;
+import io.pika.proxy.rdb.RdbFile;
+import io.pika.testkit.process.FreePort;
+import io.pika.testkit.process.TestCluster;
+import io.pika.testkit.redis.RedisServer;
+import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.RespValue;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Imports from Redis 8.8 and Valkey 9.1, which {@code ./pika test} installs. */
+@ExtendWith(SharedCluster.class)
+class ImportVersionsIT {
+  private static final int FUZZ_ROUNDS = 5_000;
+
+  @TempDir
+  @SuppressWarnings("NullAway.Init") // JUnit
+  Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"redis", "valkey"})
+  void everyWayGivesEqualContents(String server, TestCluster cluster) throws IOException {
+    try (RedisServer source = start(server, "appendonly", "yes")) {
+      ImportTarget table = ImportTarget.create(cluster, "import-all-" + server, directory);
+      fill(source, "base:");
+      send(source, "BGREWRITEAOF");
+      awaitReply(source, "INFO persistence", "aof_rewrite_in_progress:0");
+      fill(source, "log:");
+      RedisWorld.change(source, 1, 10);
+      send(source, "SAVE");
+      for (String way : List.of(directory + "/dump.rdb", directory + "/appendonlydir",
+          url(source) + " --until-caught-up", url(source) + " --scan")) {
+        table.run(0, way.split(" "));
+        assertThat(table.contents()).as(way).isEqualTo(contents(source));
+        table.call("FLUSHDB");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"redis", "valkey"})
+  void fieldExpiryIsNamedByImportAndRefusedByRestore(String server, TestCluster cluster) throws IOException {
+    try (RedisServer source = start(server)) {
+      ImportTarget table = ImportTarget.create(cluster, "import-fields-" + server, directory);
+      fillExpiringFields(source);
+      try (RespConnection client = TestCluster.connect(cluster.node(1), "import-fields-" + server, "")) {
+        byte[][] restore = Request.of("RESTORE", "small", "0", "").args();
+        restore[3] = ((RespValue.Bulk) send(source, "DUMP small")).bytes();
+        assertThat(client.call(restore).text())
+            .contains("expiry times of hash fields, which are not supported");
+        assertThat(table.contents()).isEmpty();
+      }
+      // Replication, then DUMP, then pages.
+      for (String rule : List.of("+@all", "-psync", "-dump")) {
+        send(source, "ACL SETUSER default " + rule);
+        assertThat(table.run(1, url(source)))
+            .contains("left out 3 expiry times of hash fields: large, small");
+        assertThat(table.contents()).isEqualTo(contents(source));
+        table.call("FLUSHDB");
+      }
+    }
+  }
+
+  @Test
+  void streamStateOfRedis8IsNamed(TestCluster cluster) throws IOException {
+    try (RedisServer source = start("redis", "cluster-enabled", "yes", "cluster-port",
+        Integer.toString(FreePort.any()))) {
+      ImportTarget table = ImportTarget.create(cluster, "import-streams", directory);
+      send(source, "CLUSTER ADDSLOTSRANGE 0 16383");
+      awaitReply(source, "CLUSTER INFO", "cluster_state:ok");
+      send(source, "XADD s 1-1 a b", "XADD s IDMP producer one * a c", "XGROUP CREATE s g 0",
+          "XREADGROUP GROUP g c STREAMS s >", "XNACK s g FAIL IDS 1 1-1");
+      for (String rule : List.of("+@all", "-psync", "-dump")) {
+        send(source, "ACL SETUSER default " + rule);
+        assertThat(table.run(1, url(source))).contains("1 pending stream entries released by XNACK: s",
+            "1 idempotency IDs of stream producers: s");
+        assertThat(table.call("XLEN s").number()).isEqualTo(2);
+        table.call("FLUSHDB");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"redis", "valkey"})
+  void damagedFileGivesAClearError(String server) throws IOException {
+    try (RedisServer source = start(server, "rdbcompression", "no")) {
+      fill(source, "");
+      fillExpiringFields(source);
+      send(source, "SAVE");
+    }
+    byte[] file = Files.readAllBytes(directory.resolve("dump.rdb"));
+    readAll(file);
+    Random random = new Random(45);
+    for (int round = 0; round < FUZZ_ROUNDS; round++) {
+      byte[] damaged = file.clone();
+      // After the version, which decides whether there is a checksum.
+      damaged[random.nextInt(9, file.length)] ^= (byte) random.nextInt(1, 256);
+      try {
+        readAll(damaged);
+        // Only an early end marker before eight zero bytes, which mean "no checksum", goes unnoticed.
+        assertThat(HexFormat.of().formatHex(damaged)).contains("ff" + "00".repeat(8));
+      } catch (RdbDamage refused) {
+        assertThat(refused.offset()).isBetween(0L, (long) file.length);
+      }
+    }
+  }
+
+  private static void readAll(byte[] bytes) throws IOException {
+    RdbFile file = new RdbFile(new ByteArrayInputStream(bytes), RdbFile.Position.START, 1 << 20);
+    for (RdbEntry entry = file.next(); entry != null; entry = file.next()) {
+      if (entry instanceof RdbEntry.Key) {
+        file.value(new IgnoredValue());
+      }
+    }
+  }
+
+  private static void fill(RedisServer source, String prefix) throws IOException {
+    send(source,
+        Stream
+            .of("SET @text v EX 100000", "SET @float 1", "INCRBYFLOAT @float 0.5", "SADD @set a b c",
+                "SPOP @set", "SADD @ints 1 2", "RPUSH @list a 1", "HSET @hash a 1",
+                "HINCRBYFLOAT @hash a 0.5", "EXPIRE @hash 100000", "ZADD @zset 1.5 a", "XADD @s 1-1 a b",
+                "XADD @s MAXLEN ~ 100 2-1 a c", "XADD @s * a d", "XTRIM @s MAXLEN 2",
+                "XGROUP CREATE @s g 0", "XREADGROUP GROUP g c STREAMS @s >", "XACK @s g 2-1")
+            .map(command -> command.replace("@", prefix)).toArray(String[]::new));
+  }
+
+  private static void fillExpiringFields(RedisServer source) throws IOException {
+    send(source, "HSET small a 1 b 2", "HEXPIRE small 100000 FIELDS 1 a",
+        "HSET large a 1 b 2 c " + "x".repeat(100), "HEXPIRE large 100000 FIELDS 2 a c");
+  }
+
+  private RedisServer start(String server, String... settings) {
+    Path program = Path.of("../target/tools", server, "bin", server + "-server").toAbsolutePath();
+    assumeTrue(Files.isExecutable(program), program + " is not installed");
+    return RedisServer.start(List.of(program.toString(), "--save", "", "--repl-diskless-sync-delay", "0",
+        "--appendfsync", "always"), directory, settings);
+  }
+}
