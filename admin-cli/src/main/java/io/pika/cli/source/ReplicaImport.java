@@ -67,6 +67,10 @@ final class ReplicaImport {
       throws IOException, ImportTrouble {
     Place start = run.start();
     ReplicaIdentity identity = ReplicaIdentity.load(directory.resolve("source"));
+    if (following == Following.SNAPSHOT && start instanceof Place.InLog) {
+      throw new ImportTrouble(
+          "this import was following its source; resume it with --follow or --until-caught-up");
+    }
     // A resumed import may have followed the source before.
     if (following != Following.SNAPSHOT || start != null) {
       run.expectLog();
@@ -129,6 +133,8 @@ final class ReplicaImport {
     private final LogSource log;
     private final CommandTaker taker;
     private long sourceOffset;
+    /** The source's offset when the stop was noticed. */
+    private long stopOffset;
 
     Follower(Spool spool, Receiver receiver, Place.InLog from) {
       this.spool = spool;
@@ -161,6 +167,7 @@ final class ReplicaImport {
     }
 
     private void follow(SourceClient questions) throws IOException {
+      stopOffset = Long.MAX_VALUE;
       while (true) {
         receiver.check();
         Request request = reader.taken();
@@ -182,12 +189,16 @@ final class ReplicaImport {
     }
 
     private boolean isOver(SourceClient questions) throws IOException {
+      boolean stopping = stopped.getAsBoolean();
       Matcher told = OFFSET
           .matcher(questions.ask(connection -> connection.demand("INFO", "replication")).text());
       sourceOffset = told.find() ? Long.parseLong(told.group(1)) : spool.end();
       run.meter().lagBytes(Math.max(0, sourceOffset - reader.offset()));
       boolean caughtUp = sourceOffset <= in.at() && !log.isInTransaction();
-      return stopped.getAsBoolean() || caughtUp && following == Following.UNTIL_CAUGHT_UP;
+      if (stopping) {
+        stopOffset = Math.min(stopOffset, sourceOffset);
+      }
+      return stopOffset <= in.at() || caughtUp && following == Following.UNTIL_CAUGHT_UP;
     }
 
     private void waitForMore() throws InterruptedIOException {

@@ -135,6 +135,7 @@ class ImportSourcesIT {
       } finally {
         follower.kill();
       }
+      assertThat(table.run(4, url(redis))).contains("resume it with --follow");
       assertThat(table.run(1, url(redis), "--until-caught-up", "--verify", "0"))
           .contains("an earlier run left out 1 times MOVE");
       assertThat(table.call("PEXPIRETIME first").number()).isEqualTo(4_000_000_000_000L);
@@ -251,6 +252,8 @@ class ImportSourcesIT {
           send(redis, "INCR " + type);
           table.awaitKey(type, follower);
         }
+        // This write is still at the source when the stop comes.
+        send(redis, "MULTI", "CLIENT KILL TYPE replica", "DEL normal", "EXEC");
       } finally {
         follower.terminate();
       }
