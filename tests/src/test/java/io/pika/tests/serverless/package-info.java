@@ -1,0 +1,3 @@
+/** Black box tests of serverless tables: durability, outages and upgrades, with real processes. */
+@org.jspecify.annotations.NullMarked
+package io.pika.tests.serverless;
