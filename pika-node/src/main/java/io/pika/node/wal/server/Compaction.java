@@ -15,7 +15,7 @@ final class Compaction {
   private final Duration interval;
   private long draftedNanos = System.nanoTime();
   private long draftedBytes;
-  private boolean drafted;
+  private long cleanedBelow = -1;
 
   Compaction(RaftMember member, Duration interval) {
     this.member = member;
@@ -28,14 +28,16 @@ final class Compaction {
       // Ratis closes a member that is being removed, and deadlocks if a snapshot request arrives meanwhile.
       return;
     }
-    if (drafted) {
-      drafted = false;
-      member.publishSnapshot();
+    if (member.machine().snapshotIndex() > cleanedBelow) {
+      cleanedBelow = member.machine().snapshotIndex();
+      member.deleteOldSnapshots();
+    }
+    if (member.machine().hasDraft()) {
+      member.requestSnapshot();
     } else if (isDue()) {
       draftedNanos = System.nanoTime();
       draftedBytes = member.machine().appliedBytes();
       member.machine().draftSnapshot();
-      drafted = true;
     }
   }
 

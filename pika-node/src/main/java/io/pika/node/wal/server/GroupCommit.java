@@ -101,7 +101,7 @@ final class GroupCommit implements AutoCloseable {
     try {
       return entry.get(FILLER_AFTER_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException slow) {
-      // Ratis's threads can miss a wake-up and sleep until the next heartbeat. An empty entry wakes them.
+      // Ratis's apply thread can miss a wake-up and sleep for 100 ms. Committing an empty entry wakes it.
       var _ = raft.apply(List.of());
       return entry.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }

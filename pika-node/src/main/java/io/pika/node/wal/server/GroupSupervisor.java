@@ -185,6 +185,8 @@ final class GroupSupervisor {
     now.service().refresh(options.directory().toFile().getUsableSpace());
     if (member.isLeader()) {
       lead(now, group);
+    } else if (member.leader() != 0) {
+      member.rpc().forgetErrors();
     }
     now.compaction().tick();
   }

@@ -37,7 +37,7 @@ import org.apache.ratis.util.LifeCycle;
 
 /** One running member of a group: a Ratis server of its own, so that it can fail, restart and change identity alone. Thread-safe. */
 final class RaftMember implements RaftRpc.Local, AutoCloseable {
-  private static final long SNAPSHOT_TIMEOUT_MS = 10_000;
+  private static final long SNAPSHOT_TIMEOUT_MS = 1_000;
   private static final long TRANSFER_TIMEOUT_MS = 1_000;
 
   private final MemberDirectory directory;
@@ -174,13 +174,13 @@ final class RaftMember implements RaftRpc.Local, AutoCloseable {
         calls.incrementAndGet(), RaftPeerId.valueOf(successor.toString()), TRANSFER_TIMEOUT_MS));
   }
 
-  /** Publishes the drafted snapshot, then deletes the log and the snapshots before it. */
-  void publishSnapshot() throws IOException {
-    RaftClientReply reply = server.snapshotManagement(SnapshotManagementRequest.newCreate(client,
-        server.getId(), group, calls.incrementAndGet(), SNAPSHOT_TIMEOUT_MS, 1));
-    if (!reply.isSuccess()) {
-      throw new IOException("cannot publish a snapshot", reply.getException());
-    }
+  /** Asks Ratis to publish the drafted snapshot and purge the log. Its reply is useless: an earlier request's timer can fail it. */
+  void requestSnapshot() throws IOException {
+    var _ = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(client, server.getId(), group,
+        calls.incrementAndGet(), SNAPSHOT_TIMEOUT_MS, 1));
+  }
+
+  void deleteOldSnapshots() throws IOException {
     snapshots.deleteBefore(Math.max(0, machine.snapshotIndex()));
   }
 

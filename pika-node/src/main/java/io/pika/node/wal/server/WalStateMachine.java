@@ -143,13 +143,22 @@ final class WalStateMachine extends BaseStateMachine {
     }
   }
 
+  synchronized boolean hasDraft() {
+    return draft != null && draft.getIndex() > snapshotIndex();
+  }
+
   /** Ratis purges its log up to the returned index. */
   @Override
   public synchronized long takeSnapshot() throws IOException {
     WalSnapshot snapshot = draft;
     draft = null;
     if (snapshot != null && phase == LifeCycle.State.RUNNING && snapshot.getIndex() > snapshotIndex()) {
-      snapshots.publishDraft(snapshot.getIndex());
+      try {
+        snapshots.publishDraft(snapshot.getIndex());
+      } catch (IOException error) {
+        failure = error;
+        throw error;
+      }
       latest = snapshots.describe(snapshot);
     }
     return snapshotIndex();

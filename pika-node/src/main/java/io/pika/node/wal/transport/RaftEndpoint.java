@@ -2,7 +2,6 @@ package io.pika.node.wal.transport;
 
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -32,7 +31,9 @@ final class RaftEndpoint implements RaftTransport.Handler {
         var request = RequestVoteRequestProto.parseFrom(frame.body);
         checkAddressee(request.getServerRequest());
         // A removed candidate is stopped by its own node, once that has confirmed the removal.
-        byte[] reply = server.requestVote(request).toBuilder().setShouldShutdown(false).build().toByteArray();
+        // Given lastEntry, Ratis ignores a voter with an empty log in case it lost its disk. Incarnations rule that out.
+        byte[] reply = server.requestVote(request).toBuilder().setShouldShutdown(false).clearLastEntry()
+            .build().toByteArray();
         syncVote(request);
         yield reply;
       }
@@ -68,12 +69,7 @@ final class RaftEndpoint implements RaftTransport.Handler {
   private byte[] appendEntries(Frame frame) throws IOException {
     var request = AppendEntriesRequestProto.parseFrom(frame.body);
     checkAddressee(request.getServerRequest());
-    AppendEntriesReplyProto reply = server.appendEntries(request);
-    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && request.getEntriesCount() > 0) {
-      // The leader counts everything before nextIndex as matching, but this log may go on with entries of a deposed leader.
-      reply = reply.toBuilder().setNextIndex(request.getEntriesList().getLast().getIndex() + 1).build();
-    }
-    return reply.toByteArray();
+    return server.appendEntries(request).toByteArray();
   }
 
   private byte[] installSnapshot(Frame frame) throws IOException {

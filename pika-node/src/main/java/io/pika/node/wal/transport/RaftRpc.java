@@ -10,7 +10,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -30,13 +29,15 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /** Plugs one Ratis server into the {@link RaftTransport}. No message passes in either direction before {@link #open}. */
 public final class RaftRpc implements RaftServerRpc, ServerFactory {
   /** The follower syncs the whole snapshot before it answers the last chunk. */
   private static final Duration LAST_CHUNK_TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration SNAPSHOT_RETRY = Duration.ofMillis(250);
 
   private final RaftTransport transport;
   private final int group;
@@ -90,6 +91,11 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     return errors.get(node);
   }
 
+  /** A follower makes no calls that would bring the errors up to date. */
+  public void forgetErrors() {
+    errors.clear();
+  }
+
   public boolean isSendingSnapshot() {
     return System.nanoTime() - snapshotChunkNanos < RaftTransport.TIMEOUT.toNanos();
   }
@@ -116,16 +122,10 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-    try {
-      Duration timeout = request.getSnapshotChunk().getDone() ? LAST_CHUNK_TIMEOUT : RaftTransport.TIMEOUT;
-      byte[] reply = call(request.getServerRequest(), Frame.INSTALL_SNAPSHOT, request.toByteArray(), timeout);
-      snapshotChunkNanos = System.nanoTime();
-      return InstallSnapshotReplyProto.parseFrom(reply);
-    } catch (IOException error) {
-      // Ratis retries a failed transfer without a pause.
-      LockSupport.parkNanos(SNAPSHOT_RETRY.toNanos());
-      throw error;
-    }
+    Duration timeout = request.getSnapshotChunk().getDone() ? LAST_CHUNK_TIMEOUT : RaftTransport.TIMEOUT;
+    byte[] reply = call(request.getServerRequest(), Frame.INSTALL_SNAPSHOT, request.toByteArray(), timeout);
+    snapshotChunkNanos = System.nanoTime();
+    return InstallSnapshotReplyProto.parseFrom(reply);
   }
 
   private RaftEndpoint requireOpen() throws IOException {
@@ -151,6 +151,11 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
       errors.put(node, Objects.requireNonNullElse(error.getMessage(), "the connection was closed"));
       throw error;
     }
+  }
+
+  @Override
+  public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    return new FollowerAppender(server, leader, follower);
   }
 
   @Override

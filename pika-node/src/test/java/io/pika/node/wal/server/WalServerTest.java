@@ -146,6 +146,7 @@ class WalServerTest {
       cluster.start(1, 2);
       CheckedTable table = new CheckedTable(cluster.wal, 1);
       table.append(100);
+      WalCluster.eventually(() -> assertThat(cluster.files(1, ".*/snapshot-.*/state")).isNotEmpty());
       cluster.stop(1, 2);
       FileUtils.deleteFully(cluster.directory(2));
 

@@ -1,0 +1,131 @@
+package io.pika.node.wal.transport;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.statemachine.SnapshotInfo;
+
+/**
+ * The leader's thread for one follower: sends entries, heartbeats or a snapshot, one request at a time. Ratis's default appender can
+ * miss a wake-up, retries snapshots without a pause, and blocks a deposed leader for 5 s by taking the server's lock.
+ */
+final class FollowerAppender extends LogAppenderBase {
+  private static final Duration RETRY = Duration.ofMillis(100);
+
+  private final Semaphore wakeUps = new Semaphore(0);
+  /** While false, entries are not loaded for the follower. */
+  private boolean reachable = true;
+
+  FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    super(server, leader, follower);
+  }
+
+  @Override
+  public void notifyLogAppender() {
+    wakeUps.release();
+  }
+
+  @Override
+  public void run() throws InterruptedException, IOException {
+    while (isRunning()) {
+      wakeUps.drainPermits();
+      if (!shouldSendAppendEntries()) {
+        var _ = wakeUps.tryAcquire(getHeartbeatWaitTimeMs(), TimeUnit.MILLISECONDS);
+        continue;
+      }
+      SnapshotInfo snapshot = shouldInstallSnapshot();
+      reachable = snapshot == null ? sendEntries() : sendSnapshot(snapshot);
+      if (!reachable) {
+        Thread.sleep(RETRY);
+      }
+    }
+  }
+
+  private boolean sendEntries() throws IOException {
+    AppendEntriesRequestProto request = newAppendEntriesRequest(CallId.getAndIncrement(), !reachable);
+    // After a step-down the log may have changed while the request was built.
+    if (request == null || !isRunning()) {
+      return true;
+    }
+    resetHeartbeatTrigger();
+    getFollower().updateLastRpcSendTime(request.getEntriesCount() == 0);
+    AppendEntriesReplyProto reply;
+    try {
+      reply = getServerRpc().appendEntries(request);
+    } catch (IOException unreachable) {
+      return false;
+    }
+    getFollower().updateLastRpcResponseTime();
+    return onReply(request.getEntriesList(), reply);
+  }
+
+  private boolean onReply(List<LogEntryProto> sent, AppendEntriesReplyProto reply) {
+    FollowerInfo follower = getFollower();
+    return switch (reply.getResult()) {
+      case SUCCESS -> {
+        getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+        if (!sent.isEmpty()) {
+          // Not the reply's nextIndex: the follower's log may go on with entries of a deposed leader.
+          follower.updateMatchIndex(sent.getLast().getIndex());
+          follower.setNextIndex(sent.getLast().getIndex() + 1);
+          getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
+        yield true;
+      }
+      case INCONSISTENCY -> {
+        follower.setNextIndex(getNextIndexForInconsistency(sent.isEmpty() ? -1 : sent.getFirst().getIndex(),
+            reply.getNextIndex()));
+        yield true;
+      }
+      case NOT_LEADER, UNRECOGNIZED -> {
+        getLeaderState().onFollowerTerm(follower, reply.getTerm());
+        yield false;
+      }
+    };
+  }
+
+  private boolean sendSnapshot(SnapshotInfo snapshot) {
+    FollowerInfo follower = getFollower();
+    try {
+      for (InstallSnapshotRequestProto chunk : newInstallSnapshotRequests(UUID.randomUUID().toString(),
+          snapshot)) {
+        follower.updateLastRpcSendTime(false);
+        InstallSnapshotReplyProto reply = getServerRpc().installSnapshot(chunk);
+        follower.updateLastRpcResponseTime();
+        if (reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED) {
+          break;
+        }
+        if (reply.getResult() != InstallSnapshotResult.SUCCESS) {
+          getLeaderState().onFollowerTerm(follower, reply.getTerm());
+          return false;
+        }
+      }
+    } catch (IOException | IllegalStateException unreachableOrSnapshotReplaced) {
+      return false;
+    }
+    follower.setSnapshotIndex(snapshot.getIndex());
+    follower.setAttemptedToInstallSnapshot();
+    return true;
+  }
+
+  @Override
+  public long getCallId() { return CallId.get(); }
+
+  @Override
+  public Comparator<Long> getCallIdComparator() { return CallId.getComparator(); }
+}
