@@ -47,6 +47,8 @@ final class PeerClient {
   private static final long SWEEP_MS = 20;
   /** A connection over which a deadline passed is given up if nothing was heard for so long. */
   private static final long SILENCE_MS = 5000;
+  /** Silence after which a {@link LivenessProbe} is sent, and the minimum time that it gets for its answer. */
+  private static final long PROBE_MS = 1000;
   /** For the answers of a leader that was replaced: one that is alive needs less, it has handed over. */
   private static final long LAST_ANSWERS_MS = 500;
 
@@ -80,6 +82,8 @@ final class PeerClient {
   private long quietSinceMs = -1;
   /** Since when a late request is waited for and nothing has been heard; negative: none is late. */
   private long lateSinceMs = -1;
+  /** When the unanswered probe was sent; negative: there is none. */
+  private long probedAtMs = -1;
 
   private enum State {
     IDLE, CONNECTING, OPEN, CLOSED
@@ -324,10 +328,14 @@ final class PeerClient {
     }
   }
 
-  private void write(Pending pending, FrameWriter out, long nowMs) {
+  private void advanceId() {
     do {
       nextId += BETWEEN_IDS;
     } while (sent.containsKey(nextId));
+  }
+
+  private void write(Pending pending, FrameWriter out, long nowMs) {
+    advanceId();
     pending.order = nextOrder++;
     pending.sentMs = nowMs;
     sent.put(nextId, pending);
@@ -349,6 +357,7 @@ final class PeerClient {
     }
     quietSinceMs = -1;
     lateSinceMs = -1;
+    probedAtMs = -1;
     if (state != State.CLOSED) {
       state = State.IDLE;
     }
@@ -406,7 +415,23 @@ final class PeerClient {
       complete(pending, new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.DEADLINE));
     }
     closeIfSilent(late, nowMs);
+    probeIfSilent(nowMs);
     sweepSoon();
+  }
+
+  private void probeIfSilent(long nowMs) {
+    FrameWriter out = writer;
+    if (out != null && probedAtMs < 0 && (lateSinceMs >= 0 || hasSlowRequest(nowMs))) {
+      probedAtMs = nowMs;
+      advanceId();
+      out.request(nextId, LivenessProbe.request());
+      out.flush();
+    }
+  }
+
+  private boolean hasSlowRequest(long nowMs) {
+    return nowMs - quietSinceMs >= PROBE_MS && sent.values().stream()
+        .anyMatch(pending -> pending.deadlineMs != Long.MAX_VALUE && nowMs - pending.sentMs >= PROBE_MS);
   }
 
   /**
@@ -419,7 +444,8 @@ final class PeerClient {
       lateSinceMs = lateSinceMs < 0 ? unheardMs : Math.min(lateSinceMs, unheardMs);
     }
     Channel open = channel;
-    if (!late.isEmpty() && nowMs - lateSinceMs >= SILENCE_MS && open != null) {
+    boolean probeFailed = probedAtMs >= 0 && nowMs - probedAtMs >= PROBE_MS;
+    if (!late.isEmpty() && probeFailed && nowMs - lateSinceMs >= SILENCE_MS && open != null) {
       LOG.warn("Node {} has answered nothing for {} ms: closing the connection", node.id(),
           nowMs - lateSinceMs);
       open.close();
@@ -477,6 +503,7 @@ final class PeerClient {
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
       quietSinceMs = sent.isEmpty() ? -1 : shared.timer().nowMs();
       lateSinceMs = -1;
+      probedAtMs = -1;
       super.channelReadComplete(context);
     }
 

@@ -1,9 +1,9 @@
 package io.pika.proxy.peer;
 
-import io.pika.proxy.protocol.ReplySize;
-import io.pika.proxy.protocol.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.ReplySize;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -116,7 +116,10 @@ final class ServerConnection extends FrameReader {
     stats.requests().increment();
     stats.inFlight().increment();
     stats.inFlightBytes().add(waiting.bytes);
-    if (fence.passes(request)) {
+    if (LivenessProbe.is(request)) {
+      request.command().release();
+      waiting.reply(Reply.PONG, request.protocol());
+    } else if (fence.passes(request)) {
       session.request(request, waiting);
     } else {
       request.command().release();

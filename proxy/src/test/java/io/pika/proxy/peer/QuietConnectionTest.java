@@ -85,4 +85,50 @@ class QuietConnectionTest {
       assertThat(waiting).as("its connection is still there").isNotDone();
     }
   }
+
+  @Test
+  void slowCommandsLeaveTheConnectionOpenButAFrozenPeerDoesNot() throws Exception {
+    CompletableFuture<Boolean> thaw = new CompletableFuture<>();
+    FakePeer peer = new FakePeer() {
+      @Override
+      void answer(PeerRequest request, PeerService.Answer answer) {
+        boolean freezes = text(request.command()).equals("freeze");
+        request.command().release();
+        if (freezes) {
+          thaw.join();
+        }
+      }
+    };
+    // The pool runs on the event loops of another pair, which the frozen peer does not block.
+    try (PeerPair pair = new PeerPair(peer);
+        PeerPair other = new PeerPair(new FakePeer());
+        PeerPool pool = new PeerPool(1, pair.topology, PeerPair.SECRET, ONE_CONNECTION, other.transport,
+            timer, new SecureRandom())) {
+      CompletableFuture<PeerOutcome> waiting = send(pool, "wait", PeerRequest.FOR_EVER);
+      await().until(() -> peer.seen.size() == 1);
+      for (int i = 0; i < 2; i++) {
+        long heard = pool.stats().bytesIn().sum();
+        int seen = peer.seen.size();
+        CompletableFuture<PeerOutcome> slow = send(pool, "slow", 6_000);
+        await().until(() -> peer.seen.size() > seen);
+        timer.goOn(6_000);
+        await().until(() -> {
+          timer.goOn(20);
+          return slow.isDone() && pool.stats().bytesIn().sum() > heard;
+        });
+        assertThat(slow.get()).isEqualTo(new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.DEADLINE));
+        assertThat(waiting).isNotDone();
+      }
+      try {
+        await().until(() -> {
+          send(pool, "freeze", 5_000);
+          timer.goOn(2_000);
+          return waiting.isDone();
+        });
+      } finally {
+        thaw.complete(true);
+      }
+      assertThat(waiting.get()).isEqualTo(new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.CONNECTION_LOST));
+    }
+  }
 }
