@@ -178,7 +178,7 @@ final class HashCommands {
     byte[] next = from == null
         ? null
         : Hashes.scan(keys, key, from, options.budget(), matching(options, items));
-    return Reply.array(Reply.bulk(Long.toString(cursors.before(next))), items.array());
+    return Reply.array(Reply.bulk(Long.toString(cursors.before(next, keys, key))), items.array());
   }
 
   private Reply scanFrom(Args args, KeySpace keys) {

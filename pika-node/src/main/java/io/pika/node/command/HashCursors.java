@@ -2,6 +2,7 @@ package io.pika.node.command;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pika.core.bytes.Bytes;
 import io.pika.node.store.Elements;
 import io.pika.node.store.KeySpace;
 import io.pika.node.type.Hashes;
@@ -16,24 +17,27 @@ import org.jspecify.annotations.Nullable;
  * from the first one; if it is not there any more, the scan begins again, for a scan may give a field twice but must not
  * leave one out.
  *
- * <p>The hash is SHA-256, cut to 62 bits: all clients share the memory of fields, and none of them can make a field that
- * would be taken for another one's.
+ * <p>The hash is SHA-256, cut to 46 bits: 14 decimal digits survive a double, and Lua's {@code tostring}. Older nodes issue 62 bits that end
+ * in the same 46.
  */
 final class HashCursors {
   private static final int BITS = 62;
+  private static final long MASK = (1L << 46) - 1;
   private static final long MAX_BYTES = 8 << 20;
   private static final int ENTRY_BYTES = 100;
 
-  private final Cache<Long, byte[]> fields = Caffeine.newBuilder().maximumWeight(MAX_BYTES)
-      .weigher((Long cursor, byte[] field) -> ENTRY_BYTES + field.length).build();
+  private final Cache<Place, byte[]> fields = Caffeine.newBuilder().maximumWeight(MAX_BYTES)
+      .weigher((Place place, byte[] field) -> ENTRY_BYTES + place.key.size() + field.length).build();
+
+  private record Place(int table, Bytes key, long cursor) {}
 
   /** The cursor of a page that begins with a field; 0 where there is no next page. */
-  long before(byte @Nullable [] field) {
+  long before(byte @Nullable [] field, KeySpace keys, byte[] key) {
     if (field == null) {
       return 0;
     }
     long cursor = of(field);
-    fields.put(cursor, field);
+    fields.put(new Place(keys.table(), Bytes.of(key), cursor), field);
     return cursor;
   }
 
@@ -45,18 +49,18 @@ final class HashCursors {
     if (cursor >>> BITS != 0) {
       return null;
     }
-    byte[] known = fields.getIfPresent(cursor);
+    byte[] known = fields.getIfPresent(new Place(keys.table(), Bytes.of(key), cursor));
     if (known != null) {
       return known;
     }
-    byte[] found = Hashes.first(keys, key, field -> of(field) == cursor);
+    byte[] found = Hashes.first(keys, key, field -> of(field) == (cursor & MASK));
     return found == null ? Elements.FROM_START : found;
   }
 
   private static long of(byte[] field) {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(field);
-      return Math.max(1, ByteBuffer.wrap(digest).getLong() >>> Long.SIZE - BITS);
+      return Math.max(1, ByteBuffer.wrap(digest).getLong() >>> Long.SIZE - BITS & MASK);
     } catch (NoSuchAlgorithmException everyJavaHasIt) {
       throw new IllegalStateException(everyJavaHasIt);
     }

@@ -5,13 +5,14 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a SCAN cursor says about the place within a slot: {@code | slot 14 bits | token 48 bits |}, below 2^63. The
+ * What a SCAN cursor says about the place within a slot: {@code | slot 14 bits | zero 9 bits | token 39 bits |}. The
  * token is a hash of the last key that was looked at, 0 at the slot's begin; it means the same on every node and
  * in every version. Which key it was is remembered for a while, and found again by walking the slot otherwise.
  */
 final class ScanTokens {
   static final int TOKEN_BITS = 48;
-  static final long TOKEN_MASK = (1L << TOKEN_BITS) - 1;
+  /** The router needs the other bits to keep clients' cursors below 2^53. Older nodes fill them with more of the same hash. */
+  static final long TOKEN_MASK = (1L << 39) - 1;
 
   private static final long MAX_BYTES = 8 << 20;
   private static final int ENTRY_BYTES = 100;
@@ -33,7 +34,7 @@ final class ScanTokens {
     return cursor & TOKEN_MASK;
   }
 
-  /** FNV-1a with the last step of MurmurHash3 over it, the upper 48 bits; never 0. */
+  /** FNV-1a with the last step of MurmurHash3 over it, bits 16 to 54; never 0. */
   static long tokenOf(byte[] key) {
     long hash = 0xcbf29ce484222325L;
     for (byte each : key) {
@@ -41,7 +42,7 @@ final class ScanTokens {
     }
     hash = (hash ^ hash >>> 33) * 0xff51afd7ed558ccdL;
     hash = (hash ^ hash >>> 33) * 0xc4ceb9fe1a85ec53L;
-    long token = (hash ^ hash >>> 33) >>> 64 - TOKEN_BITS;
+    long token = (hash ^ hash >>> 33) >>> 64 - TOKEN_BITS & TOKEN_MASK;
     return token == 0 ? 1 : token;
   }
 

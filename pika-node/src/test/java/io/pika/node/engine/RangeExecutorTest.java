@@ -155,7 +155,7 @@ class RangeExecutorTest {
 
   @Test
   void tokenIsTheSameInEveryVersion() {
-    assertThat(ScanTokens.tokenOf(new byte[0])).isEqualTo(263677158668953L);
+    assertThat(ScanTokens.tokenOf(new byte[0])).isEqualTo(ScanTokens.token(263677158668953L));
     assertThat(ScanTokens.tokenOf(bytes("user:1"))).isPositive().isLessThanOrEqualTo(ScanTokens.TOKEN_MASK);
   }
 

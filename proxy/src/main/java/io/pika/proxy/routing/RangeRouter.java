@@ -77,6 +77,10 @@ final class RangeRouter {
     return new Call(table.id(), request.args(), protocol, deadlineMs);
   }
 
+  ScanCursor cursors() {
+    return ScanCursor.at(topology.config().featureLevel());
+  }
+
   /** As it is now; null: it is gone. */
   @Nullable
   Table table(Call call) {

@@ -16,9 +16,11 @@ import java.util.List;
  * <pre>
  * | slot 16 | place in the slot 48 |     place 0: the slot's beginning; only its leader understands others
  * </pre>
+ *
+ * Clients see it as a {@link ScanCursor}.
  */
 final class ScanWalk implements RangeRouter.Answers {
-  private static final int PLACE_BITS = 48;
+  private static final int PLACE_BITS = ScanCursor.SLOT_SHIFT;
   private static final long DEFAULT_COUNT = 10;
   private static final int MAX_LEADERS = 16;
 
@@ -53,7 +55,7 @@ final class ScanWalk implements RangeRouter.Answers {
 
   void start() {
     byte[] cursor = call.command()[1];
-    long from = cursor(cursor);
+    long from = ranges.cursors().fromClient(cursor(cursor));
     if (from < 0) {
       sink.reply(Reply.error("ERR invalid cursor"));
     } else if (from >>> PLACE_BITS >= Table.MAX_SLOTS) {
@@ -63,6 +65,7 @@ final class ScanWalk implements RangeRouter.Answers {
       call = call.with(withCursor(0));
       ask(0);
     } else {
+      call = call.with(withCursor(from));
       ask((int) (from >>> PLACE_BITS));
     }
   }
@@ -142,7 +145,7 @@ final class ScanWalk implements RangeRouter.Answers {
   }
 
   private void finish(long cursor) {
-    sink.reply(Reply.array(new Reply.Bulk(ascii(cursor)), new Reply.Array(found)));
+    sink.reply(Reply.array(new Reply.Bulk(ascii(ranges.cursors().toClient(cursor))), new Reply.Array(found)));
   }
 
   private void fail(Reply error) {

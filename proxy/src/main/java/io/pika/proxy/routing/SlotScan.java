@@ -4,6 +4,7 @@ import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** SLOTSSCAN of Codis and Pika, {@code slot cursor [MATCH pattern] [COUNT n]}: a SCAN of one slot, at its leader. */
 final class SlotScan implements RangeRouter.Answers {
@@ -25,7 +26,11 @@ final class SlotScan implements RangeRouter.Answers {
       return;
     }
     int number = (int) Numbers.parseLong(slot);
-    new SlotScan(ranges, call.with(scan(call.command())), sink).turnedBack(number, number);
+    byte[][] scan = scan(call.command());
+    if (Numbers.isLong(scan[1])) {
+      scan[1] = Numbers.format(ranges.cursors().fromClient(Numbers.parseLong(scan[1])));
+    }
+    new SlotScan(ranges, call.with(scan), sink).turnedBack(number, number);
   }
 
   private static byte[][] scan(byte[][] command) {
@@ -37,7 +42,15 @@ final class SlotScan implements RangeRouter.Answers {
 
   @Override
   public void answered(int from, int to, Reply reply) {
-    sink.reply(reply);
+    if (reply instanceof Reply.Array(List<Reply> page) && page.size() == 2) {
+      Reply cursor = ReplyReader.open(page.getFirst());
+      if (cursor instanceof Reply.Bulk(byte[] digits) && Numbers.isLong(digits)) {
+        cursor = Reply.bulk(Numbers.format(ranges.cursors().toClient(Numbers.parseLong(digits))));
+      }
+      sink.reply(Reply.array(cursor, page.getLast()));
+    } else {
+      sink.reply(reply);
+    }
   }
 
   @Override
