@@ -168,7 +168,8 @@ final class ShellCommand implements Callable<Integer> {
   }
 
   private static boolean asksForPassword(RedisReply reply) {
-    return reply.isError() && (reply.text().startsWith("NOAUTH") || reply.text().startsWith("WRONGPASS"));
+    return reply.isError() && (reply.text().startsWith("NOAUTH") || reply.text().startsWith("WRONGPASS")
+        || reply.text().startsWith("ERR DB index"));
   }
 
   private String name() {

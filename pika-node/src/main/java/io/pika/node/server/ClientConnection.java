@@ -34,9 +34,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   /** Requests under way at which reading stops. */
   private static final int MAX_PENDING = 2_048;
   private static final long PAUSE_CHECK_MS = 20;
-  /** What a client may send while it waits. */
+  /** What a client may send ahead while it waits, or before it has logged in. */
   private static final int WAITING_INPUT = 1 << 20;
-  private static final String NO_MEMORY = "ERR this node holds too many bytes of requests (maxmemory-clients)";
 
   private final ServerContext server;
   private final long id;
@@ -113,11 +112,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     server.statistics().bytesIn.add(read.readableBytes());
     lastActiveNanos = server.nanoTime().getAsLong();
     try {
-      input.add(context.alloc(), read);
+      if (stopped && outputWatch.isStalled()) {
+        input.addToBacklog(context.alloc(), read);
+      } else {
+        input.add(context.alloc(), read);
+      }
     } catch (OutOfMemoryError full) {
-      LOG.warn("disconnecting client {}: no memory for its request: {}", address(), full.getMessage());
       read.release(read.refCnt());
-      refuse(NO_MEMORY);
+      refuse(ClientFailures.NO_MEMORY);
       return;
     }
     // What was published before these requests came leaves before their replies.
@@ -157,6 +159,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (channel.isWritable()) {
+      progressed();
       outputWatch.taken();
       replies.writable();
       takeMessages();
@@ -245,10 +248,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       scheduleResume(0);
     }
     account();
+    updateAutoRead();
+  }
+
+  void updateAutoRead() {
     // Who waits may go away, which only reading tells.
     boolean waits = waiting != null || batch.isAway() || streaks.isAway();
     boolean wanted = !inputEnded
-        && (ending || !stopped || waits && input.unread().readableBytes() < WAITING_INPUT);
+        && (ending || !stopped || outputWatch.isStalled() || waits && input.size() < WAITING_INPUT);
     if (channel.config().isAutoRead() != wanted) {
       channel.config().setAutoRead(wanted);
     }
@@ -268,7 +275,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private void process() {
     stopped = true;
     streaks.giveUp();
-    if (input.unread().isReadable()) {
+    if (input.size() > 0) {
       input.limits(
           server.dispatcher().admits(session) ? server.limits().request() : RequestLimits.UNAUTHENTICATED);
     }
@@ -332,6 +339,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       channel.eventLoop().schedule(() -> {
         resumeScheduled = false;
         paused = false;
+        progressed();
         resume();
       }, delayMs, TimeUnit.MILLISECONDS);
     }
@@ -471,27 +479,20 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       return;
     }
     boolean fits = input.account(pendingBytes + session.channels().bytes() + session.transactionBytes());
-    long now = input.accounted();
-    if (!ending && (!fits || now > server.limits().queryBufferBytes())) {
-      LOG.warn("disconnecting client {}: {} bytes of requests, {}", address(), now,
-          fits ? "more than client-query-buffer-limit" : "with maxmemory-clients reached");
-      refuse(fits
-          ? "ERR too many bytes of requests (client-query-buffer-limit)"
-          : NO_MEMORY);
+    if (!ending && (!fits || input.accounted() > server.limits().queryBufferBytes())) {
+      refuse(fits ? ClientFailures.QUERY_BUFFER_FULL : ClientFailures.NO_MEMORY);
+    } else if (input.backlogBytes() > WAITING_INPUT && !server.dispatcher().admits(session)) {
+      refuse(ClientFailures.NOT_ADMITTED);
     }
   }
 
   /** Ends the connection with an error, whatever is under way. */
   private void refuse(String error) {
+    LOG.warn("disconnecting client {} with {} bytes of requests: {}", address(), input.accounted(), error);
     server.statistics().connectionsCut.increment();
-    ending = true;
-    input.drop();
-    if (replies.isFetching()) {
-      // The client would take the error for an item of the reply.
-      cut();
-    } else {
-      replies.writeAndClose(error);
-    }
+    end();
+    batch.discard();
+    replies.writeAndClose(error);
   }
 
   OutputWatch outputWatch() {

@@ -8,6 +8,10 @@ import org.slf4j.LoggerFactory;
 
 /** What the log says of a failure that ends a client's connection: it comes to thousands at once, so only a fault of ours gets a stack trace. */
 final class ClientFailures {
+  static final String NO_MEMORY = "ERR this node holds too many bytes of requests (maxmemory-clients)";
+  static final String QUERY_BUFFER_FULL = "ERR too many bytes of requests (client-query-buffer-limit)";
+  static final String NOT_ADMITTED = "ERR too many bytes of requests without access to a table";
+
   private static final Logger LOG = LoggerFactory.getLogger(ClientFailures.class);
 
   private ClientFailures() {}

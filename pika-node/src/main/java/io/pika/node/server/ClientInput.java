@@ -8,10 +8,15 @@ import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestCumulator;
 import io.pika.proxy.protocol.RequestLimits;
 import io.pika.proxy.protocol.RequestParser;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /** What a client has sent and was not taken yet. On the connection's event loop. */
 final class ClientInput {
+  private static final int CHUNK_BYTES = 64 << 10;
+
+  /** Input that was read ahead and follows {@link #bytes}. In chunks, because one growing buffer needs three times the memory. */
+  private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>(0);
   private final RequestParser parser = new RequestParser(RequestLimits.UNAUTHENTICATED);
   private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
   /** A request that was read and cannot be dispatched yet. */
@@ -26,7 +31,32 @@ final class ClientInput {
 
   /** @throws OutOfMemoryError Netty's own bound of memory outside the heap is reached */
   void add(ByteBufAllocator allocator, ByteBuf read) {
-    bytes = RequestCumulator.DOUBLING.cumulate(allocator, bytes, read);
+    if (backlog.isEmpty()) {
+      bytes = RequestCumulator.DOUBLING.cumulate(allocator, bytes, read);
+    } else {
+      addToBacklog(allocator, read);
+    }
+  }
+
+  /** Like {@link #add}, for input that will not be parsed soon. */
+  void addToBacklog(ByteBufAllocator allocator, ByteBuf read) {
+    while (read.isReadable()) {
+      if (backlog.isEmpty() || !backlog.getLast().isWritable()) {
+        backlog.add(allocator.directBuffer(CHUNK_BYTES, CHUNK_BYTES));
+      }
+      ByteBuf last = backlog.getLast();
+      last.writeBytes(read, Math.min(read.readableBytes(), last.writableBytes()));
+    }
+    read.release();
+  }
+
+  long backlogBytes() {
+    return (long) backlog.size() * CHUNK_BYTES;
+  }
+
+  /** Bytes that are not parsed yet; the backlog is rounded up to whole chunks. */
+  long size() {
+    return bytes.readableBytes() + backlogBytes();
   }
 
   void limits(RequestLimits limits) {
@@ -38,6 +68,12 @@ final class ClientInput {
   Request next() throws ProtocolException {
     Request request = held == null ? parser.next(bytes) : held;
     held = null;
+    while (request == null && !backlog.isEmpty()) {
+      ByteBuf chunk = backlog.getFirst();
+      bytes = RequestCumulator.DOUBLING.cumulate(chunk.alloc(), bytes, chunk);
+      backlog.removeFirst();
+      request = parser.next(bytes);
+    }
     if (request == null && !bytes.isReadable()) {
       drop();
     }
@@ -65,7 +101,7 @@ final class ClientInput {
   /** All that is unread is whole requests, which have been run past the parser. */
   void takeAll() {
     parser.skip(bytes, bytes.readableBytes());
-    drop();
+    releaseFront();
   }
 
   /** Whether it is so little that every client may hold it. */
@@ -83,12 +119,13 @@ final class ClientInput {
     long before = accounted;
     // All that was reserved, which the allocator rounds up to a power of two; unless it is a buffer that everybody may have.
     long reserved = (long) bytes.writerIndex() + bytes.maxFastWritableBytes();
-    long now = others + (reserved > InputBudget.TINY_BYTES ? reserved : bytes.readableBytes());
+    long now = others + backlogBytes()
+        + (reserved > InputBudget.TINY_BYTES ? reserved : bytes.readableBytes());
     if (now == before) {
       return true;
     }
     accounted = now;
-    return budget.change(before, now, others + bytes.readableBytes());
+    return budget.change(before, now, others + size());
   }
 
   /** What came behind a long request does not keep that one's memory. */
@@ -111,6 +148,13 @@ final class ClientInput {
   }
 
   void drop() {
+    while (!backlog.isEmpty()) {
+      backlog.removeFirst().release();
+    }
+    releaseFront();
+  }
+
+  private void releaseFront() {
     bytes.release();
     bytes = Unpooled.EMPTY_BUFFER;
     if (held != null) {

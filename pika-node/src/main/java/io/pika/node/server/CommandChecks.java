@@ -35,6 +35,10 @@ final class CommandChecks {
       Command.PSUBSCRIBE, Command.PUNSUBSCRIBE, Command.SSUBSCRIBE, Command.SUNSUBSCRIBE, Command.PING,
       Command.QUIT, Command.RESET);
 
+  /** What clients send between AUTH and SELECT. None of it reveals anything about a table. */
+  private static final Set<String> HANDSHAKE = Set.of("info", "client|setname", "client|getname",
+      "client|setinfo");
+
   private final TableAccess access;
   private final TableUsers users;
   private final Denials denials;
@@ -73,7 +77,7 @@ final class CommandChecks {
     }
     CommandSpec row = subCommand == null ? command.spec() : subCommand.spec();
     refusal = arity(request, row);
-    refusal = refusal == null ? admitted(session, command) : refusal;
+    refusal = refusal == null ? admitted(session, command, row) : refusal;
     refusal = refusal == null ? gate.refusal(command) : refusal;
     refusal = refusal == null ? allowedInTransaction(session, row) : refusal;
     refusal = refusal == null ? permitted(session, request) : refusal;
@@ -115,9 +119,11 @@ final class CommandChecks {
     return row.hasArity(request.size()) ? null : Reply.wrongArity(row.redisName());
   }
 
-  private Reply.@Nullable Err admitted(Session session, Command command) {
+  private Reply.@Nullable Err admitted(Session session, Command command, CommandSpec row) {
     boolean always = command == Command.SELECT || command.has(Flag.NO_AUTH);
-    return always ? null : access.refusal(session);
+    boolean handshake = session.isUnproven() && session.queue() == null
+        && HANDSHAKE.contains(row.redisName());
+    return always || handshake ? null : access.refusal(session);
   }
 
   private static Reply.@Nullable Err allowedInTransaction(Session session, CommandSpec row) {

@@ -3,8 +3,8 @@ package io.pika.node.server;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.core.settings.SettingsException;
-import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class ConfigCommands {
   /** What tools ask every Redis for before they work: fixed truths about this server. */
   private static final Map<String, String> FIXED = Map.of("save", "", "appendonly", "yes", "maxmemory", "0",
-      "maxmemory-policy", "noeviction", "databases", "16");
+      "maxmemory-policy", "noeviction");
   private static final String SIZE = "bytes";
 
   private final Settings settings;
@@ -79,6 +79,8 @@ final class ConfigCommands {
   /** Addresses and paths are the operator's business. */
   private Map<String, String> readable(Session session) {
     Map<String, String> all = new TreeMap<>(FIXED);
+    // The smallest count that includes the session's own index. It reveals nothing about other tables.
+    all.put("databases", Long.toString(session.table() + 1L));
     for (Setting<?> row : settings.spec().rows()) {
       if (!row.isSecret() && (row.isChangeable() || isOperator(session))) {
         all.put(row.name(), text(row));

@@ -59,6 +59,7 @@ final class ConnectionCommands {
     if (table == null) {
       throw new RefusalException(Reply.error("ERR the table is gone"));
     }
+    reply.markBlocking();
     long waitsMs = timeoutMs == 0 ? LONGEST_WAIT_MS : Math.min(timeoutMs, LONGEST_WAIT_MS);
     router.routeToAll(table, Request.of("WAIT", Long.toString(Math.clamp(followers, 0, Integer.MAX_VALUE)),
         Long.toString(waitsMs)), connection.session().protocol(), reply);

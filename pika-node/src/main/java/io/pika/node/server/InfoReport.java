@@ -17,6 +17,12 @@ final class InfoReport {
   static final String REDIS_VERSION = "7.0.15";
 
   private static final String KEYSPACE = "keyspace";
+  /** The constants that ready checks look for. */
+  private static final List<Section> BEFORE_LOGIN = List.of(
+      new Section("Server", true,
+          (_, lines) -> lines.put("redis_version", REDIS_VERSION).put("redis_mode", "standalone")),
+      new Section("Persistence", true, (_, lines) -> lines.put("loading", 0)),
+      new Section("Replication", true, (_, lines) -> lines.put("role", "master")));
 
   private record Section(String title, boolean byDefault, InfoSection.Source source) {}
 
@@ -45,6 +51,10 @@ final class InfoReport {
     Set<String> asked = new TreeSet<>();
     for (Args args = new Args(request, 1); args.hasNext();) {
       asked.add(args.takeText().toLowerCase(Locale.ROOT));
+    }
+    if (connection.session().isUnproven()) {
+      reply.complete(Reply.verbatim("txt", text(BEFORE_LOGIN, Session.FIRST_TABLE, asked)));
+      return;
     }
     Table table = connection.table();
     if (table == null || !isShown(KEYSPACE, true, asked)) {
@@ -75,6 +85,10 @@ final class InfoReport {
   }
 
   String text(int table, Set<String> asked) {
+    return text(sections, table, asked);
+  }
+
+  private static String text(List<Section> sections, int table, Set<String> asked) {
     StringBuilder out = new StringBuilder();
     for (Section section : sections) {
       if (isShown(section.title.toLowerCase(Locale.ROOT), section.byDefault, asked)) {

@@ -4,6 +4,7 @@ import io.pika.core.model.Table;
 import io.pika.node.acl.User;
 import io.pika.node.pubsub.Subscriptions;
 import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -20,8 +21,12 @@ import org.jspecify.annotations.Nullable;
 final class LoginCommands {
   private static final Reply.Err WRONG_PASSWORD = Reply
       .error("WRONGPASS invalid username-password pair or user is disabled.");
+  private static final String SELECT_HINT = ". Databases are tables here: find the index with 'pika table list' or add one with 'pika table create',"
+      + " and give its password. This connection has not changed its table";
   private static final Reply.Err NO_TABLE = Reply
-      .error("WRONGPASS there is no such table, or the password of AUTH does not fit it");
+      .error("WRONGPASS there is no such table, or the password of AUTH does not fit it" + SELECT_HINT);
+  private static final Reply.Err NO_INDEX = Reply
+      .error("ERR DB index is out of range, or its table needs a password" + SELECT_HINT);
   private static final Reply.Err RATIONED = Reply
       .error("WRONGPASS too many wrong passwords from your address; try again in a second");
   private static final Reply.Err BUSY = Reply.error("ERR too many logins at a time; try again in a second");
@@ -173,7 +178,7 @@ final class LoginCommands {
     }
     byte[] password = session.keptPassword();
     if (password == null) {
-      reply.complete(NO_TABLE);
+      reply.complete(Numbers.isLong(request.arg(1)) ? NO_INDEX : NO_TABLE);
       return;
     }
     Way way = way(table, name, session.keptUser());

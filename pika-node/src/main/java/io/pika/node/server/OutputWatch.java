@@ -1,8 +1,10 @@
 package io.pika.node.server;
 
 import io.pika.node.settings.OutputLimit;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,6 +13,8 @@ final class OutputWatch implements OutputBudget.Holder {
   private static final Logger LOG = LoggerFactory.getLogger(OutputWatch.class);
   /** Less is not worth telling the budget of. */
   private static final long STEP_BYTES = 256 << 10;
+  /** A client that reads while it writes makes room sooner than this, and stays under backpressure. */
+  private static final long STALL_MS = 100;
 
   private final ServerContext server;
   private final ClientConnection client;
@@ -22,6 +26,8 @@ final class OutputWatch implements OutputBudget.Holder {
   /** What the budget has been told of, as far as it is still held. */
   private long toldBytes;
   private volatile boolean isEvicted;
+  private @Nullable Future<?> stallTimer;
+  private boolean stalled;
 
   /** @param fetchHeldUp whether a long reply waits for the client to take some of it */
   OutputWatch(ServerContext server, ClientConnection client, BooleanSupplier fetchHeldUp) {
@@ -35,6 +41,21 @@ final class OutputWatch implements OutputBudget.Holder {
     overSoftSince = 0;
     heldUpSince = 0;
     toldBytes = 0;
+    stalled = false;
+    if (stallTimer != null) {
+      stallTimer.cancel(false);
+      stallTimer = null;
+    }
+  }
+
+  /** Whether the client has stopped reading replies. It may be blocked sending a pipeline, so the node must keep reading to avoid a deadlock. */
+  boolean isStalled() {
+    return stalled;
+  }
+
+  private void stall() {
+    stalled = true;
+    client.updateAutoRead();
   }
 
   /** Replies may have come. A hot path. */
@@ -73,6 +94,9 @@ final class OutputWatch implements OutputBudget.Holder {
 
   /** Called when the channel is full, and each second. */
   void check() {
+    if (stallTimer == null && !client.channel().isWritable()) {
+      stallTimer = client.channel().eventLoop().schedule(this::stall, STALL_MS, TimeUnit.MILLISECONDS);
+    }
     OutputLimit limit = client.session().isSubscriber()
         ? server.limits().messages()
         : server.limits().output();

@@ -16,6 +16,7 @@ final class PendingReply implements ReplySink {
   private final int table;
   private final long startedNanos;
   private boolean silent;
+  private boolean blocking;
   private volatile @Nullable Reply reply;
 
   /** Told when the reply is there, on the thread that brings it. */
@@ -84,4 +85,11 @@ final class PendingReply implements ReplySink {
   }
 
   boolean isSilent() { return silent; }
+
+  /** The client asked this command to wait, so its duration is not latency. */
+  void markBlocking() {
+    blocking = true;
+  }
+
+  boolean isBlocking() { return blocking; }
 }

@@ -13,6 +13,7 @@ import io.pika.proxy.protocol.ReplySize;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private static final int FIRST_BYTES = 512;
   private static final int MOST_ROOM_PER_BYTE = 4;
   private static final int MOST_AT_ONCE = 32;
+  /** How long a refused client has to finish sending and read its error. */
+  private static final int LINGER_SECONDS = 3;
   /** Bytes of replies that wait for an earlier one at which no more are made. */
   private static final long MAX_HELD_BYTES = 8L << 20;
 
@@ -307,8 +310,6 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     return fetch != null && fetch.isHeldUp();
   }
 
-  boolean isFetching() { return fetch != null; }
-
   @Override
   public void progressed() {
     owner.progressed();
@@ -404,8 +405,17 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
 
   /** Sends an error past all replies that are expected, and closes the connection. */
   void writeAndClose(String error) {
+    if (fetch != null) {
+      // The client would take the error for an item of the long reply.
+      ClientTls.closeNow(channel);
+      return;
+    }
+    closed = true;
     channel.writeAndFlush(Unpooled.copiedBuffer("-" + error + "\r\n", StandardCharsets.UTF_8))
         .addListener(ChannelFutureListener.CLOSE);
+    if (!channel.isWritable() && channel.isOpen()) {
+      channel.eventLoop().schedule(() -> ClientTls.closeNow(channel), LINGER_SECONDS, TimeUnit.SECONDS);
+    }
   }
 
   /** The connection is gone: replies that are there are let go; those that come later are too, when they come. */

@@ -63,7 +63,11 @@ final class ServerContext {
     if (command == null) {
       return;
     }
-    long micros = tally.micros(pending.startedNanos());
+    long micros = pending.isBlocking() ? 0 : tally.micros(pending.startedNanos());
+    if (pending.isBlocking()) {
+      // Commands pipelined behind it are timed from now.
+      connection.progressed();
+    }
     tally.ran(pending.table(), command, micros);
     if (code != null) {
       statistics.failed(pending.table(), command);

@@ -40,7 +40,7 @@ final class Session {
   private Supplier<String> clientInfo = () -> "";
   /** The password of the last AUTH, for the next SELECT. */
   private byte @Nullable [] keptPassword;
-  /** An AUTH that did not fit: nothing but AUTH, HELLO, SELECT, RESET and QUIT until one fits. */
+  /** An AUTH that did not fit: only login and handshake commands run until one fits. */
   private boolean unproven;
   private Replies replies = Replies.ON;
   private boolean readsCopies;

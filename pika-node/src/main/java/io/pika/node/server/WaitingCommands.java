@@ -61,6 +61,7 @@ final class WaitingCommands {
       reply.complete(RouteErrors.DROPPED);
       return;
     }
+    reply.markBlocking();
     WaitingClient client = new WaitingClient(connection, reply);
     connection.waiting(client);
     client.begin(waits.begin(table, request, connection.session().protocol(), client),

@@ -199,4 +199,28 @@ class LoginTest {
       assertThat(stranger.read().text()).isEqualTo("ERR Protocol error: unauthenticated multibulk length");
     }
   }
+
+  @Test
+  void aHandshakeBetweenAuthAndSelectRevealsNoTable() throws Exception {
+    client.call("SET", "a", "1");
+    client.call("AUTH", ServedNode.SHOP_PASSWORD);
+    assertThat(client.call("INFO", "everything").text().lines().filter(line -> line.contains(":")))
+        .containsExactly("redis_version:" + InfoReport.REDIS_VERSION, "redis_mode:standalone", "loading:0",
+            "role:master");
+    assertThat(client.call("INFO", "keyspace").text()).isEmpty();
+    assertThat(client.call("CLIENT", "SETNAME", "worker")).isEqualTo(RespValue.OK);
+    assertThat(client.call("CLIENT", "LIST").text()).startsWith("NOAUTH");
+    assertThat(client.call("SELECT", "5")).isEqualTo(RespValue.OK);
+  }
+
+  @Test
+  void aMissingDatabaseIndexSaysWhatToDo() throws Exception {
+    assertThat(client.call("SELECT", "1").text()).startsWith("ERR DB index is out of range")
+        .contains("pika table create")
+        .isEqualTo(client.call("SELECT", "5").text());
+    assertThat(client.call("CONFIG", "GET", "databases").items().getLast().text()).isEqualTo("1");
+    RespConnection shopper = node.shopper();
+    assertThat(shopper.call("SELECT", "1").text()).startsWith("WRONGPASS").contains("pika table create");
+    assertThat(shopper.call("CONFIG", "GET", "databases").items().getLast().text()).isEqualTo("6");
+  }
 }

@@ -1,5 +1,7 @@
 package io.pika.node.server;
 
+import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Table;
 import io.pika.core.settings.Settings;
@@ -142,6 +144,14 @@ final class ServedCluster implements AutoCloseable {
     long version = nodes.getFirst().topology.version() + 1;
     nodes.forEach(node -> node.topology
         .apply(new TopologyChange(version, false, List.of(), List.of(table), List.of(), List.of())));
+  }
+
+  /** Raises the cluster from feature level 1 to the highest level. */
+  void finalizeUpgrade() {
+    TopologyChange change = new TopologyChange(nodes.getFirst().topology.version() + 1, 0, false, List.of(),
+        List.of(), List.of(), List.of(), List.of(),
+        new ClusterConfig(FeatureLevel.MAX, List.of()));
+    nodes.forEach(node -> node.topology.apply(change));
   }
 
   void drop(int table) {
