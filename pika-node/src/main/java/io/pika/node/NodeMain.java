@@ -61,6 +61,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -218,8 +219,9 @@ public final class NodeMain implements AutoCloseable {
     SlotExecutor executor = new SlotExecutor(store, served,
         node.roles.followers(store, replication.acknowledgements()),
         closing(workers(settings)), closing(new DiskReaders()));
-    PeerPool peers = closing(
-        new PeerPool(self, topology, secret, PeerOptions.DEFAULTS, node.transport, timer, random));
+    Supplier<PeerPool> newPeerPool = () -> new PeerPool(self, topology, secret, PeerOptions.DEFAULTS,
+        node.transport, timer, random);
+    PeerPool peers = closing(newPeerPool.get());
     NodeServer server = new NodeServer(
         new NodeServer.Parts(self, settings, topology, served, store, executor,
             node.transport, peers, timer, clock, System::nanoTime, random, control.attachments(),
@@ -238,9 +240,11 @@ public final class NodeMain implements AutoCloseable {
     replication.start(server::requestTimes);
     closing(new Backers(self, topology, node.lease, peers, System::nanoTime)).start();
     server.readCopies(replication::isFresh);
-    closing(node.roles).start(new Roles.Node(topology, store, executor, server, peerServer.stats(), control,
-        new Credentials(node.secrets.betweenNodes(store.identity().clusterId()), node.certificates.cluster()),
-        clock, end));
+    closing(node.roles)
+        .start(new Roles.Node(topology, store, executor, server, peerServer.stats(), newPeerPool, control,
+            new Credentials(node.secrets.betweenNodes(store.identity().clusterId()),
+                node.certificates.cluster()),
+            clock, end));
     node.facts.replicating(replication);
     control.serving(connectingFirst(replication.handOver(), peers),
         replication.twins(control::durableVersion), replication::compare);

@@ -11,6 +11,7 @@ import io.pika.node.compute.Admission;
 import io.pika.node.compute.CommitQueue;
 import io.pika.node.compute.ComputeNode;
 import io.pika.node.compute.ComputeParts;
+import io.pika.node.compute.WarmUp;
 import io.pika.node.control.ControlPlane;
 import io.pika.node.engine.Followers;
 import io.pika.node.engine.Leadership;
@@ -30,6 +31,7 @@ import io.pika.node.store.Store;
 import io.pika.node.store.StoreIdentity;
 import io.pika.node.wal.client.WalClient;
 import io.pika.node.wal.server.WalServer;
+import io.pika.proxy.peer.PeerPool;
 import io.pika.proxy.peer.PeerStats;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Wires the serverless roles of the node process. A node with the data role alone starts nothing here. */
@@ -62,6 +65,7 @@ final class Roles implements AutoCloseable {
 
   /** The parts of the process that exist before the roles start. */
   record Node(Topology topology, Store store, SlotExecutor executor, NodeServer server, PeerStats peers,
+      Supplier<PeerPool> newPeerPool,
       ControlPlane control,
       Credentials credentials, Clock clock, IntConsumer end) {}
 
@@ -121,7 +125,7 @@ final class Roles implements AutoCloseable {
     return commitPath;
   }
 
-  void start(Node node) throws IOException, StartException {
+  void start(Node node) throws IOException, StartException, InterruptedException {
     metrics.add(node.server().gatewayMetrics());
     if (!isCompute() && profile.servicePort() == 0) {
       return;
@@ -136,7 +140,7 @@ final class Roles implements AutoCloseable {
     }
   }
 
-  private void startCompute(Node node, WalClient wal, ServiceChannels channels) {
+  private void startCompute(Node node, WalClient wal, ServiceChannels channels) throws InterruptedException {
     ComputeParts.Manager manager = new ComputeParts.Manager() {
       @Override
       public CompletableFuture<?> report(ComputeReport report) {
@@ -147,12 +151,14 @@ final class Roles implements AutoCloseable {
       public boolean isMember() { return node.control().isRegistered(); }
     };
     CommitPath path = commitPath(node.store());
-    ComputeNode compute = new ComputeNode(
-        new ComputeParts(node.server().self(), node.topology(), node.store(),
-            node.executor(), path.admission(), path.commits(), wal::group, new StorageClient(channels),
-            manager,
-            node.server()::activity, node.server()::idleWaits, node.peers().connections()::sum, node.clock()),
-        () -> node.end().accept(ExitCode.RESTART));
+    ComputeParts parts = new ComputeParts(node.server().self(), node.topology(), node.store(),
+        node.executor(), path.admission(), path.commits(), wal::group, new StorageClient(channels),
+        manager,
+        node.server()::activity, node.server()::idleWaits, node.peers().connections()::sum, node.clock());
+    try (PeerPool peers = node.newPeerPool().get()) {
+      WarmUp.run(parts, channels, peers);
+    }
+    ComputeNode compute = new ComputeNode(parts, () -> node.end().accept(ExitCode.RESTART));
     compute.start();
     closers.add(compute::close);
     metrics.add(compute);
@@ -167,7 +173,6 @@ final class Roles implements AutoCloseable {
           settings.get(NodeSettings.WAL_TABLE_LIMIT))));
     }
     if (objects != null) {
-      closers.add(objects::close);
       add(StorageServer
           .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
               node.topology(), wal::group, objects, settings.get(NodeSettings.UPLOAD_INTERVAL))));
