@@ -8,7 +8,9 @@ public enum AttachmentKind {
   /** Who may do what in the table; see {@link StoredUser}. */
   USER("user", 1000, 64 << 10, 4 << 20),
   /** Scripts that the table's clients call by name. Everything fits into one change. */
-  LIBRARY("library", 48, 256 << 10, 768 << 10);
+  LIBRARY("library", 48, 256 << 10, 768 << 10),
+  /** A setting that the table's clients changed with CONFIG SET. Needs feature level 2. */
+  SETTING("setting", 16, 256, 4 << 10);
 
   private final String word;
   private final int maxCount;

@@ -4,6 +4,7 @@ import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.TableState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,6 +38,9 @@ public final class AttachmentChanges {
     if (!table.isPlaced()) {
       return rejected(new Refusal(Refusal.Kind.UNAVAILABLE, "table_creating",
           "the table is being created", "try again when it is ready"));
+    }
+    if (request.kind() == AttachmentKind.SETTING && state.config().featureLevel() < FeatureLevel.SERVERLESS) {
+      return rejected(FeatureLevels.notFinalized("table settings"));
     }
     Refusal senseless = senseless(request);
     if (senseless != null) {

@@ -7,6 +7,7 @@ import io.pika.node.type.Lists;
 import io.pika.node.type.Strings;
 import io.pika.proxy.protocol.Access;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Group;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.Scope;
@@ -86,6 +87,16 @@ public final class Handlers {
     waiting.replaceAll((command, parser) -> command.access() == Access.WRITE
         ? (args, keys) -> new WaitingInside(args.request(), parser.parse(args, keys), writing)
         : parser);
+    return this;
+  }
+
+  /** Wraps the commands that only read. Scripts are left out, because the commands that they call are wrapped. */
+  public Handlers aroundReads(UnaryOperator<KeyHandler> reading) {
+    commands.replaceAll(
+        (command, handler) -> command.access() == Access.READ && command.spec().group() != Group.SCRIPTS
+            ? reading.apply(handler)
+            : handler);
+    alone.replaceAll((_, handler) -> reading.apply(handler));
     return this;
   }
 

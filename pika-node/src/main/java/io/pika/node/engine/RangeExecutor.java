@@ -1,19 +1,20 @@
 package io.pika.node.engine;
 
-import java.util.function.LongFunction;
-import java.util.function.LongConsumer;
-import io.pika.proxy.routing.PartlyDone;
 import io.pika.node.store.KeyFilter;
 import io.pika.node.store.KeyRange;
 import io.pika.node.store.ScanPage;
+import io.pika.node.store.SlotStatistics;
 import io.pika.node.store.SlotWalk;
 import io.pika.node.store.StoreException;
 import io.pika.node.store.TooMuchWorkException;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.routing.PartlyDone;
 import io.pika.proxy.routing.RouterOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -40,17 +41,43 @@ public final class RangeExecutor {
   private final SlotExecutor executor;
   private final long maxReplyBytes;
   private final TableScan scans;
+  private final SlotStatistics statistics;
 
   /** @param maxReplyBytes of keys that {@link #keys} collects; more are refused */
   public RangeExecutor(SlotExecutor executor, long maxReplyBytes) {
     this.executor = executor;
     this.maxReplyBytes = maxReplyBytes;
+    this.statistics = new SlotStatistics(executor.store());
     this.scans = new TableScan(executor.store(), this::requireLed);
   }
 
   /** Replies with the count of keys. */
   public void count(RangeTask task) {
     answer(task, () -> Reply.of(executor.store().keys(task.table(), task.from(), task.to())));
+  }
+
+  /** Replies with the counts of keys, hits, misses and expired keys. */
+  public void statistics(RangeTask task) {
+    answer(task, () -> {
+      SlotStatistics.Lookups lookups = statistics.lookups(task.table(), task.from(), task.to());
+      return Reply.array(Reply.of(executor.store().keys(task.table(), task.from(), task.to())),
+          Reply.of(lookups.hits()), Reply.of(lookups.misses()), Reply.of(lookups.expiredKeys()));
+    });
+  }
+
+  /** Replies with the count of keys that have a TTL, and the sum of their TTLs in seconds. */
+  public void countExpiring(RangeTask task) {
+    answer(task, () -> {
+      SlotStatistics.Expiring expiring = statistics.expiring(task.table(), task.from(), task.to());
+      return Reply.array(Reply.of(expiring.keys()), Reply.of(expiring.ttlSeconds()));
+    });
+  }
+
+  public void resetStatistics(RangeTask task) {
+    answer(task, () -> {
+      statistics.reset(task.table(), task.from(), task.to());
+      return Reply.EMPTY_ARRAY;
+    });
   }
 
   /** Replies with all live keys that the filter accepts. */

@@ -31,7 +31,7 @@ record StreakCommands(StreakRequests requests, int[] slots, StringsInPlace strin
   boolean run(int request, int protocol, ByteBuf out) {
     Command command = requests.command(request);
     if (command == Command.GET) {
-      return get(request, protocol, out);
+      return getOne(request, protocol, out);
     }
     if (command == Command.SET) {
       return set(request, out);
@@ -51,7 +51,17 @@ record StreakCommands(StreakRequests requests, int[] slots, StringsInPlace strin
         && command != Command.PSETEX;
   }
 
+  private boolean getOne(int request, int protocol, ByteBuf out) {
+    if (!get(request, protocol, out)) {
+      return false;
+    }
+    int hits = strings.value() == null ? 0 : 1;
+    strings.countLookups(hits, 1 - hits);
+    return true;
+  }
+
   private boolean getAll(int request, int protocol, ByteBuf out) {
+    int hits = 0;
     int before = out.writerIndex();
     ReplyEncoder.writeNumber('*', requests.rows(request), out);
     for (int row = request; row < request + requests.rows(request); row++) {
@@ -59,7 +69,9 @@ record StreakCommands(StreakRequests requests, int[] slots, StringsInPlace strin
         out.writerIndex(before);
         return false;
       }
+      hits += strings.value() == null ? 0 : 1;
     }
+    strings.countLookups(hits, requests.rows(request) - hits);
     return true;
   }
 

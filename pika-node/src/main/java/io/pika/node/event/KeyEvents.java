@@ -21,25 +21,17 @@ public final class KeyEvents {
   private static final char NEW = 'n';
 
   private final PubSub pubSub;
-  private volatile EventClasses classes;
+  private final EventSettings settings;
 
-  public KeyEvents(PubSub pubSub, EventClasses classes) {
+  public KeyEvents(PubSub pubSub, EventSettings settings) {
     this.pubSub = pubSub;
-    this.classes = classes;
-  }
-
-  public void classes(EventClasses now) {
-    classes = now;
-  }
-
-  public boolean areOn() {
-    return classes.isOn();
+    this.settings = settings;
   }
 
   /** The same command, whose changes are told of. */
   public KeyHandler observed(KeyHandler handler) {
     return (args, keys) -> {
-      if (!classes.isOn()) {
+      if (!settings.isOn(keys.table())) {
         return handler.run(args, keys);
       }
       ObservedKeySpace observed = new ObservedKeySpace(keys);
@@ -81,7 +73,7 @@ public final class KeyEvents {
 
   /** What happened is safe. */
   public void happened(KeyEvent event) {
-    EventClasses now = classes;
+    EventClasses now = settings.classes(event.table());
     if (!now.has(event.type())) {
       return;
     }

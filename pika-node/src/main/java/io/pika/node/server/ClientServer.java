@@ -60,7 +60,8 @@ final class ClientServer {
             if (tls != null) {
               tls.add(channel, context.inputBudget());
             }
-            channel.pipeline().addLast(connections.apply(channel));
+            ClientConnection client = connections.apply(channel);
+            channel.pipeline().addLast(new TrafficMeter(context.statistics(), client.session()), client);
           }
         });
     ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();

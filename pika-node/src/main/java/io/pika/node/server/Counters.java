@@ -1,11 +1,11 @@
 package io.pika.node.server;
 
-import java.util.Objects;
-import java.util.EnumMap;
-import java.util.List;
 import io.pika.core.model.Latency;
 import io.pika.proxy.protocol.Command;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -46,6 +46,7 @@ final class Counters {
     NODE, TABLE
   }
 
+  final Traffic traffic = new Traffic();
   private final Of whose;
   /** Of a table; commands share it. */
   private final LatencyCounts together = new LatencyCounts();
@@ -116,6 +117,7 @@ final class Counters {
   synchronized void reset() {
     known = Known.NONE;
     errors.clear();
+    traffic.reset();
   }
 
   void forEach(BiConsumer<Command, OfCommand> visitor) {

@@ -14,6 +14,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,13 +65,13 @@ final class Dispatcher {
   private final Transactions transactions;
   private final WaitingCommands waiting;
   private final BooleanSupplier messagesBusy;
-  private final BooleanSupplier keyEventsOn;
+  private final IntPredicate keyEventsOn;
   private final Map<Command, SessionHandler> handlers = new EnumMap<>(Command.class);
 
   /** @param messagesBusy whether a publisher should wait for the answers to what it has published before */
   Dispatcher(CommandChecks checks, Pauses pauses, Statistics statistics, KeyCommands keys,
       Transactions transactions, WaitingCommands waiting, BooleanSupplier messagesBusy,
-      BooleanSupplier keyEventsOn) {
+      IntPredicate keyEventsOn) {
     this.keyEventsOn = keyEventsOn;
     this.checks = checks;
     this.pauses = pauses;
@@ -109,9 +110,10 @@ final class Dispatcher {
   /** The session's table, if its commands may run as streaks, past everything here; else null. */
   @Nullable
   Table tableOfStreaks(Session session) {
-    return session.sendsReplies() && !keyEventsOn.getAsBoolean() && !pauses.holds(session.table(), true)
-        ? checks.tableIfUnchecked(session)
-        : null;
+    return session.sendsReplies() && !keyEventsOn.test(session.table())
+        && !pauses.holds(session.table(), true)
+            ? checks.tableIfUnchecked(session)
+            : null;
   }
 
   /**
@@ -147,9 +149,10 @@ final class Dispatcher {
       connection.expectReply(request).complete(transactions.queue(connection, request, command));
       return Next.GO_ON;
     }
-    boolean overSlots = Router.isBarrier(command) || Router.isOverSeveralSlots(connection.table(), request);
+    boolean overSlots = Router.isBarrier(command) || command == Command.INFO
+        || Router.isOverSeveralSlots(connection.table(), request);
     boolean alone = BARRIERS.contains(command) || SUBSCRIBING.contains(command) || command == Command.WAIT
-        || WaitingCommands.mayWait(request);
+        || command == Command.CONFIG || WaitingCommands.mayWait(request);
     if (alone && !connection.replies().isEmpty() || overSlots && connection.replies().isUnsettled()
         || PUBLISHING.contains(command) && mustWait(connection)
         || hasOtherSlots(connection)) {

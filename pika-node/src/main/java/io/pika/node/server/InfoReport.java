@@ -17,6 +17,7 @@ final class InfoReport {
   static final String REDIS_VERSION = "7.0.15";
 
   private static final String KEYSPACE = "keyspace";
+  private static final String STATS = "stats";
   /** The constants that ready checks look for. */
   private static final List<Section> BEFORE_LOGIN = List.of(
       new Section("Server", true,
@@ -53,11 +54,12 @@ final class InfoReport {
       asked.add(args.takeText().toLowerCase(Locale.ROOT));
     }
     if (connection.session().isUnproven()) {
-      reply.complete(Reply.verbatim("txt", text(BEFORE_LOGIN, Session.FIRST_TABLE, asked)));
+      reply.complete(
+          Reply.verbatim("txt", text(BEFORE_LOGIN, Session.FIRST_TABLE, asked, KeyCounts.Figures.NONE)));
       return;
     }
     Table table = connection.table();
-    if (table == null || !isShown(KEYSPACE, true, asked)) {
+    if (table == null || !isShown(KEYSPACE, true, asked) && !isShown(STATS, true, asked)) {
       reply.complete(Reply.verbatim("txt", text(connection.session().table(), asked)));
       return;
     }
@@ -67,14 +69,16 @@ final class InfoReport {
       }
       asked.remove("1");
     }
-    keys.get(table,
-        count -> reply
-            .complete(Reply.verbatim("txt", text(table.id(), asked) + keyspace(table, count, asked))));
+    keys.get(table, figures -> reply.complete(Reply.verbatim("txt", text(sections, table.id(), asked, figures)
+        + (isShown(KEYSPACE, true, asked) ? keyspace(table, figures, asked) : ""))));
   }
 
   /** The last section: counting keys takes a while. Counts of types are for who asks for this section alone. */
-  private String keyspace(Table table, long count, Set<String> asked) {
-    String lines = count <= 0 ? "" : "db" + table.id() + ":keys=" + count + ",expires=0,avg_ttl=0\r\n";
+  private String keyspace(Table table, KeyCounts.Figures figures, Set<String> asked) {
+    String lines = figures.keys() <= 0
+        ? ""
+        : "db" + table.id() + ":keys=" + figures.keys() + ",expires=" + figures.expiring() + ",avg_ttl="
+            + figures.averageTtlMs() + "\r\n";
     boolean alone = asked.size() == 1 && asked.contains(KEYSPACE);
     return (alone ? "" : "\r\n") + "# Keyspace\r\n" + lines + (alone ? byType.lines(table) : "");
   }
@@ -85,10 +89,11 @@ final class InfoReport {
   }
 
   String text(int table, Set<String> asked) {
-    return text(sections, table, asked);
+    return text(sections, table, asked, KeyCounts.Figures.NONE);
   }
 
-  private static String text(List<Section> sections, int table, Set<String> asked) {
+  private static String text(List<Section> sections, int table, Set<String> asked,
+      KeyCounts.Figures figures) {
     StringBuilder out = new StringBuilder();
     for (Section section : sections) {
       if (isShown(section.title.toLowerCase(Locale.ROOT), section.byDefault, asked)) {
@@ -97,6 +102,10 @@ final class InfoReport {
         }
         InfoSection lines = new InfoSection();
         section.source.write(table, lines);
+        if (section.title.equalsIgnoreCase(STATS)) {
+          lines.put("keyspace_hits", figures.hits()).put("keyspace_misses", figures.misses())
+              .put("expired_keys", figures.expired());
+        }
         lines.writeTo(section.title, out);
       }
     }

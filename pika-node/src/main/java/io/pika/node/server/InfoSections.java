@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What the sections of INFO say. About data and clients: of the session's own table only. */
 final class InfoSections {
@@ -24,6 +25,8 @@ final class InfoSections {
   private final Subscriptions subscriptions;
   private final long startedNanos;
   private final String runId;
+  /** The highest heap use that INFO has seen. */
+  private final AtomicLong peakBytes = new AtomicLong();
 
   InfoSections(NodeServer.Parts parts, Statistics statistics, ClientConnections connections,
       Subscriptions subscriptions) {
@@ -60,6 +63,11 @@ final class InfoSections {
   private void clients(int table, InfoSection lines) {
     List<ClientConnection> clients = connections.on(table);
     lines.put("connected_clients", clients.size()).put("maxclients", connections.most())
+        .put("client_recent_max_input_buffer",
+            clients.stream().mapToLong(ClientConnection::inputBytes).max().orElse(0))
+        .put("client_recent_max_output_buffer",
+            clients.stream().mapToLong(ClientConnection::outputBytes).max().orElse(0))
+        .put("pubsub_clients", clients.stream().filter(each -> each.session().isSubscriber()).count())
         .put("blocked_clients", clients.stream().filter(ClientConnection::isWaiting).count())
         .put("tracking_clients", 0);
   }
@@ -68,12 +76,17 @@ final class InfoSections {
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     NodeMemory shares = ProcessMemory.shares(parts.settings());
     StoreStats store = parts.store().stats();
+    long peak = peakBytes.accumulateAndGet(heap.getUsed(), Math::max);
+    long resident = ProcessMemory.residentBytes();
     lines.put("used_memory", heap.getUsed()).put("used_memory_human", human(heap.getUsed()))
-        .put("used_memory_rss", ProcessMemory.residentBytes())
+        .put("used_memory_rss", resident).put("used_memory_rss_human", human(resident))
+        .put("used_memory_peak", peak).put("used_memory_peak_human", human(peak))
+        .put("mem_clients_normal",
+            connections.on(table).stream().mapToLong(each -> each.inputBytes() + each.outputBytes()).sum())
         .put("total_system_memory", ProcessMemory.machineBytes())
         .put("memory_budget_bytes", shares.budgetBytes()).put("memory_heap_limit_bytes", shares.heapBytes())
         .put("memory_direct_limit_bytes", shares.directBytes())
-        .put("memory_data_limit_bytes", shares.dataBytes()).put("maxmemory", 0)
+        .put("memory_data_limit_bytes", shares.dataBytes()).put("maxmemory", 0).put("maxmemory_human", "0B")
         .put("maxmemory_policy", "noeviction")
         .put("memory_tier_bytes", store.tierBytes()).put("memtable_bytes", store.memtableBytes())
         .put("block_cache_bytes", store.blockCacheBytes())
@@ -93,6 +106,9 @@ final class InfoSections {
   private void persistence(int table, InfoSection lines) {
     LogStats log = parts.store().stats().log();
     lines.put("loading", 0).put("rdb_bgsave_in_progress", 0).put("aof_enabled", 1)
+        .put("async_loading", 0).put("rdb_changes_since_last_save", 0).put("rdb_last_bgsave_status", "ok")
+        .put("aof_rewrite_in_progress", 0).put("aof_rewrite_scheduled", 0)
+        .put("aof_last_bgrewrite_status", "ok")
         .put("aof_last_write_status", log.broken() ? "err" : "ok")
         .put("log_fsync", parts.store().log().fsync().name().toLowerCase(Locale.ROOT))
         .put("log_bytes_not_synced", log.endPosition() - log.syncedPosition());
@@ -100,6 +116,10 @@ final class InfoSections {
 
   private void stats(int table, InfoSection lines) {
     Counters counters = statistics.of(table);
+    counters.traffic.report(parts.nanoTime().getAsLong(), counters.totalCalls(), lines);
+    lines.put("rejected_connections", statistics.connectionsRejected.sum()).put("total_forks", 0)
+        .put("latest_fork_usec", 0)
+        .put("sync_full", 0).put("sync_partial_ok", 0).put("sync_partial_err", 0);
     lines.put("total_commands_processed", counters.totalCalls())
         .put("total_error_replies", counters.totalErrors())
         .put("evicted_keys", 0).put("pubsub_channels", subscriptions.size(table, ChannelKind.CHANNEL))

@@ -4,6 +4,7 @@ import io.pika.core.model.Table;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.ReplyReader;
+import io.pika.proxy.routing.ReplySink;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -11,6 +12,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +35,11 @@ final class KeyCountsByType {
     boolean isRunning() { return durationMs == UNKNOWN; }
   }
 
-  private final KeyCounts.Counting counting;
+  private final BiConsumer<Table, ReplySink> counting;
   private final InstantSource clock;
   private final Map<Integer, Scan> newest = new ConcurrentHashMap<>();
 
-  KeyCountsByType(KeyCounts.Counting counting, InstantSource clock) {
+  KeyCountsByType(BiConsumer<Table, ReplySink> counting, InstantSource clock) {
     this.counting = counting;
     this.clock = clock;
   }
@@ -61,7 +63,7 @@ final class KeyCountsByType {
           : new Scan(clock.instant(), UNKNOWN, last == null ? null : last.counts);
     });
     if (begins[0]) {
-      counting.count(table, reply -> ended(table.id(), begun, reply));
+      counting.accept(table, reply -> ended(table.id(), begun, reply));
     }
   }
 

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.netty.channel.Channel;
 import io.netty.util.internal.PlatformDependent;
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.Load;
@@ -25,6 +26,8 @@ import io.pika.node.engine.Leadership;
 import io.pika.node.engine.RangeExecutor;
 import io.pika.node.engine.SlotExecutor;
 import io.pika.node.engine.StreakExecutor;
+import io.pika.node.event.CountedReads;
+import io.pika.node.event.EventSettings;
 import io.pika.node.event.KeyEvents;
 import io.pika.node.gateway.ClientGate;
 import io.pika.node.gateway.GatewayMetrics;
@@ -34,7 +37,6 @@ import io.pika.node.pubsub.OtherNodes;
 import io.pika.node.pubsub.PubSub;
 import io.pika.node.script.ScriptCache;
 import io.pika.node.script.ScriptRunner;
-import io.pika.node.settings.EventClasses;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.OutputLimit;
 import io.pika.node.store.Announcement;
@@ -123,6 +125,7 @@ public final class NodeServer implements AutoCloseable {
   private final Router router;
   private final ThreadLocal<LoopStreaks> streaks;
   private final PubSub pubSub;
+  private final EventSettings eventSettings;
   private final KeyEvents keyEvents;
   private final KeyCounts keyCounts;
   private final KeyCountsByType keyCountsByType;
@@ -148,8 +151,8 @@ public final class NodeServer implements AutoCloseable {
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));
     this.pubSub = new PubSub(parts.self, parts.topology, parts.upstream,
         RouterOptions.DEFAULTS.maxReplyBytes());
-    this.keyEvents = new KeyEvents(pubSub,
-        EventClasses.parse(settings.get(NodeSettings.NOTIFY_KEYSPACE_EVENTS)));
+    this.eventSettings = new EventSettings(settings, parts.topology, parts.attachments, parts.store);
+    this.keyEvents = new KeyEvents(pubSub, eventSettings);
     ScriptRunner runner = new ScriptRunner(
         new ScriptRunner.Bounds(() -> settings.get(NodeSettings.LUA_TIME_LIMIT),
             () -> settings.get(NodeSettings.LUA_MEMORY_LIMIT)),
@@ -165,7 +168,7 @@ public final class NodeServer implements AutoCloseable {
     this.jobs = new SlotJobs(Handlers
         .create(new Limits(() -> longestValue(settings), RouterOptions.DEFAULTS.maxReplyBytes()),
             parts.random, scripts, longReplies)
-        .around(keyEvents::observed));
+        .around(keyEvents::observed).aroundReads(CountedReads.in(parts.store)));
     this.copyReads = new CopyReads(parts.self, parts.executor, jobs, statistics);
     this.ranges = new RangeCommands(new RangeExecutor(parts.executor, RouterOptions.DEFAULTS.maxReplyBytes()),
         pools.ranges, pools.counts, parts.random);
@@ -190,7 +193,6 @@ public final class NodeServer implements AutoCloseable {
     this.load = new LoadMeter(statistics, parts.nanoTime);
     this.requestTimes = new RequestTimes(statistics.node());
     follow(settings, budget);
-    notifyOf(settings.get(NodeSettings.NOTIFY_KEYSPACE_EVENTS));
     parts.executor.listen(this::tell);
     parts.topology.listen(this::topologyChanged);
   }
@@ -245,15 +247,8 @@ public final class NodeServer implements AutoCloseable {
     settings.onChange(NodeSettings.PROTO_MAX_BULK_LEN, bytes -> context.limits(limits(settings)));
     settings.onChange(NodeSettings.CLIENT_QUERY_BUFFER_LIMIT, bytes -> context.limits(limits(settings)));
     settings.onChange(NodeSettings.CLIENT_OUTPUT_BUFFER_LIMIT, text -> context.limits(limits(settings)));
-    settings.onChange(NodeSettings.NOTIFY_KEYSPACE_EVENTS, this::notifyOf);
     settings.onChange(NodeSettings.TIMEOUT, seconds -> context.limits(limits(settings)));
     settings.onChange(NodeSettings.LONG_REPLY_TIMEOUT, time -> context.limits(limits(settings)));
-  }
-
-  private void notifyOf(String letters) {
-    EventClasses classes = EventClasses.parse(letters);
-    keyEvents.classes(classes);
-    parts.store.tellExpired(classes.isOn() && classes.has('x'));
   }
 
   private Dispatcher dispatcher() {
@@ -269,7 +264,7 @@ public final class NodeServer implements AutoCloseable {
         .report(keyCounts, keyCountsByType);
     Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec, scripting);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics, this::route,
-        transactions, new WaitingCommands(waits()), pubSub::isBusy, keyEvents::areOn);
+        transactions, new WaitingCommands(waits()), pubSub::isBusy, eventSettings::isOn);
     dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
         .on(Command.WATCH, transactions::watch).on(Command.UNWATCH, transactions::unwatch)
         .on(Command.EXEC,
@@ -282,7 +277,8 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.SCANDB, keyCountsByType::run)
         .on(Command.SLOTSHASHKEY, new SlotHashCommand(access)::run)
         .on(Command.CLIENT, clientCommands::run)
-        .on(Command.CONFIG, new ConfigCommands(parts.settings, statistics)::run)
+        .on(Command.CONFIG,
+            new ConfigCommands(parts.settings, statistics, keyCounts, eventSettings, pools.users)::run)
         .on(Command.ACL,
             new AclCommands(users, access, parts.attachments, pools.users, accessLog, parts.random)::run)
         .on(Command.COMMAND, CommandCommands::run).on(Command.INFO, info::run)
@@ -342,11 +338,16 @@ public final class NodeServer implements AutoCloseable {
     router.routeToSlot(table, slot, request, connection.session().protocol(), connection.batch(), sink);
   }
 
-  private void count(Table table, ReplySink sink) {
+  /** Nodes at feature level 1 may not know the probes, so only keys are counted there. */
+  private void count(Table table, KeyCountProbe probe, ReplySink sink) {
     if (table.isServerless()) {
-      KeyCountProbe.send(parts.upstream, table, sink);
+      probe.send(parts.upstream, table, sink);
+    } else if (parts.topology.config().featureLevel() >= FeatureLevel.SERVERLESS) {
+      router.routeToAll(table, probe.request(), 2, sink);
+    } else if (probe == KeyCountProbe.COUNTERS) {
+      router.routeToAll(table, Request.of("DBSIZE"), 2, keys -> sink.reply(Reply.array(keys)));
     } else {
-      router.route(table, Request.of("DBSIZE"), 2, newBatch(Runnable::run), sink);
+      sink.reply(Reply.NIL);
     }
   }
 
@@ -391,7 +392,7 @@ public final class NodeServer implements AutoCloseable {
   /** What other nodes ask for. */
   public PeerService peerService(Backing backing) {
     return new PeerRequests(parts.executor, jobs, ranges, parts.leadership, pubSub, scripting, backing,
-        () -> keyEvents.areOn() ? null : streaks.get(), parts.random.nextLong(), activity);
+        streaks::get, eventSettings::isOn, parts.random.nextLong(), activity);
   }
 
   /** Starts listening for clients. @throws IOException the address cannot be listened on */

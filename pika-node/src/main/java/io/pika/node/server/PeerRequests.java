@@ -42,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,18 +80,22 @@ final class PeerRequests implements PeerService {
   private final Scripting scripting;
   private final Backing backing;
   private final TableActivity activity;
-  private final Supplier<@Nullable LoopStreaks> streaks;
+  private final Supplier<LoopStreaks> streaks;
+  private final IntPredicate observed;
   private final AtomicLong lastNumber;
 
   /**
-   * @param streaks those of the thread that asks; null: none may run now
+   * @param streaks those of the thread that asks
+   * @param observed whether a table's commands must take the general path
    * @param firstNumber of long replies: any that earlier processes of this node did not have
    */
   PeerRequests(SlotExecutor executor, SlotJobs jobs, RangeCommands ranges, Leadership leadership,
-      PubSub pubSub, Scripting scripting, Backing backing, Supplier<@Nullable LoopStreaks> streaks,
+      PubSub pubSub, Scripting scripting, Backing backing, Supplier<LoopStreaks> streaks,
+      IntPredicate observed,
       long firstNumber, TableActivity activity) {
     this.activity = activity;
     this.streaks = streaks;
+    this.observed = observed;
     this.executor = executor;
     this.jobs = jobs;
     this.ranges = ranges;
@@ -106,7 +111,12 @@ final class PeerRequests implements PeerService {
     return new Connection(node, loop, room);
   }
 
-  private record Forwarded(PeerRequest request, PeerService.Answer answer) {}
+  private record Forwarded(PeerRequest request, PeerService.Answer answer) {
+    void decline() {
+      request.command().release();
+      answer.reply(ForwardedStreaks.nothing());
+    }
+  }
 
   private final class Connection implements PeerService.Session {
     private final int node;
@@ -334,8 +344,12 @@ final class PeerRequests implements PeerService {
       try {
         while (!streakFrames.isEmpty() && loop.executor().hasRoom()) {
           Forwarded next = streakFrames.remove();
-          loop.forwarded().add(next.request.table(), next.request.protocol(), next.request.command(),
-              next.answer::reply);
+          if (observed.test(next.request.table())) {
+            next.decline();
+          } else {
+            loop.forwarded().add(next.request.table(), next.request.protocol(), next.request.command(),
+                next.answer::reply);
+          }
         }
       } finally {
         loop.run();
@@ -345,8 +359,7 @@ final class PeerRequests implements PeerService {
     /** Their commands come again, one by one. */
     private void leaveStreaks() {
       for (Forwarded next = streakFrames.poll(); next != null; next = streakFrames.poll()) {
-        next.request.command().release();
-        next.answer.reply(ForwardedStreaks.nothing());
+        next.decline();
       }
     }
 

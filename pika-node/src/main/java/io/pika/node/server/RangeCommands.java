@@ -49,7 +49,8 @@ final class RangeCommands {
     if (request.command() == Command.SCAN && scanNow(task, request)) {
       return;
     }
-    boolean isLong = request.command() == Command.DBSIZE && request.size() > 1 && !KeyCountProbe.is(request);
+    boolean isLong = request.command() == Command.DBSIZE && request.size() > 1
+        && (!KeyCountProbe.is(request) || KeyCountProbe.of(request) == KeyCountProbe.EXPIRING);
     if (!(isLong ? longPool : pool).offer(task.table(), () -> runNow(task, request))) {
       task.reply().done(OVERLOADED);
     }
@@ -102,10 +103,15 @@ final class RangeCommands {
 
   /** Behind DBSIZE is a word only in what nodes ask of each other. */
   private void count(RangeTask task, Args args) {
-    if (args.hasNext() && !KeyCountProbe.is(args.request())) {
-      executor.countByType(task);
-    } else {
+    if (!args.hasNext()) {
       executor.count(task);
+      return;
+    }
+    switch (KeyCountProbe.of(args.request())) {
+      case COUNTERS -> executor.statistics(task);
+      case EXPIRING -> executor.countExpiring(task);
+      case RESET -> executor.resetStatistics(task);
+      case null -> executor.countByType(task);
     }
   }
 

@@ -23,7 +23,6 @@ final class Statistics {
   final LongAdder commandsInStreaks = new LongAdder();
   final LongAdder copyReads = new LongAdder();
   final LongAdder bytesIn = new LongAdder();
-  final LongAdder bytesOut = new LongAdder();
 
   Counters node() {
     return node;

@@ -163,8 +163,8 @@ public final class NodeSettings {
   public static final Setting<Long> MEMORY = NodeMemory.SETTING;
 
   public static final Setting<String> NOTIFY_KEYSPACE_EVENTS = Setting.string("notify-keyspace-events", "",
-      "Which events of keys are published as messages, in Redis's letters, as in KEA or Ex; empty: none. Of the keys"
-          + " that this node leads: set it on every node.")
+      "Which events of keys are published as messages, in Redis's letters, as in KEA or Ex; empty: none. The default"
+          + " for tables that have not set it with CONFIG SET; keep it equal on all nodes.")
       .check(EventClasses::isValid, "letters out of Ag$lshzxeKEtmdn").changeable();
   public static final Setting<Integer> LUA_TIME_LIMIT = Setting.integer("lua-time-limit", 5000,
       "Milliseconds that a script or function may run; then it is stopped and nothing of it is kept. Its slot waits as"

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of one slot's keys, in byte order.
+ * A page of one slot's keys, in byte order.
  *
  * @param keys what the filter accepted
  * @param last the last key that was looked at, accepted or not: go on after it; null: the slot is at its end

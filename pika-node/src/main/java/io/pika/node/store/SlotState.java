@@ -64,6 +64,10 @@ final class SlotState {
   boolean hurried;
   /** Its active layer should go to RocksDB soon: it has a deleted range, which frees space, or is in the way of an image or of walks. Read without the lock. */
   volatile boolean isAwaited;
+  /** See {@link SlotStatistics}. */
+  long hits;
+  long misses;
+  long expiredKeys;
   /** What {@link DirtySlots} knows of it, under its guard. */
   long dirtyFrom;
   long dirtySinceNanos;

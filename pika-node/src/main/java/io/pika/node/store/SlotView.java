@@ -155,8 +155,11 @@ final class SlotView implements KeySpace {
 
   /** An expired key that is found before it is looked for. */
   private void announceIfExpired(byte[] key, byte @Nullable [] before) {
-    if (before != null && batch.tellsExpired() && Layout.expired(before, nowMs())) {
-      announce('x', "expired", key);
+    if (before != null && Layout.expired(before, nowMs())) {
+      slot.expiredKeys++;
+      if (batch.tellsExpired()) {
+        announce('x', "expired", key);
+      }
     }
   }
 

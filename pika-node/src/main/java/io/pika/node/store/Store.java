@@ -1,14 +1,14 @@
 package io.pika.node.store;
 
-import io.pika.node.log.SpareBuffers;
-import io.pika.node.log.LogStats;
 import io.pika.node.log.DamagedLogException;
 import io.pika.node.log.Disk;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogReport;
+import io.pika.node.log.LogStats;
 import io.pika.node.log.NodeLog;
 import io.pika.node.log.RealDisk;
 import io.pika.node.log.RecordBuffer;
+import io.pika.node.log.SpareBuffers;
 import io.pika.node.store.Layout.SlotHeader;
 import io.pika.node.store.StoreException.Kind;
 import java.io.IOException;
@@ -293,12 +293,18 @@ public final class Store implements AutoCloseable {
     if (drops.isUnderWay(table)) {
       throw new TableGoneException(table);
     }
-    TableSlots slots = tables.get(table);
-    SlotState known = slots == null ? null : slots.find(slot);
+    SlotState known = loaded(table, slot);
     if (known != null) {
       return known;
     }
     return tables.computeIfAbsent(table, id -> new TableSlots()).make(slot, id -> load(table, id));
+  }
+
+  /** Null: the slot is not in memory. */
+  @Nullable
+  SlotState loaded(int table, int slot) {
+    TableSlots slots = tables.get(table);
+    return slots == null ? null : slots.find(slot);
   }
 
   private SlotState load(int table, int slot) {
@@ -332,8 +338,7 @@ public final class Store implements AutoCloseable {
 
   /** What a slot is, without bringing it into memory. Without its lock, the parts may not fit together. */
   SlotHeader peek(int table, int slot) {
-    TableSlots slots = tables.get(table);
-    SlotState known = slots == null ? null : slots.find(slot);
+    SlotState known = loaded(table, slot);
     if (known != null) {
       return known.header();
     }
@@ -343,8 +348,7 @@ public final class Store implements AutoCloseable {
 
   /** Any thread, without the slot's lock. */
   public Made made(int table, int slot) {
-    TableSlots slots = tables.get(table);
-    SlotState known = slots == null ? null : slots.find(slot);
+    SlotState known = loaded(table, slot);
     return known == null ? Made.NOTHING : known.made();
   }
 

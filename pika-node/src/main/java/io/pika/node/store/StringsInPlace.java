@@ -196,6 +196,13 @@ public final class StringsInPlace {
     return entry;
   }
 
+  /** Counts the reads of one command for INFO, in the slot of the current key. */
+  public void countLookups(int hits, int misses) {
+    SlotState slot = views[current].state();
+    slot.hits += hits;
+    slot.misses += misses;
+  }
+
   public int valueFrom() {
     return entryFrom + Layout.ENTRY_HEADER_BYTES;
   }

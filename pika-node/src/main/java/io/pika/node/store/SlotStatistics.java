@@ -1,0 +1,113 @@
+package io.pika.node.store;
+
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Keyspace counters for INFO. They are plain fields of each slot, guarded by its lock, and start at zero in each process. */
+public final class SlotStatistics {
+  private static final int PAGE_ENTRIES = 1_000;
+  /** Over a century; keeps the sum from overflowing. */
+  private static final long MAX_TTL_SECONDS = 1L << 32;
+
+  private final Store store;
+
+  public record Lookups(long hits, long misses, long expiredKeys) {}
+
+  /** @param ttlSeconds the sum over all keys; slightly low for keys whose expiry was postponed */
+  public record Expiring(long keys, long ttlSeconds) {}
+
+  public SlotStatistics(Store store) {
+    this.store = store;
+  }
+
+  /** The caller holds the slot's lock. */
+  public void countLookups(KeySpace keys, int hits, int misses) {
+    SlotState slot = store.anyState(keys.table(), keys.slot());
+    slot.hits += hits;
+    slot.misses += misses;
+  }
+
+  /** @param to inclusive */
+  public Lookups lookups(int table, int from, int to) {
+    long[] sums = new long[3];
+    forEachLoaded(table, from, to, slot -> {
+      sums[0] += slot.hits;
+      sums[1] += slot.misses;
+      sums[2] += slot.expiredKeys;
+    });
+    return new Lookups(sums[0], sums[1], sums[2]);
+  }
+
+  public void reset(int table, int from, int to) {
+    forEachLoaded(table, from, to, slot -> {
+      slot.hits = 0;
+      slot.misses = 0;
+      slot.expiredKeys = 0;
+    });
+  }
+
+  private void forEachLoaded(int table, int from, int to, Consumer<SlotState> action) {
+    for (int number = from; number <= to; number++) {
+      SlotState slot = store.loaded(table, number);
+      if (slot != null) {
+        int stripe = store.locks().stripe(table, number);
+        store.locks().lock(stripe);
+        try {
+          action.accept(slot);
+        } finally {
+          store.locks().unlock(stripe);
+        }
+      }
+    }
+  }
+
+  /** Walks the expiry index, releasing the slot's lock between pages. Linear in the number of expiring keys. */
+  public Expiring expiring(int table, int from, int to) {
+    ExpiryWalk walk = new ExpiryWalk();
+    try (SlotWalk slots = store.walk(table, from, to)) {
+      for (int slot = slots.next(); slot >= 0; slot = slots.next()) {
+        byte[] next = walk.page(table, slot, null);
+        while (next != null) {
+          // The slot's lock is not fair: let waiting commands take it.
+          Thread.yield();
+          next = walk.page(table, slot, next);
+        }
+      }
+    }
+    return new Expiring(walk.keys, walk.ttlSeconds);
+  }
+
+  private final class ExpiryWalk {
+    private final long nowMs = store.nowMs();
+    private long keys;
+    private long ttlSeconds;
+
+    /** Returns the start of the next page, or null at the end. */
+    byte @Nullable [] page(int table, int slot, byte @Nullable [] start) {
+      int stripe = store.locks().stripe(table, slot);
+      store.locks().lock(stripe);
+      try {
+        return store.peek(table, slot).keys() == 0 ? null : count(store.state(table, slot), start);
+      } catch (TableGoneException gone) {
+        return null;
+      } finally {
+        store.locks().unlock(stripe);
+      }
+    }
+
+    private byte @Nullable [] count(SlotState slot, byte @Nullable [] start) {
+      try (SlotCursor index = new SlotCursor(WorkMeter.unbounded(), slot, store.base(), Layout.EXPIRY_FROM,
+          Layout.EXPIRY_TO)) {
+        index.seek(start == null ? slot.firstExpiry(slot.epoch) : start);
+        for (int entries = 0; index.next(); entries++) {
+          if (entries == PAGE_ENTRIES) {
+            return index.key();
+          }
+          keys++;
+          ttlSeconds += Math.clamp(Math.ceilDiv(Layout.dueOf(index.key()) - nowMs, 1000), 0, MAX_TTL_SECONDS);
+        }
+        return null;
+      }
+    }
+  }
+}
