@@ -45,10 +45,17 @@ final class ComputeRenewal {
     if (node.isEmpty()) {
       return;
     }
-    if (node.get().has("table")) {
-      api.post("/tables/" + ManagerApi.part(node.get().path("table").asString()) + "/suspend", Map.of());
-    } else {
-      api.order("DELETE", "/nodes/" + id, null);
+    try {
+      retire(node.get());
+    } catch (ApiException refused) {
+      if (refused.kind() != ApiException.Kind.REFUSED) {
+        throw refused;
+      }
+      // The node may have been assigned or released since the pool was read.
+      Optional<JsonNode> changed = find(pool(), id);
+      if (changed.isPresent()) {
+        retire(changed.get());
+      }
     }
     long deadline = System.nanoTime() + timeout.toNanos();
     for (JsonNode now = pool(); find(now, id).isPresent() || !isRefilled(before, now); now = pool()) {
@@ -61,6 +68,14 @@ final class ComputeRenewal {
       Thread.sleep(POLL_INTERVAL);
     }
     progress.done("compute node " + id + " was replaced");
+  }
+
+  private void retire(JsonNode node) throws ApiException, InterruptedException {
+    if (node.has("table")) {
+      api.post("/tables/" + ManagerApi.part(node.path("table").asString()) + "/suspend", Map.of());
+    } else {
+      api.order("DELETE", "/nodes/" + node.path("id").asInt(), null);
+    }
   }
 
   private static boolean isRefilled(JsonNode before, JsonNode now) {

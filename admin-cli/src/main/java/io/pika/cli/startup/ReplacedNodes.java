@@ -5,14 +5,38 @@ import io.pika.cli.api.ManagerApi;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.Member;
 import io.pika.cli.show.Progress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** A member whose directory was deleted registers as a new node, and its former id stays in the cluster until it is removed. */
 final class ReplacedNodes {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
   private ReplacedNodes() {}
+
+  /** Until its lease has expired, a former id counts as alive and cannot be removed. */
+  static void awaitExpiry(ManagerApi api, ClusterDir.Description cluster, Progress progress, Duration timeout)
+      throws ApiException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (Member.Fixed member : cluster.members()) {
+      while (predecessors(api.get("/nodes").path("nodes"), cluster, member)
+          .anyMatch(node -> node.path("state").asString("").equals("alive"))
+          && System.nanoTime() - deadline < 0) {
+        progress.waiting("waiting for the lease of the previous " + member.name() + " to expire");
+        Thread.sleep(POLL_INTERVAL);
+      }
+    }
+  }
+
+  private static Stream<JsonNode> predecessors(JsonNode nodes, ClusterDir.Description cluster,
+      Member member) {
+    return nodes.valueStream().filter(node -> cluster.isNodeOf(member, node))
+        .sorted(Comparator.comparingInt((JsonNode node) -> node.path("id").asInt()).reversed()).skip(1);
+  }
 
   /** Removes the former ids whose removal loses no data, and returns instructions for the others. */
   static List<String> remove(ManagerApi api, ClusterDir.Description cluster, Progress progress)
@@ -20,9 +44,7 @@ final class ReplacedNodes {
     JsonNode nodes = api.get("/nodes").path("nodes");
     List<String> warnings = new ArrayList<>();
     for (Member.Fixed member : cluster.members()) {
-      List<Integer> formerIds = nodes.valueStream().filter(node -> cluster.isNodeOf(member, node))
-          .map(node -> node.path("id").asInt()).sorted(Comparator.reverseOrder()).skip(1).toList();
-      for (int id : formerIds) {
+      for (int id : predecessors(nodes, cluster, member).map(node -> node.path("id").asInt()).toList()) {
         try {
           api.order("DELETE", "/nodes/" + id + "?wait=10", null);
           progress.done(member.name() + " lost its directory and has replaced node " + id);

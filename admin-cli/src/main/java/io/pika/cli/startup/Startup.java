@@ -61,6 +61,8 @@ public final class Startup {
       bringup.keep();
       ManagerApi api = cluster.api(wanted);
       ServerlessReadiness readiness = new ServerlessReadiness(api, progress, timeout);
+      ReplacedNodes.awaitExpiry(api, wanted, progress, timeout);
+      // First the WAL: without a quorum, a former id has to stay so that its directory can be restored.
       readiness.awaitWal();
       List<String> warnings = ReplacedNodes.remove(api, wanted, progress);
       restartFailingStorage(readiness, store, bringup, wanted);

@@ -1,6 +1,7 @@
 package io.pika.manager.rest;
 
 import com.google.protobuf.ByteString;
+import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.Order;
 import io.pika.core.rpc.OrderAnswer;
 import io.pika.core.rpc.SlowCommand;
@@ -70,7 +71,8 @@ final class NodesApi {
       return;
     }
     NodeRecord node = find(call);
-    if (call.term().reports().of(node.id()).isAlive()) {
+    boolean idleCompute = node.has(NodeRole.COMPUTE) && call.term().state().tableOfCompute(node.id()) == null;
+    if (!idleCompute && call.term().reports().of(node.id()).isAlive()) {
       throw new ApiError(409, "node_alive", "node " + node.id() + " is alive at " + node.info().host() + ":"
           + node.info().clientPort(), "stop its process first, and wait until its lease has run out");
     }
