@@ -41,7 +41,17 @@ final class Contestant implements AutoCloseable {
   Contestant(Target target, RunPlan plan) throws IOException {
     this.target = target;
     this.plan = plan;
-    load = Load.open(target.port(), plan.connections());
+    load = connect();
+  }
+
+  private Load connect() throws IOException {
+    Load opened = Load.open(target.port(), plan.connections());
+    if (!target.table().isEmpty()) {
+      // A run starts with one batch on each connection.
+      Requests select = new PreparedRequests(List.<String[]>of(new String[]{"SELECT", target.table()}), 1);
+      opened.run(select, Pace.CLOSED, Extent.of(opened.connections()), () -> 0);
+    }
+    return opened;
   }
 
   Target target() {
@@ -134,7 +144,7 @@ final class Contestant implements AutoCloseable {
   /** New connections, after some request was refused: nobody knows which replies are still to come on the old ones. */
   void connectAnew() throws IOException {
     load.close();
-    load = Load.open(target.port(), plan.connections());
+    load = connect();
   }
 
   @Override

@@ -82,6 +82,27 @@ public final class PikaServers implements AutoCloseable {
         Integer.toString(ports.base()));
   }
 
+  /** Adds the serverless roles. The default table stays on node 1. */
+  public void upServerless(Workplace workplace) throws IOException, InterruptedException {
+    // The launcher knows how to stop a pool that the manager keeps refilling.
+    workplace.keep(() -> launcher("down", "--dir", dir.toString()));
+    launcher("up", "--serverless", "--dir", dir.toString(), "--base-port", Integer.toString(ports.base()));
+  }
+
+  /** The load goes to a table through the gateway; every process that runs now is counted. */
+  public Target gateway(String table) throws IOException {
+    List<Long> pids = new ArrayList<>();
+    for (Path file : processFiles()) {
+      LocalProcess.running(file).ifPresent(process -> pids.add(process.pid()));
+    }
+    return new Target("gateway", ports.base(), pids, List.of(), table);
+  }
+
+  /** @param member as {@code ./pika status} names it */
+  public ProcessHandle process(String member) throws IOException {
+    return running(member).orElseThrow(() -> new IOException(member + " does not run"));
+  }
+
   /** Ends a node in good order; its data stays. */
   public void down(int node) throws IOException, InterruptedException {
     launcher("down", "node-" + node, "--dir", dir.toString());
@@ -96,7 +117,7 @@ public final class PikaServers implements AutoCloseable {
   }
 
   public long pid(int node) throws IOException {
-    return running("node-" + node).orElseThrow(() -> new IOException("node-" + node + " does not run")).pid();
+    return process("node-" + node).pid();
   }
 
   /** The manager, with the administrator's token. */
@@ -247,17 +268,19 @@ public final class PikaServers implements AutoCloseable {
     }
   }
 
-  @Override
-  public void close() throws IOException, InterruptedException {
+  private List<Path> processFiles() throws IOException {
     Path run = dir.resolve("run");
     if (!Files.isDirectory(run)) {
-      return;
+      return List.of();
     }
-    List<Path> files;
     try (Stream<Path> listed = Files.list(run)) {
-      files = listed.filter(file -> file.toString().endsWith(".json")).sorted().toList();
+      return listed.filter(file -> file.toString().endsWith(".json")).sorted().toList();
     }
-    for (Path file : files.reversed()) {
+  }
+
+  @Override
+  public void close() throws IOException, InterruptedException {
+    for (Path file : processFiles().reversed()) {
       Optional<ProcessHandle> process = LocalProcess.running(file);
       if (process.isPresent()) {
         end(process.get());

@@ -12,11 +12,16 @@ import java.util.stream.IntStream;
  * @param port where the load goes, on loopback
  * @param pids of all processes that work for it
  * @param collectors of those that have one
+ * @param table that the load selects; empty for the one a connection starts on
  */
-public record Target(String name, int port, List<Long> pids, List<CollectorLog> collectors) {
+public record Target(String name, int port, List<Long> pids, List<CollectorLog> collectors, String table) {
   public Target {
     pids = List.copyOf(pids);
     collectors = List.copyOf(collectors);
+  }
+
+  public Target(String name, int port, List<Long> pids, List<CollectorLog> collectors) {
+    this(name, port, pids, collectors, "");
   }
 
   public Target(String name, int port, List<Long> pids) {
