@@ -15,6 +15,16 @@ import java.util.List;
 public final class Grammars {
   private Grammars() {}
 
+  /** Commands on every data type. @param payloads as in {@link #keys} */
+  public static Grammar allTypes(Vocabulary words, List<byte[]> payloads) {
+    return strings(words).and(keys(words, payloads))
+        .and(BitmapGrammar.of(words)).and(HyperLogLogGrammar.of(words))
+        .and(SortedSetGrammar.of(words)).and(GeoGrammar.of(words))
+        .and(HashGrammar.of(words)).and(SetGrammar.of(words))
+        .and(ListGrammar.of(words))
+        .and(StreamGrammar.of(words)).and(SortGrammar.of(words));
+  }
+
   /** Commands on strings. */
   public static Grammar strings(Vocabulary words) {
     Piece key = words.key();

@@ -123,6 +123,12 @@ public final class ClusterNetwork implements AutoCloseable {
     }
   }
 
+  /** The members of this group hear each other and nobody else. */
+  public void isolate(List<Member> group) {
+    links.stream().filter(link -> group.contains(link.from) != group.contains(link.to))
+        .forEach(link -> link.proxy.hold());
+  }
+
   /** Everything arrives, also what was sent meanwhile. */
   public void heal() {
     links.forEach(link -> link.proxy.release());

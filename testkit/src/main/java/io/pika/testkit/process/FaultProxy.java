@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -33,7 +34,8 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   private final ServerSocket server;
-  private final int targetPort;
+  private volatile int targetPort;
+  private final AtomicLong bytesToTarget = new AtomicLong();
   private final Set<Closeable> open = ConcurrentHashMap.newKeySet();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition released = lock.newCondition();
@@ -77,6 +79,17 @@ public final class FaultProxy implements AutoCloseable {
 
   public int port() {
     return server.getLocalPort();
+  }
+
+  /** Closes the open connections and passes new ones to another port of loopback. */
+  public void redirect(int port) {
+    targetPort = port;
+    open.forEach(FaultProxy::closeQuietly);
+  }
+
+  /** How much has been passed to the target so far. */
+  public long bytesToTarget() {
+    return bytesToTarget.get();
   }
 
   /** From now on nothing arrives, in either direction. */
@@ -189,6 +202,9 @@ public final class FaultProxy implements AutoCloseable {
     try {
       for (Part part = next(onTheWay, way); part.bytes.length > 0; part = next(onTheWay, way)) {
         to.getOutputStream().write(part.bytes);
+        if (way == Way.TO_TARGET) {
+          bytesToTarget.addAndGet(part.bytes.length);
+        }
       }
       to.shutdownOutput();
     } catch (IOException broken) {

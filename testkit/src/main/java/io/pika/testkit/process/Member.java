@@ -60,6 +60,11 @@ public final class Member implements AutoCloseable {
     settings.put(setting, value);
   }
 
+  /** Leaves a setting at its default from the next start on. */
+  public void unset(String setting) {
+    settings.remove(setting);
+  }
+
   /** Environment variables for the next start. */
   public void setEnvironment(Map<String, String> variables) {
     environment.putAll(variables);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -33,7 +34,8 @@ public final class ServerlessCluster implements AutoCloseable {
   public static TestCluster.Builder layout() {
     return TestCluster.of(0).node("node-1", "data,wal,storage").node("node-2", "data,wal,storage")
         .node("node-3", "data,wal,storage").node("gateway-1", "gateway").node("compute-1", "compute")
-        .node("compute-2", "compute").nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "60s");
+        .node("compute-2", "compute").nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "60s")
+        .nodeSetting("request-timeout", "15s");
   }
 
   /** Starts nothing, so settings can still be changed. */
@@ -61,7 +63,7 @@ public final class ServerlessCluster implements AutoCloseable {
       pool.startRefilling();
       servers.forEach(node -> node.awaitReady(Member.START));
       await("the compute nodes are ready", () -> nodes(NodeRole.COMPUTE).stream().allMatch(Member::isReady));
-      await("the WAL groups have leaders", this::walHasLeaders);
+      awaitHealthyWal();
       return this;
     } catch (RuntimeException failure) {
       failure.addSuppressed(new IllegalStateException(processes.logs()));
@@ -70,9 +72,15 @@ public final class ServerlessCluster implements AutoCloseable {
     }
   }
 
-  private boolean walHasLeaders() {
+  /** Waits until every WAL group has a leader and all its members. */
+  public void awaitHealthyWal() {
+    await("the WAL groups are healthy", this::isWalHealthy);
+  }
+
+  private boolean isWalHealthy() {
     JsonNode groups = status().path("walGroups");
-    return !groups.isEmpty() && groups.valueStream().allMatch(group -> group.path("leader").asInt(0) > 0);
+    return !groups.isEmpty()
+        && groups.valueStream().allMatch(group -> group.get("state").asString().equals("healthy"));
   }
 
   /**
@@ -87,6 +95,15 @@ public final class ServerlessCluster implements AutoCloseable {
       storage.set("s3-region", "us-east-1");
       storage.setEnvironment(credentials);
     }
+  }
+
+  /** Sends SIGKILL to every process before it waits for any. {@link #startAll} brings them back. */
+  public void killAll() {
+    pool.stopRefilling();
+    List<Member> running = Stream.concat(processes.nodes().stream(), processes.managers().stream())
+        .filter(Member::isAlive).toList();
+    running.forEach(each -> ProcessHandle.of(each.process().pid()).ifPresent(ProcessHandle::destroyForcibly));
+    running.forEach(Member::kill);
   }
 
   /** The manager, the nodes by name, their network and their logs. */
@@ -135,9 +152,15 @@ public final class ServerlessCluster implements AutoCloseable {
     await("the gateway knows table " + name, () -> TestCluster.serves(gateway(), name, password));
   }
 
+  /** Returns when the data is deleted. */
   public void dropTable(String name) {
-    api().delete("/tables/" + name).good();
-    await("table " + name + " is dropped", () -> api().get("/tables/" + name).status() == 404);
+    awaitJob(api().delete("/tables/" + name));
+  }
+
+  /** Waits until the job that a request has started is done. */
+  public void awaitJob(AdminApi.Answer started) {
+    String job = "/jobs/" + started.good().get("id").asLong();
+    await("done: " + started.body(), () -> api().get(job).good().get("status").asString().equals("done"));
   }
 
   /** Connects through the gateway to a table without a password. */
@@ -147,9 +170,14 @@ public final class ServerlessCluster implements AutoCloseable {
     return client;
   }
 
+  /** The {@code serverless} object of the table's REST view. */
+  public JsonNode view(String table) {
+    return processes.table(table).get("serverless");
+  }
+
   /** One of suspended, waking, active and suspending. */
   public String state(String table) {
-    return processes.table(table).get("serverless").get("state").asString();
+    return view(table).get("state").asString();
   }
 
   public void awaitState(String table, String state) {
@@ -163,13 +191,39 @@ public final class ServerlessCluster implements AutoCloseable {
     awaitIdleCompute();
   }
 
+  /** Suspends the only active table, and waits until the WAL retains no records. */
+  public void suspendAndTrim(String table) {
+    suspend(table);
+    await("the WAL of " + table + " is trimmed", () -> retainedWalBytes() == 0);
+  }
+
+  /** Read from the servers' metrics: the manager's figure may predate the last write. */
+  private double retainedWalBytes() {
+    return nodes(NodeRole.WAL).stream().flatMap(node -> node.says("/metrics").lines())
+        .filter(line -> line.startsWith("pika_wal_member_retained_bytes"))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ')))).max()
+        .orElse(Double.NaN);
+  }
+
+  /** Kills a node, deletes its disk, removes it from the cluster and starts a new one in its place. */
+  public void replace(Member node) {
+    int lost = processes.id(node);
+    node.kill();
+    TestCluster.delete(node.dir());
+    await("node " + lost + " is removed", () -> api().delete("/nodes/" + lost).status() == 404);
+    node.start();
+    await("node " + lost + " is no WAL voter", () -> status().get("walGroups").valueStream()
+        .allMatch(group -> group.get("state").asString().equals("healthy")
+            && group.get("voters").valueStream().noneMatch(voter -> voter.asInt() == lost)));
+  }
+
   public void awaitIdleCompute() {
     await("the pool has an idle node", () -> status().get("pool").get("idle").asInt() > 0);
   }
 
   /** The table's compute node; empty while it has none. */
   public Optional<Member> compute(String table) {
-    return node(processes.table(table).path("ranges").path(0).path("leader").asInt(0));
+    return node(view(table).path("computeNode").asInt(0));
   }
 
   /** The member that the manager knows by this id. */

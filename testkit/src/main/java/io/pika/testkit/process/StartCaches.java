@@ -42,6 +42,11 @@ record StartCaches(Path directory, Use use) {
     return Shared.CACHES;
   }
 
+  /** Only the first node writes the cache. */
+  StartCaches ofNode(int number) {
+    return use == Use.MAKE && number > 1 ? NONE : this;
+  }
+
   /** For the command line of a JVM. */
   List<String> arguments(String mainClass) {
     Path cache = directory.resolve(mainClass + ".aot");
@@ -87,9 +92,16 @@ record StartCaches(Path directory, Use use) {
 
   /** A first run, after which each process writes down what it has loaded. */
   private static void make(StartCaches caches) throws IOException {
-    try (TestCluster cluster = TestCluster.of(1).startCaches(caches).start()) {
+    TestCluster.Builder layout = TestCluster.of(0).node("node-1", "data,gateway,wal,storage")
+        .node("wal-2", "wal")
+        .node("wal-3", "wal").node("compute-1", "compute").startCaches(caches);
+    try (ServerlessCluster serverless = ServerlessCluster.prepare(layout).startAll()) {
+      TestCluster cluster = serverless.processes();
+      serverless.pool().stopRefilling();
+      serverless.createTable("training");
       try (RespConnection client = cluster.node(1).connect()) {
-        for (String request : List.of("SET greeting hello", "GET greeting", "INFO", "DBSIZE")) {
+        for (String request : List.of("SET greeting hello", "GET greeting", "INFO", "DBSIZE",
+            "SELECT training", "SET greeting hello")) {
           client.call(request.split(" "));
         }
       }

@@ -207,7 +207,7 @@ public final class TestCluster implements AutoCloseable {
       settings.put("cluster-secret-file", secret.toString());
       settings.put("memory", nodeMemory().budgetBytes() / MIB + "mb");
       settings.putAll(nodeSettings);
-      List<String> jvm = nodeJvmArguments(dir);
+      List<String> jvm = nodeJvmArguments(dir, number);
       if (breakable) {
         jvm.add(ClusterNetwork.hostsArgument(dir, number));
       }
@@ -227,13 +227,13 @@ public final class TestCluster implements AutoCloseable {
       return caches == null ? StartCaches.shared() : caches;
     }
 
-    private List<String> nodeJvmArguments(Path dir) throws IOException {
+    private List<String> nodeJvmArguments(Path dir, int number) throws IOException {
       List<String> jvm = new ArrayList<>();
       if (nodeOptions != null) {
         jvm.add("@" + nodeOptions.toAbsolutePath());
       } else {
         jvm.addAll(TestJvm.arguments(dir));
-        jvm.addAll(startCaches().arguments(NODE));
+        jvm.addAll(startCaches().ofNode(number).arguments(NODE));
       }
       jvm.addAll(nodeMemory().jvmArguments());
       jvm.addAll(nodeJvm);

@@ -3,23 +3,14 @@ package io.pika.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.pika.testkit.differential.BitmapGrammar;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.Compatibility;
 import io.pika.testkit.differential.Differential;
 import io.pika.testkit.differential.Differential.Difference;
-import io.pika.testkit.differential.GeoGrammar;
 import io.pika.testkit.differential.Grammar;
 import io.pika.testkit.differential.Grammars;
-import io.pika.testkit.differential.HashGrammar;
-import io.pika.testkit.differential.HyperLogLogGrammar;
-import io.pika.testkit.differential.ListGrammar;
 import io.pika.testkit.differential.Payloads;
 import io.pika.testkit.differential.RespTarget;
-import io.pika.testkit.differential.SetGrammar;
-import io.pika.testkit.differential.SortGrammar;
-import io.pika.testkit.differential.SortedSetGrammar;
-import io.pika.testkit.differential.StreamGrammar;
 import io.pika.testkit.differential.Target;
 import io.pika.testkit.differential.TransactionGrammar;
 import io.pika.testkit.differential.Vocabulary;
@@ -91,13 +82,7 @@ class DifferentialIT {
       String... without) {
     try (Target judge = new RespTarget("127.0.0.1", redis.port());
         Target tested = new RespTarget("127.0.0.1", node.clientPort(), Call.of("SELECT", table))) {
-      Grammar grammar = Grammars.strings(words).and(Grammars.keys(words, Payloads.of(judge)))
-          .and(BitmapGrammar.of(words)).and(HyperLogLogGrammar.of(words))
-          .and(SortedSetGrammar.of(words)).and(GeoGrammar.of(words))
-          .and(HashGrammar.of(words)).and(SetGrammar.of(words))
-          .and(ListGrammar.of(words))
-          .and(StreamGrammar.of(words)).and(SortGrammar.of(words))
-          .without(without);
+      Grammar grammar = Grammars.allTypes(words, Payloads.of(judge)).without(without);
       Optional<Difference> difference = new Differential(judge, tested, Compatibility.OVER_SLOTS)
           .search(grammar, SEED, PROGRAMS);
       assertThat(difference.map(Difference::toString))
