@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** What happened in a run of many faults, as Markdown: by kind, and what came of the data. */
-final class FaultTally<K extends Enum<K>> {
+public final class FaultTally<K extends Enum<K>> {
   private final Map<K, List<Double>> secondsByKind = new TreeMap<>();
 
   /** @param seconds from its beginning until the cluster was whole again */
-  void add(K kind, double seconds) {
+  public void add(K kind, double seconds) {
     secondsByKind.computeIfAbsent(kind, none -> new ArrayList<>()).add(seconds);
   }
 
   /** What was checked at the end. */
-  record Found(long acknowledged, long reads, long lost, long stale, long others) {}
+  public record Found(long acknowledged, long reads, long lost, long stale, long others) {}
 
   String table(Found found) {
     StringBuilder table = new StringBuilder(
@@ -38,7 +38,7 @@ final class FaultTally<K extends Enum<K>> {
         found.stale, found.others, all.stream().mapToDouble(each -> each).sum())).toString();
   }
 
-  void write(Path file, Found found) throws IOException {
+  public void write(Path file, Found found) throws IOException {
     String table = table(found);
     System.out.println(table);
     Files.createDirectories(file.toAbsolutePath().getParent());

@@ -18,12 +18,13 @@ import tools.jackson.databind.JsonNode;
  * Clients of one table that has replicas: some with pipelines on keys of their own, some at each node on keys that all share. In the end it is known
  * whether a write was lost or done twice, whether anybody read what was older, and whether all replicas have the same.
  */
-final class HistoryLoad implements AutoCloseable {
+public final class HistoryLoad implements AutoCloseable {
   private static final int WRITERS = 2;
   private static final int CLIENTS_OF_A_NODE = 2;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final TestCluster cluster;
+  private final List<Member> entries;
   private final String table;
   private final SharedKeys shared = new SharedKeys();
   private final List<CheckedWriter> writers = new ArrayList<>();
@@ -31,12 +32,18 @@ final class HistoryLoad implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
 
   HistoryLoad(TestCluster cluster, String table, Random random) {
+    this(cluster, cluster.nodes(), table, random);
+  }
+
+  /** @param entries the nodes that clients connect to */
+  public HistoryLoad(TestCluster cluster, List<Member> entries, String table, Random random) {
     this.cluster = cluster;
+    this.entries = List.copyOf(entries);
     this.table = table;
     for (int i = 0; i < WRITERS; i++) {
-      writers.add(new CheckedWriter(cluster.nodes(), table, "", "w" + i, new Random(random.nextLong())));
+      writers.add(new CheckedWriter(entries, table, "", "w" + i, new Random(random.nextLong())));
     }
-    for (Member node : cluster.nodes()) {
+    for (Member node : entries) {
       for (int i = 0; i < CLIENTS_OF_A_NODE; i++) {
         clients.add(new SharedKeysClient(shared, node, table, new Random(random.nextLong())));
       }
@@ -46,7 +53,7 @@ final class HistoryLoad implements AutoCloseable {
   }
 
   /** Before the next fault, so that there is something to lose. */
-  void awaitWork() {
+  public void awaitWork() {
     long before = acknowledged();
     TestCluster.await("more writes are acknowledged", PATIENCE, () -> acknowledged() >= before + 200);
   }
@@ -56,14 +63,14 @@ final class HistoryLoad implements AutoCloseable {
   }
 
   /** Errors that clients were answered, and how often. */
-  TreeMap<String, Integer> refusals() {
+  public TreeMap<String, Integer> refusals() {
     TreeMap<String, Integer> all = new TreeMap<>(shared.refusals());
     writers.forEach(writer -> writer.refusals().forEach((why, times) -> all.merge(why, times, Integer::sum)));
     return all;
   }
 
   /** After {@link #check}. */
-  FaultTally.Found found() {
+  public FaultTally.Found found() {
     List<Flaw> flaws = shared.flaws();
     long complaints = writers.stream().mapToLong(writer -> writer.complaints().size()).sum();
     return new FaultTally.Found(acknowledged(), shared.reads(), count(flaws, Flaw.Kind.LOST),
@@ -84,14 +91,19 @@ final class HistoryLoad implements AutoCloseable {
   }
 
   /** After the end. @param why it was done, for who reads a failure */
-  void check(String why) throws IOException {
-    for (Member node : cluster.nodes()) {
+  public void check(String why) throws IOException {
+    checkHistories(why);
+    awaitEqualReplicas(why);
+  }
+
+  /** Like {@link #check}, for a table without replicas. */
+  public void checkHistories(String why) throws IOException {
+    for (Member node : entries) {
       for (CheckedWriter writer : writers) {
         writer.checkAll(node);
       }
       shared.readAll(node, table);
     }
-    awaitEqualReplicas(why);
     writers.forEach(writer -> System.out.println(why + ": " + writer.summary()));
     System.out.println(why + ": " + shared.summary() + ", flaws: " + shared.flaws());
     assertThat(shared.flaws()).as(why).isEmpty();

@@ -1,0 +1,199 @@
+package io.pika.tests.serverless;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pika.testkit.process.JavaProcess;
+import io.pika.testkit.process.Member;
+import io.pika.testkit.process.Pause;
+import io.pika.testkit.process.ServerlessCluster;
+import io.pika.testkit.process.TestCluster;
+import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Sizes;
+import io.pika.tests.faults.FaultTally;
+import io.pika.tests.faults.HistoryLoad;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Clients record what they see while every role is killed, paused and partitioned, and suspends race their writes. The histories must show
+ * no lost write and no stale read. {@code ./pika soak serverless} runs 100 faults; the report is {@code target/serverless-faults.md}.
+ */
+class ServerlessHistoryIT {
+  private static final int FAULTS = Integer.getInteger("pika.faults",
+      Boolean.getBoolean("pika.soak") ? 100 : Sizes.of(4, 100));
+  private static final String TABLE = "shop";
+  private static final int MAX_BRIEF_FAULT_MS = 1500;
+  private static final int MAX_SUSPEND_HEAD_START_MS = 60;
+
+  @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(() -> {
+    // The checkers allow an unanswered write 20 s to take effect, so none may be held longer.
+    ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout()
+        .node("compute-3", "compute").nodeSetting("wake-timeout", "15s").nodeSetting("request-timeout", "5s")
+        .breakableNetwork());
+    cluster.processes().manager().set("heartbeat-interval", "500ms");
+    cluster.processes().manager().set("compute-timeout", "3s");
+    return cluster;
+  });
+
+  private enum Fault {
+    KILL_COMPUTE, PAUSE_COMPUTE, PARTITION_COMPUTE, KILL_WAL_LEADER, PAUSE_WAL_LEADER, PARTITION_WAL_LEADER,
+    KILL_STORAGE,
+    PAUSE_STORAGE, PARTITION_STORAGE, KILL_GATEWAY, PAUSE_GATEWAY, PARTITION_GATEWAY, KILL_MANAGER,
+    PAUSE_MANAGER, PARTITION_MANAGER
+  }
+
+  private final ServerlessCluster cluster = CLUSTER.get();
+  private final TestCluster processes = cluster.processes();
+  private final long seed = Sizes.seed("ServerlessHistoryIT");
+  private final Random random = new Random(seed);
+
+  @Test
+  void faultsLoseNoWriteAndAllowNoStaleRead() throws Exception {
+    cluster.createTable(TABLE, Map.of("slots", 4));
+    List<Member> entries = List.of(cluster.gateway(), processes.node(1));
+    FaultTally<Fault> tally = new FaultTally<>();
+    HistoryLoad load = new HistoryLoad(processes, entries, TABLE, random);
+    try (load) {
+      load.awaitWork();
+      for (Fault fault : schedule()) {
+        long started = System.nanoTime();
+        run(fault, load);
+        awaitRecovery(entries);
+        load.awaitWork();
+        tally.add(fault, (System.nanoTime() - started) / 1e9);
+      }
+    } finally {
+      load.refusals().forEach((error, times) -> System.out.println(times + " x " + error));
+    }
+    try {
+      // The final reads come from storage and the WAL, not from the node that took the writes.
+      cluster.api().post("/tables/" + TABLE + "/suspend?wait=15", Map.of()).good();
+      awaitRecovery(entries);
+      load.checkHistories("ServerlessHistoryIT, " + FAULTS + " faults, seed " + seed);
+    } finally {
+      tally.write(Path.of("target/serverless-faults.md"), load.found());
+    }
+  }
+
+  /** Under load a deposed node is stuck behind uncommitted writes. An idle one has only its read lease to stop it. */
+  @Test
+  void replacedComputeNodeServesNothingToAGatewayThatStillReachesIt() throws IOException {
+    cluster.createTable("split");
+    try (RespConnection minority = cluster.connect("split")) {
+      Replies.awaitSuccess(minority, "SET", "key", "old");
+      processes.network().isolate(List.of(cluster.gateway(), find(() -> cluster.compute("split"))));
+      try (RespConnection majority = TestCluster.connect(processes.node(1), "split", "")) {
+        Replies.awaitSuccess(majority, "SET", "key", "new");
+      }
+      assertThat(minority.call("GET", "key")).isInstanceOf(RespValue.Err.class);
+
+      processes.network().heal();
+      assertThat(Replies.awaitSuccess(minority, "GET", "key")).isEqualTo(RespValue.bulk("new"));
+    }
+  }
+
+  /** Shuffled rounds of all kinds, so that each comes equally often. */
+  private List<Fault> schedule() {
+    List<Fault> schedule = new ArrayList<>();
+    while (schedule.size() < FAULTS) {
+      List<Fault> round = Arrays.asList(Fault.values());
+      Collections.shuffle(round, random);
+      schedule.addAll(round);
+    }
+    return schedule.subList(0, FAULTS);
+  }
+
+  /** Most faults stay in place until writes succeed despite them. The others end at a random point of the failover. */
+  private void run(Fault fault, HistoryLoad load) {
+    cluster.awaitState(TABLE, "active");
+    Member victim = victim(fault);
+    boolean suspend = random.nextBoolean();
+    // A table cannot wake without the manager.
+    boolean brief = random.nextInt(3) == 0 || suspend && victim == processes.manager();
+    System.out.printf("%s %s of %s, suspend: %s, brief: %s%n", Instant.now(), fault, victim.name(), suspend,
+        brief);
+    if (suspend) {
+      cluster.api().post("/tables/" + TABLE + "/suspend", Map.of()).good();
+      Pause.millis(random.nextInt(MAX_SUSPEND_HEAD_START_MS));
+    }
+    Runnable repair = inject(fault, victim);
+    Pause.millis(random.nextInt(MAX_BRIEF_FAULT_MS));
+    if (!brief) {
+      load.awaitWork();
+    }
+    repair.run();
+  }
+
+  private Member victim(Fault fault) {
+    return switch (fault) {
+      case KILL_COMPUTE, PAUSE_COMPUTE, PARTITION_COMPUTE -> find(() -> cluster.compute(TABLE));
+      case KILL_WAL_LEADER, PAUSE_WAL_LEADER, PARTITION_WAL_LEADER ->
+        find(() -> cluster.node(cluster.status().get("walGroups").get(0).path("leader").asInt(0)));
+      case KILL_STORAGE, PAUSE_STORAGE, PARTITION_STORAGE ->
+        find(() -> cluster.node(cluster.view(TABLE).get("storageNode").asInt()));
+      case KILL_GATEWAY, PAUSE_GATEWAY, PARTITION_GATEWAY -> cluster.gateway();
+      case KILL_MANAGER, PAUSE_MANAGER, PARTITION_MANAGER -> processes.manager();
+    };
+  }
+
+  private static Member find(Callable<Optional<Member>> lookup) {
+    return Awaitility.await().atMost(ServerlessCluster.TIMEOUT).pollDelay(Duration.ZERO)
+        .until(lookup, Optional::isPresent).orElseThrow();
+  }
+
+  /** Returns what ends the fault. */
+  private Runnable inject(Fault fault, Member victim) {
+    return switch (fault) {
+      case KILL_COMPUTE -> {
+        victim.kill();
+        yield cluster::awaitIdleCompute;
+      }
+      case KILL_WAL_LEADER, KILL_STORAGE, KILL_GATEWAY, KILL_MANAGER -> {
+        victim.kill();
+        yield victim::start;
+      }
+      case PAUSE_COMPUTE, PAUSE_WAL_LEADER, PAUSE_STORAGE, PAUSE_GATEWAY, PAUSE_MANAGER ->
+        pause(victim.process());
+      case PARTITION_COMPUTE, PARTITION_WAL_LEADER, PARTITION_STORAGE, PARTITION_GATEWAY,
+          PARTITION_MANAGER -> {
+        processes.network().cutOff(victim);
+        yield processes.network()::heal;
+      }
+    };
+  }
+
+  private static Runnable pause(JavaProcess process) {
+    try {
+      process.freeze();
+      return process::thaw;
+    } catch (IllegalStateException | UncheckedIOException gone) {
+      // The suspend won the race, and the released compute node has exited.
+      return () -> process.awaitExit(ServerlessCluster.TIMEOUT);
+    }
+  }
+
+  private void awaitRecovery(List<Member> entries) throws IOException {
+    cluster.awaitHealthyWal();
+    for (Member entry : entries) {
+      try (RespConnection client = TestCluster.connect(entry, TABLE, "")) {
+        Replies.awaitSuccess(client, "SET", "probe", entry.name());
+      }
+    }
+    cluster.awaitIdleCompute();
+  }
+}
