@@ -8,6 +8,7 @@ import io.pika.cli.shell.Conversation;
 import io.pika.cli.shell.Keyboard;
 import io.pika.cli.shell.Shell;
 import io.pika.cli.show.Screen;
+import io.pika.core.model.NodeRole;
 import io.pika.core.text.SecretText;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -118,12 +119,19 @@ final class ShellCommand implements Callable<Integer> {
     ManagerApi api = manager.api(surroundings);
     api.get("/tables/" + ManagerApi.part(table)); // a node does not tell which tables there are
     List<RedisAddress> nodes = api.get("/nodes").path("nodes").valueStream()
+        .filter(ShellCommand::servesClients)
         .sorted((one, other) -> Boolean.compare(isAlive(other), isAlive(one))).map(ShellCommand::address)
         .toList();
     if (nodes.isEmpty()) {
       throw new ApiException(ApiException.Kind.FAILED, "the cluster has no node");
     }
     return nodes;
+  }
+
+  /** Compute nodes exit at every suspend. A manager without roles has data nodes only. */
+  private static boolean servesClients(JsonNode node) {
+    return !node.has("roles") || node.path("roles").valueStream().map(JsonNode::asString)
+        .anyMatch(role -> role.equals(NodeRole.DATA.word()) || role.equals(NodeRole.GATEWAY.word()));
   }
 
   private static boolean isAlive(JsonNode node) {

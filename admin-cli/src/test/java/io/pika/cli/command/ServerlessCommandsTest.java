@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -122,6 +123,15 @@ final class ServerlessCommandsTest {
     assertThat(out.toString()).startsWith("feature level 1; node 2 is too old");
     assertThat(run("upgrade status")).isZero();
     assertThat(out.toString()).contains("level 2 is available: ./pika upgrade finalize");
+  }
+
+  @Test
+  void theShellDoesNotConnectToComputeNodes() {
+    manager.answer("GET /tables/shop", 200, table("active", 2, "")).answer("GET /nodes", 200, """
+        {"nodes": [{"roles": ["compute"], "host": "127.0.0.1", "clientPort": %d}]}"""
+        .formatted(URI.create(manager.url()).getPort()));
+    assertThat(run("shell shop")).isEqualTo(ExitCode.FAILED);
+    assertThat(err.toString()).contains("the cluster has no node");
   }
 
   private static String table(String state, int epoch, String waiting) {
