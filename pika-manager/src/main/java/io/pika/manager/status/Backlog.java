@@ -16,7 +16,12 @@ public record Backlog(long retainedWalBytes, TableUpload upload) {
         .flatMap(group -> Heartbeats.of(term, group).values().stream())
         .flatMap(status -> status.getTablesList().stream()).filter(backlog -> backlog.getTable() == table)
         .mapToLong(TableBacklog::getRetainedBytes).max().orElse(0);
-    TableUpload upload = Heartbeats.of(term, serverless.storage().node()).getStorage().getTablesList()
+    int storage = serverless.storage().node();
+    if (term.serverless().status(storage).hasFailed()) {
+      return new Backlog(retainedBytes, TableUpload.newBuilder().setLagBytes(retainedBytes)
+          .setError("storage node " + storage + " does not report").build());
+    }
+    TableUpload upload = Heartbeats.of(term, storage).getStorage().getTablesList()
         .stream()
         .filter(each -> each.getTable() == table).findFirst().orElse(TableUpload.getDefaultInstance());
     return new Backlog(retainedBytes, upload);
