@@ -11,6 +11,7 @@ export interface UploadLag {
 
 export interface ServerlessTable extends UploadLag {
   state: Phase;
+  epoch: number;
   error: string;
   computeNode?: number;
   computeName?: string;

@@ -59,7 +59,7 @@ function Services({ status }: { status: ServerlessStatus }) {
   return (
     <>
       <dl class="numbers totals">{totals.map(([title, value]) => <div key={title}><dt>{title}</dt><dd>{value}</dd></div>)}</dl>
-      <div class="columns"><PoolCard pool={pool} /><GatewaysCard gateways={gateways} /></div>
+      <div class="columns even"><PoolCard pool={pool} /><GatewaysCard gateways={gateways} /></div>
       <WalCard groups={walGroups} />
       <StorageCard servers={storage} />
     </>

@@ -2,7 +2,7 @@
 import { useRef, useState } from 'preact/hooks';
 import { serverless as api } from '../api/manager';
 import type { ServerlessTable } from '../api/serverless';
-import type { Table } from '../api/types';
+import type { Activation, Table } from '../api/types';
 import { isSuspendAfter } from '../derive/serverless';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, For, Trouble } from '../ui/parts';
@@ -58,11 +58,12 @@ function Connection({ url, hint }: { url: string; hint: string }) {
 function Compute({ table, serverless }: Props) {
   const { state, computeNode, computeName, suspendAfter } = serverless;
   const wakes = state === 'suspended' || state === 'suspending';
-  const [pending, setPending] = useState<{ text: string; during?: string }>();
+  const [pending, setPending] = useState<Activation>();
   const [toggle, order] = useOrder(
     () => (wakes ? api.wake(table.name) : api.suspend(table.name)),
-    (answer) => setPending(answer.done ? undefined : { text: answer.waiting, during: answer.serverless?.state }),
+    (answer) => setPending(answer.done ? undefined : answer),
   );
+  const stillPending = pending?.serverless?.state === state && pending.serverless.epoch === serverless.epoch;
   const button = (
     <For role="operator">
       <Button icon={wakes ? 'play' : 'pause'} busy={order.busy} onClick={() => void toggle()}>{wakes ? t('serverless.wake') : t('serverless.suspend')}</Button>
@@ -72,7 +73,7 @@ function Compute({ table, serverless }: Props) {
     <Card title={t('serverless.compute')} aside={button} class="stack">
       <p class="prose">{t(`phase.${state}.text`)}</p>
       <Trouble error={order.error} />
-      {pending?.during === state && <p class="notice warning" role="alert">{pending.text}</p>}
+      {stillPending && <p class="notice warning" role="alert">{pending.waiting}</p>}
       <dl class="facts plain">
         <div><dt>{t('node')}</dt><dd>{computeNode === undefined ? '–' : <NodeLink id={computeNode} name={computeName} />}</dd></div>
         <div><dt>{t('suspendAfter')}</dt><dd>{suspendAfter === 'never' ? t('never') : suspendAfter}</dd></div>
@@ -89,7 +90,7 @@ function Storage({ serverless }: { serverless: ServerlessTable }) {
         <div><dt>{t('wal.retained')}</dt><dd>{say.bytes(serverless.retainedWalBytes)}</dd></div>
         <div><dt>{t('storage.server')}</dt><dd><NodeLink id={serverless.storageNode} /></dd></div>
         <div><dt>{t('upload.lag')}</dt><dd>{lagText(serverless)}</dd></div>
-        <div><dt>{t('storage.prefix')}</dt><dd><code>{serverless.objectPrefix}</code></dd></div>
+        <div class="long"><dt>{t('storage.prefix')}</dt><dd><code>{serverless.objectPrefix}</code></dd></div>
       </dl>
     </Card>
   );

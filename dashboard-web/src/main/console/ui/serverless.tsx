@@ -2,6 +2,8 @@
 import type { NodeRole, Phase, ServerlessTable, UploadLag } from '../api/serverless';
 import type { Tone } from '../derive/health';
 import { isSuspendAfter } from '../derive/serverless';
+import { picture } from '../live/live';
+import { useStore } from '../live/store';
 import { say, t } from '../words/words';
 import { Badge, Text } from './parts';
 import { Link, to } from './route';
@@ -18,7 +20,8 @@ export function Roles({ roles }: { roles?: NodeRole[] }) {
 }
 
 export function NodeLink({ id, name }: { id: number; name?: string }) {
-  return <Link to={to.node(id)}>{name || t('node.name', { id })}</Link>;
+  const known = useStore(picture).nodes.find((node) => node.id === id);
+  return <Link to={to.node(id)} title={t('node.name', { id })}>{name || known?.name || t('node.name', { id })}</Link>;
 }
 
 export function SuspendAfterField({ value, onInput }: { value: string; onInput: (value: string) => void }) {

@@ -373,7 +373,7 @@ export const en = {
   'upgrade.pending': 'The cluster runs at level {level}. Finalize the upgrade to enable level {max}.',
   'upgrade.warning': 'Upgrade every manager and node first. This cannot be undone: older versions are refused afterwards.',
   'upload.current': 'up to date',
-  'upload.error': 'Upload failed',
+  'upload.error': 'Storage error',
   'upload.lag': 'Upload lag',
   'user.anyPassword': 'any',
   'user.delete': 'Delete the user {name}',

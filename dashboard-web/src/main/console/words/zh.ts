@@ -378,7 +378,7 @@ export const zh: Record<Key, string> = {
   'upgrade.pending': '集群运行在级别 {level}。完成升级以启用级别 {max}。',
   'upgrade.warning': '请先升级所有管理器和节点。此操作无法撤销：之后旧版本将被拒绝。',
   'upload.current': '已同步',
-  'upload.error': '上传失败',
+  'upload.error': '存储错误',
   'upload.lag': '上传延迟',
   'user.anyPassword': '任意',
   'user.delete': '删除用户 {name}',

@@ -96,7 +96,7 @@ class ConsolePictures {
   }
 
   /** The browser writes WebP, which is a quarter of PNG; Java does not. */
-  private static byte[] webp(Page of, byte[] png) {
+  static byte[] webp(Page of, byte[] png) {
     Page page = of.context().newPage();
     Object url = page.evaluate("""
         async (png) => {

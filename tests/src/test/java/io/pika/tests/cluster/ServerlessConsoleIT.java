@@ -1,0 +1,124 @@
+package io.pika.tests.cluster;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.pika.tests.cluster.ConsoleIT.button;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.RequestOptions;
+import io.pika.testkit.process.ServerlessCluster;
+import io.pika.testkit.process.TestCluster;
+import io.pika.testkit.wire.RespConnection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The life of a serverless table in a real browser. With {@code -Dpika.write-pictures=true} it retakes its screenshots for the docs. */
+final class ServerlessConsoleIT {
+  private static final String PASSWORD = "shop-secret";
+
+  @Test
+  void aTableIsCreatedWokenAndSuspended() throws IOException {
+    try (Chromium chromium = Chromium.start(); ServerlessCluster cluster = ServerlessCluster.start()) {
+      Page page = chromium.visitor(new Browser.NewContextOptions().setViewportSize(1280, 860)
+          .setPermissions(List.of("clipboard-read", "clipboard-write"))
+          .setBaseURL("http://127.0.0.1:" + cluster.processes().manager().setting("port")));
+      page.request().post("/api/v1/session",
+          RequestOptions.create().setData(Map.of("token", cluster.processes().adminToken())));
+      create(page, cluster);
+      wakeAndWrite(page, cluster);
+      suspend(page, cluster);
+      changeIdleTime(page, cluster);
+      finalizeUpgrade(page);
+      chromium.assertNoComplaints();
+    }
+  }
+
+  private static void create(Page page, ServerlessCluster cluster) {
+    page.navigate("/serverless");
+    button(page, "New serverless table").click();
+    page.getByLabel("Name").fill("shop");
+    page.getByLabel("Password").fill(PASSWORD);
+    page.getByLabel("Suspend after").fill("soon");
+    assertThat(button(page, "Create table")).isDisabled();
+    page.getByLabel("Suspend after").fill("1h");
+    button(page, "Create table").click();
+    assertThat(state(page)).hasText("suspended");
+    button(page, "Copy").click();
+    assertThat(page.getByText("Connection string copied")).isVisible();
+    assertThat(page.evaluate("navigator.clipboard.readText()"))
+        .isEqualTo("redis://shop:PASSWORD@127.0.0.1:" + cluster.gateway().clientPort());
+  }
+
+  private static void wakeAndWrite(Page page, ServerlessCluster cluster) throws IOException {
+    cluster.awaitIdleCompute();
+    button(page, "Wake").click();
+    assertThat(state(page)).hasText("active");
+    ServerlessCluster.await("all nodes know the table",
+        () -> !cluster.processes().table("shop").has("job"));
+    try (RespConnection client = TestCluster.connect(cluster.gateway(), "shop", PASSWORD)) {
+      client.timeout(ServerlessCluster.TIMEOUT);
+      client.call("SET", "greeting", "hello");
+    }
+    page.navigate("/serverless");
+    assertThat(rows(page, "Compute pool")).containsText("assigned");
+    assertThat(rows(page, "WAL groups")).containsText("healthy");
+    assertThat(rows(page, "Storage servers")).containsText(cluster.objectDirectory().toString());
+    screenshot(page, "serverless", 505);
+  }
+
+  private static void suspend(Page page, ServerlessCluster cluster) throws IOException {
+    rows(page, "Compute pool").getByText("shop").click();
+    button(page, "Suspend").click();
+    assertThat(state(page)).hasText("suspended");
+    assertThat(cluster.processes().table("shop").get("keys").asInt()).isEqualTo(1);
+    screenshot(page, "serverless-table", 590);
+  }
+
+  private static void changeIdleTime(Page page, ServerlessCluster cluster) {
+    page.navigate("/tables/shop/settings");
+    assertThat(page.getByLabel("Suspend after")).hasValue("1h");
+    page.getByLabel("Suspend after").fill("never");
+    button(page, "Save").click();
+    assertThat(page.getByText("Idle time saved")).isVisible();
+    assertThat(cluster.processes().table("shop").at("/serverless/suspendAfter").asString())
+        .isEqualTo("never");
+    assertThat(cluster.state("shop")).isEqualTo("suspended");
+  }
+
+  /** A new cluster has the top level, so the page is shown a pending upgrade until it confirms. */
+  private static void finalizeUpgrade(Page page) {
+    page.route("**/api/v1/upgrade", route -> route.fulfill(new Route.FulfillOptions()
+        .setBody("{\"featureLevel\": 1, \"maxFeatureLevel\": 2, \"canFinalize\": true}")));
+    page.navigate("/settings");
+    button(page, "Finalize upgrade").click();
+    page.unroute("**/api/v1/upgrade");
+    assertThat(
+        page.waitForResponse("**/upgrade/finalize", page.locator("dialog [type=submit]")::click).status())
+        .isEqualTo(200);
+    assertThat(page.getByText("is finalized")).isVisible();
+  }
+
+  private static Locator state(Page page) {
+    return page.locator(".page-head .badge");
+  }
+
+  private static Locator rows(Page page, String label) {
+    return page.getByRole(AriaRole.TABLE, new Page.GetByRoleOptions().setName(label));
+  }
+
+  private static void screenshot(Page page, String name, int height) throws IOException {
+    if (Boolean.getBoolean("pika.write-pictures")) {
+      Files.write(Path.of("../docs/console", name + "-light.webp"),
+          ConsolePictures.webp(page,
+              page.screenshot(new Page.ScreenshotOptions().setClip(0, 0, 1280, height))));
+    }
+  }
+}
