@@ -4,7 +4,6 @@ import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
 import io.pika.cli.source.ImportOptions;
 import io.pika.cli.source.ImportResult;
-import io.pika.cli.transfer.Omissions;
 import io.pika.cli.transfer.Tally;
 import java.util.List;
 import java.util.Locale;
@@ -56,23 +55,20 @@ final class ImportReport {
     tally.byOtherDatabase().forEach((number, keys) -> left(screen, keys, "of database " + number
         + " left out (--db " + number + ", or --db all)"));
     tally.notes().forEach(screen::say);
-    tally.omissions().forEach(each -> screen.say("left out " + describe(each)));
-    tally.skipped().all().forEach(each -> screen.say("skipped " + describe(each)));
+    tally.omissions().forEach(each -> screen.say("left out " + each.describe()));
+    tally.skipped().all().forEach(each -> screen.say("skipped " + each.describe()));
     tally.refusedCommands().forEach((command, count) -> screen.say(number(count) + " times " + command
         + " refused: " + tally.refusal(command)));
     listed(screen, tally.failedKeys(), tally.failures(), "keys were refused by the table");
     if (!result.from().isEmpty()) {
       screen.say("this went on from " + result.from() + "; what was before was written by an earlier run");
     }
-    if (result.compared() > 0) {
+    tally.mismatches().forEach(each -> screen.say("the table differs from the source by " + each.describe()));
+    if (result.compared() > 0 && tally.mismatches().isEmpty()) {
       screen.say(number(result.compared()) + " keys compared with the source: "
           + (result.different().isEmpty() ? "all the same" : number(result.different().size()) + " differ"));
     }
     listed(screen, result.different().size(), result.different(), "keys differ");
-  }
-
-  private static String describe(Omissions.Omission omission) {
-    return number(omission.count()) + " " + omission.what() + ": " + String.join(", ", omission.names());
   }
 
   private static void left(Screen screen, long keys, String why) {
@@ -106,6 +102,7 @@ final class ImportReport {
     tally.refusedCommands().forEach(refused::put);
     node.set("leftOut", JSON.valueToTree(tally.omissions()));
     node.set("skipped", JSON.valueToTree(tally.skipped().all()));
+    node.set("mismatches", JSON.valueToTree(tally.mismatches()));
     node.put("compared", result.compared());
     list(node.putArray("failed"), tally.failures());
     list(node.putArray("different"), result.different());

@@ -49,7 +49,7 @@ final class ImportWatch implements AutoCloseable {
 
   private String line() {
     if (meter.expiryChecks() > 0) {
-      return String.format(Locale.ROOT, "setting expiry times, %,d keys checked", meter.expiryChecks());
+      return String.format(Locale.ROOT, "finishing, %,d keys checked", meter.expiryChecks());
     }
     double seconds = seconds();
     long bytes = meter.bytes();

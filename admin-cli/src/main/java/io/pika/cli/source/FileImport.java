@@ -33,7 +33,9 @@ public final class FileImport {
   public ImportResult run(InputStream input) throws IOException, ImportTrouble {
     try (run) {
       try {
-        return options.source().equals(STANDARD_INPUT) ? readInput(input) : readFiles();
+        ImportResult result = options.source().equals(STANDARD_INPUT) ? readInput(input) : readFiles();
+        run.countExtraKeys();
+        return result;
       } catch (LogDamage | RdbDamage | ZipException damage) {
         // No later run gets past the damage, so none would restore the deadlines.
         run.restoreExpiry();

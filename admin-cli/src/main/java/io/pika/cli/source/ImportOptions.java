@@ -19,4 +19,9 @@ import org.jspecify.annotations.Nullable;
 public record ImportOptions(String source, RedisAddress table, Choice choice,
     Optional<Existing> existing,
     boolean dryRun, int lanes, @Nullable Path state, int sampleKeys, double sampleShare,
-    boolean skipModules) {}
+    boolean skipModules) {
+  /** Whether the table is compared with the source at the end. */
+  boolean verifies() {
+    return !dryRun && (sampleKeys > 0 || sampleShare > 0) && !existing.equals(Optional.of(Existing.SKIP));
+  }
+}

@@ -15,5 +15,7 @@ public record ImportResult(Tally tally, int compared, List<Tally.Failure> differ
     different = List.copyOf(different);
   }
 
-  public boolean isGood() { return different.isEmpty() && tally.losses().isEmpty(); }
+  public boolean isGood() {
+    return different.isEmpty() && tally.losses().isEmpty() && tally.mismatches().isEmpty();
+  }
 }

@@ -14,6 +14,7 @@ import io.pika.cli.transfer.KeyTaker;
 import io.pika.cli.transfer.Lanes;
 import io.pika.cli.transfer.Marks;
 import io.pika.cli.transfer.Meter;
+import io.pika.cli.transfer.Omissions;
 import io.pika.cli.transfer.Place;
 import io.pika.cli.transfer.Samples;
 import io.pika.cli.transfer.StateFile;
@@ -202,6 +203,23 @@ final class ImportRun implements AutoCloseable {
 
   private List<Samples.Sample> differing(List<Samples.Sample> samples) throws IOException {
     return Verifier.compare(options.table(), samples).stream().map(Verifier.Difference::sample).toList();
+  }
+
+  /** Finds extra keys after a snapshot by their number. A file cannot be asked which they are. */
+  void countExtraKeys() throws IOException {
+    if (!options.verifies() || resumed || replaysLog || tally.commands() > 0) {
+      return;
+    }
+    try (RedisConnection connection = RedisConnection.open(options.table(), REPLY)) {
+      long keys = connection.demand("DBSIZE").number();
+      Omissions.Omission extra = new Omissions.Omission("keys that the source does not have",
+          keys - tally.keys(), List.of());
+      if (extra.count() > 0 && options.existing().isPresent()) {
+        tally.note("--replace kept " + extra.describe());
+      } else if (extra.count() > 0) {
+        tally.mismatch(extra);
+      }
+    }
   }
 
   /** Up to where everything is in the table; null: nothing is since this was started. */

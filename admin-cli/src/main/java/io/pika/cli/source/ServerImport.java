@@ -4,9 +4,11 @@ import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.redis.RedisTrouble;
 import io.pika.cli.transfer.DeferredExpiry;
 import io.pika.cli.transfer.Meter;
+import io.pika.cli.transfer.Omissions;
 import io.pika.cli.transfer.Tally;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +41,7 @@ public final class ServerImport implements AutoCloseable {
   private final Tally tally;
   private final Meter meter;
   private final Map<Shard, ImportRun> runs = new LinkedHashMap<>();
+  private volatile boolean scanned;
 
   public ServerImport(ImportOptions options, Reading reading, Tally tally, Meter meter) {
     this.options = options;
@@ -65,7 +68,33 @@ public final class ServerImport implements AutoCloseable {
             "slots moved between the source's shards during the import, so keys may be missing; import again into an empty table");
       }
     }
+    if (options.verifies() && options.choice().database().isPresent()) {
+      compare(shards);
+    }
     return result;
+  }
+
+  /** A snapshot is right for its instant even if the source has moved on. A scan and a cutover are right only if they are equal now. */
+  private void compare(List<Shard> shards) throws IOException, InterruptedException {
+    try (SourceComparison comparison = new SourceComparison(options, shards, tally, meter)) {
+      if (!scanned && reading.following == Following.SNAPSHOT && !canRead(shards.getFirst())) {
+        tally.note("the source allows only replication, so the table was compared only with its snapshot");
+        return;
+      }
+      List<Omissions.Omission> found = comparison.run(reading.keysPerSecond);
+      if (scanned || reading.following == Following.UNTIL_STOPPED || comparison.isSourceUnchanged()) {
+        found.forEach(tally::mismatch);
+      } else {
+        found.forEach(each -> tally
+            .note("the source is being written to; by now the table differs by " + each.describe()));
+      }
+    }
+  }
+
+  private static boolean canRead(Shard shard) throws IOException {
+    try (SourceClient client = new SourceClient(shard.address(), Duration.ofMinutes(1))) {
+      return !client.ask(connection -> connection.call("PTTL", "0")).text().startsWith("NOPERM");
+    }
   }
 
   private static List<String> layout(List<Shard> shards) {
@@ -113,6 +142,7 @@ public final class ServerImport implements AutoCloseable {
             .accept("the source takes no replicas (" + refused.getMessage() + "); it is read by SCAN");
       }
     }
+    scanned = true;
     new ScanImport(run, shard, Math.ceilDiv(reading.keysPerSecond, runs.size())).transfer();
   }
 

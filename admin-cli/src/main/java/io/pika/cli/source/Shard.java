@@ -7,6 +7,7 @@ import io.pika.cli.redis.RedisTrouble;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
  */
 record Shard(RedisAddress address, String slots, ServerInfo info) {
   private static final Duration REPLY = Duration.ofSeconds(60);
-  private static final int CLUSTER_SLOTS = 16384;
+  static final int CLUSTER_SLOTS = 16384;
 
   /** The server itself, or every master of the Redis Cluster that it belongs to, in slot order. */
   static List<Shard> discover(RedisAddress seed) throws IOException {
@@ -82,6 +83,15 @@ record Shard(RedisAddress address, String slots, ServerInfo info) {
       }
       return new Shard(master, slots, ServerInfo.read(connection));
     }
+  }
+
+  BitSet slotSet() {
+    BitSet set = new BitSet();
+    for (String range : (isClustered() ? slots : "0-" + (CLUSTER_SLOTS - 1)).split(",")) {
+      String[] ends = range.split("-");
+      set.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[1]) + 1);
+    }
+    return set;
   }
 
   boolean isClustered() { return !slots.isEmpty(); }

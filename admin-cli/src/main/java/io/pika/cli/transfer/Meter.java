@@ -47,12 +47,12 @@ public final class Meter {
     lagBytes.set(lag);
   }
 
-  /** Keys that the final pass over deferred deadlines has visited. */
+  /** Keys that the final passes over the table have visited. */
   public long expiryChecks() {
     return expiryChecks.get() + parts.stream().mapToLong(Meter::expiryChecks).sum();
   }
 
-  void addExpiryChecks(long keys) {
+  public void addExpiryChecks(long keys) {
     expiryChecks.addAndGet(keys);
   }
 }

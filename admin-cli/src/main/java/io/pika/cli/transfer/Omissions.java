@@ -2,6 +2,7 @@ package io.pika.cli.transfer;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,6 +16,11 @@ public final class Omissions {
   public record Omission(String what, long count, List<String> names) {
     public Omission {
       names = List.copyOf(names);
+    }
+
+    public String describe() {
+      return String.format(Locale.ROOT, "%,d %s", count, what)
+          + (names.isEmpty() ? "" : ": " + String.join(", ", names));
     }
   }
 

@@ -28,6 +28,7 @@ public final class Tally {
   private final List<String> notes = new ArrayList<>();
   private final Omissions omissions = new Omissions();
   private final Omissions skipped = new Omissions();
+  private final List<Omissions.Omission> mismatches = new ArrayList<>();
   private final Set<String> earlierLosses = new TreeSet<>();
   private long keys;
   private long existing;
@@ -98,6 +99,15 @@ public final class Tally {
   /** What is left out without failing the import. */
   public Omissions skipped() {
     return skipped;
+  }
+
+  /** Records a finding of the final comparison; the import will not succeed. */
+  public synchronized void mismatch(Omissions.Omission found) {
+    mismatches.add(found);
+  }
+
+  public synchronized List<Omissions.Omission> mismatches() {
+    return List.copyOf(mismatches);
   }
 
   /** Takes over the {@link #losses} of an interrupted run. */

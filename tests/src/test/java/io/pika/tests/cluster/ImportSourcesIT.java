@@ -274,6 +274,29 @@ class ImportSourcesIT {
     }
   }
 
+  @Test
+  void comparisonFindsExtraKeysAndWrongExpiry(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-compared", directory);
+    try (RedisServer redis = redis("source")) {
+      JavaProcess follower = table.follow(redis);
+      try {
+        awaitReply(redis, "INFO replication", "state=online");
+        send(redis, "SET a 1");
+        table.awaitKey("a", follower);
+        table.call("SET extra 1");
+        table.call("EXPIRE a 100000");
+      } finally {
+        follower.terminate();
+      }
+      assertThat(follower.awaitExit(Duration.ofMinutes(1))).isEqualTo(1);
+      assertThat(follower.log()).contains("1 keys that the source does not have: extra",
+          "another expiry time than at the source: a").doesNotContain("all the same");
+      assertThat(table.run(0, url(redis), "--replace"))
+          .contains("--replace kept 1 keys that the source does not have: extra");
+      assertThat(table.run(0, rdb("0001610131").toString(), "--replace")).contains("--replace kept 1 keys");
+    }
+  }
+
   private RedisServer redis(String name, String... settings) throws IOException {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     RedisServer redis = RedisServer.start(Files.createDirectory(directory.resolve(name)), settings);
