@@ -21,3 +21,5 @@ scrape_configs:
     #   credentials_file: node.token
     static_configs:
       - targets: ["127.0.0.1:8221", "127.0.0.1:8222", "127.0.0.1:8223"]
+      # With ./pika up --serverless, add the gateway. Leave out compute nodes: they restart at every suspend.
+      # - targets: ["127.0.0.1:8220"]
