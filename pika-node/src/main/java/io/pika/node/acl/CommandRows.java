@@ -2,6 +2,7 @@ package io.pika.node.acl;
 
 import io.pika.proxy.protocol.Category;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.CommandDocs;
 import io.pika.proxy.protocol.CommandSpec;
 import io.pika.proxy.protocol.Group;
 import io.pika.proxy.protocol.SubCommand;
@@ -26,9 +27,10 @@ final class CommandRows {
 
   /** @param parent -1 for a command */
   record Row(int place, int parent, CommandSpec spec) {
-    /** Commands that Redis does not have do not count when rules are put into words, so that they are Redis' words. */
+    /** Commands that Redis 7.0 does not have do not count when rules are put into words, so that they are Redis' words. */
     boolean isOfRedis() {
-      return spec.group() != Group.PIKA && spec.group() != Group.SENTINELS;
+      return spec.group() != Group.PIKA && spec.group() != Group.SENTINELS
+          && !CommandDocs.of(spec).isAfterRedis70();
     }
 
     boolean isIn(Category category) {

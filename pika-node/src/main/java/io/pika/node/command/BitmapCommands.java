@@ -1,9 +1,10 @@
 package io.pika.node.command;
 
-import io.pika.node.type.OpenString;
 import io.pika.node.store.KeySpace;
 import io.pika.node.type.BitField;
+import io.pika.node.type.BitmapSetOperation;
 import io.pika.node.type.Bitmaps;
+import io.pika.node.type.OpenString;
 import io.pika.node.type.Strings;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
@@ -106,6 +107,15 @@ final class BitmapCommands {
   }
 
   private static Reply bitOp(Args args, KeySpace keys) {
+    for (BitmapSetOperation onSets : BitmapSetOperation.values()) {
+      if (args.takeIf(onSets.name())) {
+        if (onSets != BitmapSetOperation.ONE && args.remaining() < 3) {
+          throw new RefusalException(
+              "ERR BITOP " + onSets + " must be called with at least two source keys.");
+        }
+        return Reply.of(onSets.store(keys, args.takeBytes(), Words.rest(args)));
+      }
+    }
     Bitmaps.Operation operation = takeOperation(args);
     byte[] target = args.takeBytes();
     if (operation == Bitmaps.Operation.NOT && args.remaining() != 1) {

@@ -59,7 +59,12 @@ enum ExpireTime {
     return args.takeIf("PXAT") ? PXAT : null;
   }
 
-  private static RefusalException invalid(String commandName) {
+  /** An instant in this form, rounded up as HTTL does. */
+  long express(long atMs, long nowMs) {
+    return Math.ceilDiv(atMs - (fromNow ? nowMs : 0), unitMs);
+  }
+
+  static RefusalException invalid(String commandName) {
     return new RefusalException("ERR invalid expire time in '" + commandName + "' command");
   }
 }

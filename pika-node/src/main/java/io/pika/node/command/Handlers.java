@@ -61,6 +61,7 @@ public final class Handlers {
     new SortedSetAlgebraCommands(limits).bind(handlers);
     new GeoCommands(limits).bind(handlers);
     new HashCommands(limits, elements, random).bind(handlers);
+    new HashExpiryCommands(limits).bind(handlers);
     new SetCommands(limits, elements, random).bind(handlers);
     new ListCommands(new Lists(), limits, elements).bind(handlers);
     new SortCommands(new Lists(), limits, scripts.slots()).bind(handlers);
@@ -75,6 +76,7 @@ public final class Handlers {
     new StreamReadCommands(limits.replyBytes()).bind(handlers);
     new StreamGroupCommands(limits.replyBytes()).bind(handlers);
     GroupCommands.bind(handlers);
+    StreamDeleteCommands.bind(handlers);
     new StreamInfoCommands(limits.replyBytes()).bind(handlers);
   }
 

@@ -216,7 +216,9 @@ final class HashCommands {
     return (field, value) -> {
       if (options.matches(field)) {
         items.add(field);
-        items.add(value);
+        if (options.withValues()) {
+          items.add(value);
+        }
       }
     };
   }

@@ -2,23 +2,25 @@ package io.pika.node.command;
 
 import io.pika.node.type.PageBudget;
 import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows the cursor in HSCAN, SSCAN and ZSCAN: {@code [MATCH pattern] [COUNT n]}. The last of each kind counts.
+ * What follows the cursor in HSCAN, SSCAN and ZSCAN: {@code [MATCH pattern] [COUNT n] [NOVALUES]}. The last of each kind counts.
  *
  * @param count about how many elements to look at, above 0
  */
-record PageOptions(long count, @Nullable Glob pattern) {
+record PageOptions(long count, @Nullable Glob pattern, boolean withValues) {
   private static final long COUNT = 10;
 
   /** The page of a key that is not there. */
   static final Reply END = Reply.array(Reply.bulk("0"), Reply.EMPTY_ARRAY);
 
   static PageOptions parse(Args args) {
+    boolean withValues = true;
     long count = COUNT;
     Glob pattern = null;
     while (args.hasNext()) {
@@ -30,11 +32,13 @@ record PageOptions(long count, @Nullable Glob pattern) {
         }
       } else if (hasValue && args.takeIf("MATCH")) {
         pattern = new Glob(args.takeBytes());
+      } else if (args.request().command() == Command.HSCAN && args.takeIf("NOVALUES")) {
+        withValues = false;
       } else {
         throw new RefusalException(Reply.SYNTAX_ERROR);
       }
     }
-    return new PageOptions(count, pattern);
+    return new PageOptions(count, pattern, withValues);
   }
 
   /** As Pika's commands read them. @param countName what COUNT is called @param badCount for numbers below 1 */
@@ -53,7 +57,7 @@ record PageOptions(long count, @Nullable Glob pattern) {
         throw new RefusalException(Reply.SYNTAX_ERROR);
       }
     }
-    return new PageOptions(count, pattern);
+    return new PageOptions(count, pattern, true);
   }
 
   boolean matches(byte[] name) {

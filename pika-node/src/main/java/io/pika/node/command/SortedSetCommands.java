@@ -88,8 +88,21 @@ final class SortedSetCommands {
   }
 
   private static Reply rank(Args args, KeySpace keys, Direction direction) {
-    OptionalLong rank = SortedSets.rank(keys, args.takeBytes(), args.takeBytes(), direction);
-    return rank.isPresent() ? Reply.of(rank.getAsLong()) : Reply.NIL;
+    if (args.remaining() > 3) {
+      throw new RefusalException(Reply.wrongArity(direction == Direction.UP ? "zrank" : "zrevrank"));
+    }
+    byte[] key = args.takeBytes();
+    byte[] member = args.takeBytes();
+    boolean withScore = args.takeIf("WITHSCORE");
+    args.expectEnd();
+    OptionalLong rank = SortedSets.rank(keys, key, member, direction);
+    if (rank.isEmpty()) {
+      return withScore ? Reply.NULL_ARRAY : Reply.NIL;
+    }
+    Reply place = Reply.of(rank.getAsLong());
+    return withScore
+        ? Reply.array(place, Reply.doubleNumber(SortedSets.score(keys, key, member).orElseThrow()))
+        : place;
   }
 
   /** ZPOPMIN and ZPOPMAX. RESP3 has pairs only where a count was given. */

@@ -1,17 +1,17 @@
 package io.pika.node.command;
 
-import io.pika.node.type.StreamEntry;
-import java.util.function.Consumer;
 import io.pika.node.store.KeySpace;
 import io.pika.node.type.OpenGroup;
 import io.pika.node.type.OpenGroup.Delivery;
 import io.pika.node.type.OpenStream;
+import io.pika.node.type.StreamEntry;
 import io.pika.node.type.StreamId;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,6 +132,14 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
         throw LAST_OF_GROUP;
       }
       return stream == null ? StreamId.ZERO : stream.lastId();
+    }
+    if (isOnly('+', word)) {
+      if (reader != null) {
+        throw new RefusalException(LAST_OF_GROUP.reply().text().replace('$', '+'));
+      }
+      StreamEntry last = stream == null ? null : stream.last();
+      StreamId before = last == null ? null : last.id().previous();
+      return before == null ? StreamId.ZERO : before;
     }
     if (isOnly('>', word)) {
       if (reader == null) {

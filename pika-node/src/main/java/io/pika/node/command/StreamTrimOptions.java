@@ -1,5 +1,6 @@
 package io.pika.node.command;
 
+import io.pika.node.type.StreamReferences;
 import io.pika.node.type.StreamTrim;
 import io.pika.node.type.StreamTrim.Bound;
 import io.pika.node.type.StreamTrim.Effort;
@@ -8,7 +9,7 @@ import io.pika.proxy.protocol.RefusalException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code MAXLEN | MINID [= | ~] threshold [LIMIT count]}, gathered while the arguments of XADD and XTRIM are read.
+ * {@code MAXLEN | MINID [= | ~] threshold [LIMIT count] [policy]}, gathered while the arguments of XADD and XTRIM are read.
  */
 final class StreamTrimOptions {
   private static final RefusalException TWO_BOUNDS = new RefusalException(
@@ -28,6 +29,7 @@ final class StreamTrimOptions {
 
   private @Nullable Bound bound;
   private boolean rough;
+  private StreamReferences.@Nullable Policy policy;
   private @Nullable Long limit;
 
   /** Takes one option if one comes next. */
@@ -41,6 +43,9 @@ final class StreamTrimOptions {
       bound = new Bound.From(StreamIds.exact(args.takeBytes()));
     } else if (hasValue && args.takeIf("LIMIT")) {
       limit = least0(args.takeLong(), NEGATIVE_LIMIT);
+    } else if (policy == null) {
+      policy = StreamDeleteCommands.takePolicy(args);
+      return policy != null;
     } else {
       return false;
     }
@@ -73,7 +78,9 @@ final class StreamTrimOptions {
     if (limit != null && !rough) {
       throw LIMIT_OF_EXACT;
     }
-    return bound == null ? null : new StreamTrim(bound, effort());
+    return bound == null
+        ? null
+        : new StreamTrim(bound, effort(), policy == null ? StreamReferences.Policy.KEEPREF : policy);
   }
 
   /** What XTRIM has to do. */

@@ -1,11 +1,13 @@
 package io.pika.node.command;
 
 import io.pika.node.store.KeySpace;
+import io.pika.node.type.AnyKey;
 import io.pika.node.type.Expiry;
 import io.pika.node.type.LongestCommonSubsequence;
 import io.pika.node.type.LongestCommonSubsequence.Match;
 import io.pika.node.type.Presence;
 import io.pika.node.type.Strings;
+import io.pika.node.type.Xxh3;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.RefusalException;
@@ -19,6 +21,7 @@ import java.util.List;
  * part of what it can rely on.
  */
 final class StringCommands {
+  private static final Reply.Err BAD_KEY_COUNT = Reply.error("ERR invalid numkeys value");
   private static final RefusalException NEGATIVE_OFFSET = new RefusalException("ERR offset is out of range");
   private static final RefusalException DECREMENT_OVERFLOW = new RefusalException(
       "ERR decrement would overflow");
@@ -35,7 +38,11 @@ final class StringCommands {
     handlers.on(Command.APPEND, this::append);
     handlers.on(Command.DECR, (args, keys) -> add(args.takeBytes(), -1, keys));
     handlers.on(Command.DECRBY, this::decrBy);
+    handlers.on(Command.DELEX, this::delEx);
+    handlers.on(Command.DELIFEQ, (args, keys) -> Reply
+        .of(Math.max(0, strings.deleteIfEqual(keys, args.takeBytes(), args.takeBytes()))));
     handlers.on(Command.DELVX, this::delVx);
+    handlers.on(Command.DIGEST, this::digest);
     handlers.on(Command.GET, (args, keys) -> Reply.bulkOrNil(strings.get(keys, args.takeBytes())));
     handlers.on(Command.GETDEL,
         (args, keys) -> Reply.bulkOrNil(strings.getAndDelete(keys, args.takeBytes())));
@@ -48,6 +55,7 @@ final class StringCommands {
     handlers.on(Command.LCS, this::lcs);
     handlers.on(Command.MGET, this::mGet);
     handlers.on(Command.MSET, this::mSet);
+    handlers.on(Command.MSETEX, this::mSetEx);
     handlers.on(Command.MSETNX, this::mSetNx);
     handlers.on(Command.PKSETEXAT, (args, keys) -> setEx(args, keys, ExpireTime.EXAT, "pksetexat"));
     handlers.on(Command.PSETEX, (args, keys) -> setEx(args, keys, ExpireTime.PX, "psetex"));
@@ -68,7 +76,9 @@ final class StringCommands {
     }
     SetOptions options = SetOptions.parse(args, keys.nowMs());
     Reply old = options.get() ? Reply.bulkOrNil(strings.get(keys, key)) : null;
-    boolean written = strings.set(keys, key, value, options.presence(), options.expiry());
+    ValueCondition condition = options.condition();
+    boolean written = (condition == null || condition.isMet(strings.get(keys, key)))
+        && strings.set(keys, key, value, options.presence(), options.expiry());
     if (old != null) {
       return old;
     }
@@ -109,6 +119,33 @@ final class StringCommands {
       }
     }
     return Reply.bulk(value);
+  }
+
+  private Reply digest(Args args, KeySpace keys) {
+    byte[] value = strings.get(keys, args.takeBytes());
+    return value == null ? Reply.NIL : Reply.bulk(Xxh3.hex(value));
+  }
+
+  private Reply delEx(Args args, KeySpace keys) {
+    byte[] key = args.takeBytes();
+    if (!args.hasNext()) {
+      return keys.delete(key) ? Reply.ONE : Reply.ZERO;
+    }
+    if (args.remaining() != 2) {
+      throw new RefusalException(Reply.wrongArity("delex"));
+    }
+    if (!AnyKey.exists(keys, key)) {
+      return Reply.ZERO;
+    }
+    byte[] value = strings.getIfString(keys, key);
+    if (value == null) {
+      throw new RefusalException("ERR Key should be of string type if conditions are specified");
+    }
+    ValueCondition condition = ValueCondition.take(args);
+    if (condition == null) {
+      throw new RefusalException("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
+    }
+    return condition.isMet(value) && keys.delete(key) ? Reply.ONE : Reply.ZERO;
   }
 
   private Reply delVx(Args args, KeySpace keys) {
@@ -169,6 +206,24 @@ final class StringCommands {
       strings.put(keys, args.takeBytes(), args.takeBytes());
     }
     return Reply.OK;
+  }
+
+  private Reply mSetEx(Args args, KeySpace keys) {
+    long words = 2 * args.takeLong(1, Integer.MAX_VALUE, BAD_KEY_COUNT);
+    if (words > args.remaining()) {
+      throw new RefusalException("ERR wrong number of key-value pairs");
+    }
+    List<byte[]> pairs = Words.next(args, (int) words);
+    SetOptions options = SetOptions.parse(args, keys.nowMs());
+    for (int i = 0; options.presence() != Presence.ANY && i < words; i += 2) {
+      if (!options.presence().admits(AnyKey.exists(keys, pairs.get(i)))) {
+        return Reply.ZERO;
+      }
+    }
+    for (int i = 0; i < words; i += 2) {
+      strings.set(keys, pairs.get(i), pairs.get(i + 1), Presence.ANY, options.expiry());
+    }
+    return Reply.ONE;
   }
 
   private Reply mSetNx(Args args, KeySpace keys) {

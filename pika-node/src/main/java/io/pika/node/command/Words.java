@@ -21,11 +21,15 @@ final class Words {
 
   /** All arguments that are left. */
   static List<byte[]> rest(Args args) {
-    List<byte[]> rest = new ArrayList<>(args.remaining());
-    while (args.hasNext()) {
-      rest.add(args.takeBytes());
+    return next(args, args.remaining());
+  }
+
+  static List<byte[]> next(Args args, int count) {
+    List<byte[]> words = new ArrayList<>(count);
+    while (words.size() < count) {
+      words.add(args.takeBytes());
     }
-    return rest;
+    return words;
   }
 
   /**

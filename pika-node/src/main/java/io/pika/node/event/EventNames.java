@@ -36,7 +36,7 @@ final class EventNames {
 
   /** They tell of the expiry that they write as well. */
   private static final Set<Command> WITH_EXPIRY = Set.of(Command.SET, Command.SETEX, Command.PSETEX,
-      Command.PKSETEXAT);
+      Command.PKSETEXAT, Command.MSETEX);
 
   private static final List<String> ZADD_OPTIONS = List.of("NX", "XX", "GT", "LT", "CH", "INCR");
 
@@ -47,7 +47,7 @@ final class EventNames {
     own(names, STRING, Command.SET, Command.APPEND, Command.SETRANGE, Command.INCRBY, Command.INCRBYFLOAT,
         Command.SETBIT, Command.PFADD);
     like(names, Command.SET, Command.SETEX, Command.PSETEX, Command.SETNX, Command.GETSET, Command.MSET,
-        Command.MSETNX, Command.PKSETEXAT, Command.BITOP);
+        Command.MSETNX, Command.MSETEX, Command.PKSETEXAT, Command.BITOP);
     like(names, Command.INCRBY, Command.INCR, Command.DECR, Command.DECRBY);
     like(names, Command.SETBIT, Command.BITFIELD);
     like(names, Command.PFADD, Command.PFMERGE);
@@ -155,8 +155,13 @@ final class EventNames {
   }
 
   private static boolean keepsExpiry(Request request) {
-    for (int i = 3; i < request.size(); i++) {
-      if (request.command() == Command.SET && request.argIs(i, "KEEPTTL")) {
+    int firstOption = switch (request.command()) {
+      case SET -> 3;
+      case MSETEX -> 2 + 2 * Integer.parseInt(request.text(1));
+      case null, default -> request.size();
+    };
+    for (int i = firstOption; i < request.size(); i++) {
+      if (request.argIs(i, "KEEPTTL")) {
         return true;
       }
     }

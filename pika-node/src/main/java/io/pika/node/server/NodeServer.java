@@ -193,6 +193,7 @@ public final class NodeServer implements AutoCloseable {
     this.load = new LoadMeter(statistics, parts.nanoTime);
     this.requestTimes = new RequestTimes(statistics.node());
     follow(settings, budget);
+    parts.store.followFeatureLevel(() -> parts.topology.config().featureLevel());
     parts.executor.listen(this::tell);
     parts.topology.listen(this::topologyChanged);
   }

@@ -415,6 +415,10 @@ public final class Batch {
     }
   }
 
+  int featureLevel() {
+    return store.featureLevel.getAsInt();
+  }
+
   HeavyKeys heavyKeys() {
     return store.heavyKeys();
   }

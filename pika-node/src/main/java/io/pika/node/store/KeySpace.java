@@ -30,6 +30,9 @@ public interface KeySpace {
   /** Unix time in milliseconds; stands still during a batch. */
   long nowMs();
 
+  /** The cluster's feature level, which decides the formats that may be written. */
+  int featureLevel();
+
   /** Whether others wait for this thread: then a command that takes long gets {@link TooMuchWorkException}, or throws it, and runs again on a worker. */
   boolean isWorkBounded();
 

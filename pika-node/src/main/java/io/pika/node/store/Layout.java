@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *                 | 0x02 | collection u64 | name |   element of a collection: see CollectionHead
  *                 | 0x03 |                             there are keys that are not the slot's: see Strays
  *                 | 0x04...0x7e |                      for later
- *                 | 0x7f | listedAtMs u64 | key |      expiry index, no value: see ExpiryField
+ *                 | 0x7f | listedAtMs u64 | key |      expiry index: see ExpiryField, Cleanups
  * slot header:    | version u8 | epoch u64 | index u64 | keys u64 | digest u64 | history | copied |
  * copied:         nothing, or | whole u8 | log position u64 | index u64 |, see Copied
  * the store's own: table 0xFFFFFFFF, slot 0: | 'a' | -> log position u64; | 'd' | table u32 | -> log position u64;
@@ -194,7 +194,23 @@ final class Layout {
 
   /** Count of a collection's elements. */
   static long sizeOf(byte[] entryBytes) {
-    return (long) LONG.get(entryBytes, ENTRY_HEADER_BYTES + Long.BYTES);
+    return (long) LONG.get(entryBytes, ENTRY_HEADER_BYTES + Long.BYTES) & Long.MAX_VALUE;
+  }
+
+  /** Whether the entry has a {@link Cleanup}. Its first {@link #HEAD_BYTES} are enough to tell. */
+  static boolean hasCleanup(byte[] entryBytes) {
+    return isCollection(entryBytes) && entryBytes[ENTRY_HEADER_BYTES + Long.BYTES] < 0;
+  }
+
+  static @Nullable Cleanup cleanup(byte @Nullable [] entryBytes) {
+    return entryBytes != null && hasCleanup(entryBytes) ? entry(entryBytes).head().cleanup() : null;
+  }
+
+  /** When the key or the last field of its hash expires, whichever is first; 0: never. */
+  static long goneAt(byte[] entryBytes) {
+    long keyMs = expireAt(entryBytes);
+    long fieldsMs = hasCleanup(entryBytes) ? entry(entryBytes).head().emptyAtMs() : 0;
+    return fieldsMs != 0 && (keyMs == 0 || fieldsMs < keyMs) ? fieldsMs : keyMs;
   }
 
   static byte[] dropped(int table) {
@@ -285,7 +301,7 @@ final class Layout {
   }
 
   static boolean expired(byte[] entryBytes, long nowMs) {
-    long at = expireAt(entryBytes);
+    long at = goneAt(entryBytes);
     return at != 0 && at <= nowMs;
   }
 

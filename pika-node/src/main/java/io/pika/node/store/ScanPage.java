@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param looked how many keys were looked at
  */
 public record ScanPage(List<byte[]> keys, byte @Nullable [] last, int looked) {
-  public ScanPage {
-    keys = List.copyOf(keys);
+  // A compact constructor loses the annotation in the class file.
+  public ScanPage(List<byte[]> keys, byte @Nullable [] last, int looked) {
+    this.keys = List.copyOf(keys);
+    this.last = last;
+    this.looked = looked;
   }
 }

@@ -103,6 +103,10 @@ public final class SlotStatistics {
           if (entries == PAGE_ENTRIES) {
             return index.key();
           }
+          if (index.value().length > 0) {
+            // A cleanup, not the expiry of a key.
+            continue;
+          }
           keys++;
           ttlSeconds += Math.clamp(Math.ceilDiv(Layout.dueOf(index.key()) - nowMs, 1000), 0, MAX_TTL_SECONDS);
         }

@@ -106,6 +106,11 @@ final class SlotView implements KeySpace {
   }
 
   @Override
+  public int featureLevel() {
+    return batch.featureLevel();
+  }
+
+  @Override
   public boolean isWorkBounded() { return batch.meter().isBounded(); }
 
   @Override
@@ -132,7 +137,16 @@ final class SlotView implements KeySpace {
 
   /** Of an entry that is about to go: its value is not asked for. */
   private byte @Nullable [] readHead(byte[] key) {
-    return key == lastKey ? lastFound : batch.meter().read(slot.readHead(batch.metaKey(slot, key), base));
+    return key == lastKey
+        ? lastFound
+        : withCleanup(key, batch.meter().read(slot.readHead(batch.metaKey(slot, key), base)));
+  }
+
+  /** Reads the whole entry if its head was cut off before a {@link Cleanup}. */
+  private byte @Nullable [] withCleanup(byte[] key, byte @Nullable [] head) {
+    return head != null && head.length == Layout.HEAD_BYTES && Layout.hasCleanup(head)
+        ? batch.meter().read(slot.read(HashedKey.of(Layout.meta(key)), base))
+        : head;
   }
 
   @Override
@@ -155,11 +169,17 @@ final class SlotView implements KeySpace {
 
   /** An expired key that is found before it is looked for. */
   private void announceIfExpired(byte[] key, byte @Nullable [] before) {
-    if (before != null && Layout.expired(before, nowMs())) {
-      slot.expiredKeys++;
-      if (batch.tellsExpired()) {
-        announce('x', "expired", key);
-      }
+    if (before == null || !Layout.expired(before, nowMs())) {
+      return;
+    }
+    if (Layout.goneAt(before) != Layout.expireAt(before)) {
+      announce('h', "hexpired", key);
+      announce('g', "del", key);
+      return;
+    }
+    slot.expiredKeys++;
+    if (batch.tellsExpired()) {
+      announce('x', "expired", key);
     }
   }
 
@@ -173,6 +193,9 @@ final class SlotView implements KeySpace {
    */
   void write(byte[] key, HashedKey metaKey, byte @Nullable [] before, byte[] after) {
     changeExpiry(key, Layout.expiryField(before, 0), after);
+    if (Layout.hasCleanup(after) || before != null && Layout.hasCleanup(before)) {
+      Cleanups.relist(batch, this, key, before, after);
+    }
     if (before == null) {
       slot.keys++;
       batch.add(slot, metaKey, after);
@@ -206,7 +229,7 @@ final class SlotView implements KeySpace {
   }
 
   /** The entry of the index that is about to be written; the expirer will come for it. */
-  private HashedKey newListing(byte[] key, long atMs) {
+  HashedKey newListing(byte[] key, long atMs) {
     byte[] listing = Layout.expiry(atMs, key);
     slot.addedExpiry(listing);
     batch.due(slot, atMs);
@@ -277,11 +300,15 @@ final class SlotView implements KeySpace {
     if (Layout.isCollection(entry)) {
       new SlotElements(batch, base, slot, Layout.collectionOf(entry)).clear();
     }
+    if (Layout.cleanup(entry) instanceof Cleanup.ExpiringFields fields) {
+      new SlotElements(batch, base, slot, fields.index()).clear();
+    }
   }
 
   /** Deletes a key whose elements have gone, or are to stay. */
   private void remove(byte[] key, byte[] before) {
     unlist(key, Layout.expiryField(before, 0));
+    Cleanups.relist(batch, this, key, before, null);
     batch.delete(slot, Layout.meta(key));
     if (!Layout.expired(before, nowMs())) {
       slot.touch(key);
@@ -330,8 +357,8 @@ final class SlotView implements KeySpace {
         looked++;
         last = Layout.userKey(cursor.key());
         bytes += last.length;
-        byte[] found = cursor.value();
-        if (isThere(strays, last, found) && filter.accepts(last, found[0])) {
+        byte[] found = withCleanup(last, cursor.value());
+        if (found != null && isThere(strays, last, found) && filter.accepts(last, found[0])) {
           accepted.add(last);
         }
       }
@@ -409,7 +436,7 @@ final class SlotView implements KeySpace {
       return new WatchStamp(epoch, slot.life, slot.index, slot.digest, WatchStamp.ABSENT, 0);
     }
     long collection = Layout.isCollection(found) ? Layout.collectionOf(found) : 0;
-    return new WatchStamp(epoch, slot.life, slot.index, slot.digest, Layout.expireAt(found), collection);
+    return new WatchStamp(epoch, slot.life, slot.index, slot.digest, Layout.goneAt(found), collection);
   }
 
   /** Whether a key may have been changed, or has expired, since it was stamped. */
@@ -451,7 +478,7 @@ final class SlotView implements KeySpace {
     Strays strays = Strays.of(slot, base);
     long keysBefore = slot.keys;
     for (byte[] listing : due) {
-      next = Math.min(next, expire(listing, strays));
+      next = Math.min(next, expire(listing, strays, new CleanupBudget(due.size())));
     }
     slot.nextDueMs = SlotState.NEVER;
     if (strays != null && !deleteStrays(strays)) {
@@ -470,7 +497,7 @@ final class SlotView implements KeySpace {
    *
    * @return when the key is listed instead, or {@link SlotState#NEVER}
    */
-  private long expire(byte[] listing, @Nullable Strays strays) {
+  private long expire(byte[] listing, @Nullable Strays strays, CleanupBudget budget) {
     byte[] key = Layout.userKeyOfExpiry(listing);
     byte[] entry = strays == null || strays.isOwn(slot.slot, key) ? readHead(key) : null;
     long field = Layout.expiryField(entry, 0);
@@ -481,12 +508,17 @@ final class SlotView implements KeySpace {
     }
     if (entry != null && goes) {
       delete(key, entry);
-    } else if (ExpiryField.mayBeListedAnew(field, nowMs())) {
+      return SlotState.NEVER;
+    }
+    long next = entry != null && Layout.hasCleanup(entry)
+        ? Cleanups.step(batch, this, key, Layout.entry(entry), budget)
+        : SlotState.NEVER;
+    if (ExpiryField.mayBeListedAnew(field, nowMs())) {
       // Where the key was listed twice, it is there already.
       batch.put(slot, newListing(key, atMs), Layout.NO_VALUE);
-      return atMs;
+      return Math.min(next, atMs);
     }
-    return SlotState.NEVER;
+    return next;
   }
 
   /** Some of them. Nobody sees, counts or hears of them. Whether none is left. */
@@ -513,6 +545,7 @@ final class SlotView implements KeySpace {
     found.forEach((key, entry) -> {
       dropElements(entry);
       unlist(Layout.userKey(key), Layout.expiryField(entry, 0));
+      Cleanups.relist(batch, this, Layout.userKey(key), entry, null);
       batch.delete(slot, key);
     });
     if (ended) {

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.node.log.DamagedLogException;
 import io.pika.node.log.Disk;
 import io.pika.node.log.LogException;
@@ -19,6 +20,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Env;
@@ -73,6 +75,7 @@ public final class Store implements AutoCloseable {
   private final SlotImages images;
   private final AtomicLong lives;
   private volatile boolean tellsExpired;
+  volatile IntSupplier featureLevel = () -> FeatureLevel.MIN;
   private final NodeLog log;
   private final LogReport report;
 
@@ -198,6 +201,10 @@ public final class Store implements AutoCloseable {
   /** Whether batches have events of keys that are deleted because they have expired. */
   public void tellExpired(boolean on) {
     tellsExpired = on;
+  }
+
+  public void followFeatureLevel(IntSupplier level) {
+    featureLevel = level;
   }
 
   boolean tellsExpired() {

@@ -27,6 +27,11 @@ public abstract class WrappedKeySpace implements KeySpace {
   }
 
   @Override
+  public int featureLevel() {
+    return keys.featureLevel();
+  }
+
+  @Override
   public long nowMs() {
     return keys.nowMs();
   }

@@ -1,5 +1,6 @@
 package io.pika.node.type;
 
+import io.pika.node.store.Cleanup;
 import io.pika.node.store.CollectionHead;
 import io.pika.node.store.ElementWalk;
 import io.pika.node.store.Elements;
@@ -25,7 +26,17 @@ public final class AnyKey {
     /** The new instant is after the old one. */
     LATER,
     /** The new instant is before the old one. */
-    EARLIER
+    EARLIER;
+
+    /** @param oldMs 0: never */
+    public boolean isMet(long oldMs, long newMs) {
+      return switch (this) {
+        case NONE_BEFORE -> oldMs == 0;
+        case SOME_BEFORE -> oldMs != 0;
+        case LATER -> oldMs != 0 && newMs > oldMs;
+        case EARLIER -> oldMs == 0 || newMs < oldMs;
+      };
+    }
   }
 
   private AnyKey() {}
@@ -68,7 +79,7 @@ public final class AnyKey {
       return false;
     }
     for (ExpireCondition condition : conditions) {
-      if (!isMet(condition, entry, atMs)) {
+      if (!condition.isMet(entry.expireAtMs(), atMs)) {
         return false;
       }
     }
@@ -94,15 +105,24 @@ public final class AnyKey {
   /** The entry of a new collection with copies of all elements. */
   private static Entry copied(KeySpace keys, Entry entry) {
     CollectionHead head = entry.head();
+    Cleanup cleanup = head.cleanup();
+    if (cleanup instanceof Cleanup.ExpiringFields(long dueMs, long latestMs, long count, long index)) {
+      cleanup = new Cleanup.ExpiringFields(dueMs, latestMs, count, copyElements(keys, index));
+    }
+    return Entry.collection(entry.type(),
+        new CollectionHead(copyElements(keys, head.id()), head.size(), head.own(), cleanup),
+        entry.expireAtMs());
+  }
+
+  private static long copyElements(KeySpace keys, long source) {
     long id = keys.newCollection();
     Elements target = keys.elements(id);
-    try (ElementWalk walk = keys.elements(head.id()).walk(Elements.FROM_START, null)) {
+    try (ElementWalk walk = keys.elements(source).walk(Elements.FROM_START, null)) {
       while (walk.next()) {
         target.put(walk.name(), walk.value());
       }
     }
-    return Entry.collection(entry.type(), new CollectionHead(id, head.size(), head.own()),
-        entry.expireAtMs());
+    return id;
   }
 
   /** Moves value and expiry; false if something is in its place that may not go. An absent key is refused. */
@@ -126,20 +146,14 @@ public final class AnyKey {
     return entry == null ? null : encoding(keys, key, entry);
   }
 
-  private static boolean isMet(ExpireCondition condition, Entry entry, long atMs) {
-    return switch (condition) {
-      case NONE_BEFORE -> !entry.expires();
-      case SOME_BEFORE -> entry.expires();
-      case LATER -> entry.expires() && atMs > entry.expireAtMs();
-      case EARLIER -> !entry.expires() || atMs < entry.expireAtMs();
-    };
-  }
-
   private static String encoding(KeySpace keys, byte[] key, Entry entry) {
     return switch (entry.type()) {
       case Entry.STRING -> StringEncoding.of(entry.value()).redisName();
       case Entry.PAGED_STRING -> StringEncoding.RAW.redisName();
-      case Entry.HASH -> Hashes.isCompact(keys, key) ? "listpack" : "hashtable";
+      case Entry.HASH -> {
+        String compact = entry.head().cleanup() == null ? "listpack" : "listpackex";
+        yield Hashes.isCompact(keys, key) ? compact : "hashtable";
+      }
       case Entry.SET -> Sets.isOfNumbers(keys, key) ? "intset" : "hashtable";
       case Entry.LIST -> "quicklist";
       case Entry.ZSET -> SortedSets.isCompact(keys, key) ? "listpack" : "skiplist";

@@ -1,5 +1,6 @@
 package io.pika.node.type;
 
+import io.pika.node.store.Cleanup;
 import io.pika.node.store.CollectionHead;
 import io.pika.node.store.Elements;
 import io.pika.node.store.Entry;
@@ -21,6 +22,7 @@ final class CollectionKey {
   private final Elements elements;
   private long size;
   private byte[] own;
+  private @Nullable Cleanup cleanup;
 
   private CollectionKey(KeySpace keys, byte[] key, byte type, long expireAtMs, CollectionHead head) {
     this.keys = keys;
@@ -31,6 +33,7 @@ final class CollectionKey {
     this.elements = keys.elements(head.id());
     this.size = head.size();
     this.own = head.own();
+    this.cleanup = head.cleanup();
   }
 
   /** The collection of a live key; null: there is no such key. A key of another type is refused. */
@@ -78,9 +81,24 @@ final class CollectionKey {
     own = bytes;
   }
 
+  @Nullable
+  Cleanup cleanup() {
+    return cleanup;
+  }
+
+  void cleanup(@Nullable Cleanup owed) {
+    cleanup = owed;
+  }
+
+  KeySpace keys() {
+    return keys;
+  }
+
   /** Writes the head. A collection without elements is no key: it goes, and its elements must have gone already. */
   void save() {
-    if (size == 0) {
+    if (size == 0 && cleanup != null) {
+      keys.delete(key);
+    } else if (size == 0) {
       keys.deleteEmptied(key);
     } else {
       saveEvenEmpty();
@@ -89,6 +107,6 @@ final class CollectionKey {
 
   /** Writes the head, also of a collection without elements, such as a stream may be. */
   void saveEvenEmpty() {
-    keys.put(key, Entry.collection(type, new CollectionHead(id, size, own), expireAtMs));
+    keys.put(key, Entry.collection(type, new CollectionHead(id, size, own, cleanup), expireAtMs));
   }
 }

@@ -5,7 +5,6 @@ import io.pika.node.store.Entry;
 import io.pika.node.store.KeySpace;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.rdb.DamagedException;
-import io.pika.proxy.rdb.HashDump;
 import io.pika.proxy.rdb.Items;
 import io.pika.proxy.rdb.ListDump;
 import io.pika.proxy.rdb.Payload;
@@ -90,11 +89,7 @@ public final class Dumps {
   private static void write(KeySpace keys, byte[] key, Entry entry, RdbWriter out, long bytesMax) {
     switch (entry.shownType()) {
       case Entry.STRING -> StringDump.write(out, OpenString.valueOf(keys, entry));
-      case Entry.HASH -> HashDump.write(out, Hashes.size(keys, key),
-          to -> Hashes.each(keys, key, (field, value) -> {
-            to.accept(field);
-            to.accept(value);
-          }), bytesMax);
+      case Entry.HASH -> HashDumps.write(keys, key, out, bytesMax);
       case Entry.SET -> SetDump.write(out, Sets.size(keys, key), to -> Sets.each(keys, key, to), bytesMax);
       case Entry.ZSET ->
         SortedSetDump.write(out, SortedSets.size(keys, key), members(keys, key, Direction.UP),
@@ -129,11 +124,7 @@ public final class Dumps {
   private static void read(KeySpace keys, byte[] key, RdbType type, RdbReader in) {
     switch (type.kind()) {
       case STRING -> keys.put(key, Entry.string(StringDump.read(in), 0));
-      case HASH -> {
-        CollectionKey hash = CollectionKey.make(keys, key, Entry.HASH);
-        HashDump.read(type, in, (field, value) -> add(hash, field, value));
-        save(hash);
-      }
+      case HASH -> HashDumps.read(keys, key, type, in);
       case SET -> {
         CollectionKey set = CollectionKey.make(keys, key, Entry.SET);
         SetDump.read(type, in, member -> add(set, MemberHash.name(member), NO_VALUE));

@@ -2,7 +2,6 @@ package io.pika.node.type;
 
 import io.pika.node.store.ElementWalk;
 import io.pika.node.store.Elements;
-import io.pika.node.store.Entry;
 import io.pika.node.store.KeySpace;
 import io.pika.proxy.protocol.Numbers;
 import java.util.Arrays;
@@ -29,21 +28,21 @@ public final class Hashes {
   private Hashes() {}
 
   public static long size(KeySpace keys, byte[] key) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     return hash == null ? 0 : hash.size();
   }
 
   public static byte @Nullable [] get(KeySpace keys, byte[] key, byte[] field) {
-    CollectionKey hash = find(keys, key);
-    return hash == null ? null : hash.elements().get(field);
+    OpenHash hash = OpenHash.find(keys, key);
+    return hash == null ? null : hash.get(field);
   }
 
   /** Hands on the values of fields, in their order; null for an absent one. */
   public static void get(KeySpace keys, byte[] key, List<byte[]> fields,
       Consumer<byte @Nullable []> sink) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     for (byte[] field : fields) {
-      sink.accept(hash == null ? null : hash.elements().get(field));
+      sink.accept(hash == null ? null : hash.get(field));
     }
   }
 
@@ -57,58 +56,49 @@ public final class Hashes {
 
   /** All fields, which are names, with their values; null: there is no such key. */
   public static @Nullable ElementRun all(KeySpace keys, byte[] key) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     return hash == null ? null : ElementRun.all(hash.elements(), Elements.FROM_START, null, hash.size());
   }
 
   /** Writes fields and values that come in turn; returns how many fields are new. */
   public static int put(KeySpace keys, byte[] key, List<byte[]> fieldsAndValues) {
-    CollectionKey hash = findOrMake(keys, key);
+    OpenHash hash = OpenHash.findOrMake(keys, key);
     int added = 0;
     for (int i = 0; i < fieldsAndValues.size(); i += 2) {
-      byte[] field = fieldsAndValues.get(i);
-      if (hash.elements().has(field)) {
-        hash.elements().put(field, fieldsAndValues.get(i + 1));
-      } else {
-        hash.elements().add(field, fieldsAndValues.get(i + 1));
-        added++;
-      }
+      added += hash.put(fieldsAndValues.get(i), fieldsAndValues.get(i + 1), Expiry.NEVER) ? 1 : 0;
     }
-    grow(hash, added);
+    hash.save();
     return added;
   }
 
   public static boolean putIfAbsent(KeySpace keys, byte[] key, byte[] field, byte[] value) {
-    CollectionKey hash = findOrMake(keys, key);
-    if (hash.elements().has(field)) {
+    OpenHash hash = OpenHash.findOrMake(keys, key);
+    if (hash.has(field)) {
       return false;
     }
-    hash.elements().add(field, value);
-    grow(hash, 1);
+    hash.put(field, value, Expiry.NEVER);
+    hash.save();
     return true;
   }
 
   /** Returns how many of the fields were there. */
   public static int delete(KeySpace keys, byte[] key, List<byte[]> fields) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     if (hash == null) {
       return 0;
     }
     int deleted = 0;
     for (byte[] field : fields) {
-      if (hash.elements().has(field)) {
-        hash.elements().delete(field);
-        deleted++;
-      }
+      deleted += hash.delete(field) ? 1 : 0;
     }
-    grow(hash, -deleted);
+    hash.save();
     return deleted;
   }
 
   /** Adds to the whole number in a field; absent is 0. Returns the sum. */
   public static long add(KeySpace keys, byte[] key, byte[] field, long delta) {
-    CollectionKey hash = findOrMake(keys, key);
-    byte[] old = hash.elements().get(field);
+    OpenHash hash = OpenHash.findOrMake(keys, key);
+    byte[] old = hash.get(field);
     if (old != null && !Numbers.isLong(old)) {
       throw Refusals.FIELD_NOT_A_LONG;
     }
@@ -117,15 +107,15 @@ public final class Hashes {
     if (((value ^ sum) & (delta ^ sum)) < 0) {
       throw Refusals.OVERFLOW;
     }
-    hash.elements().put(field, Numbers.format(sum));
-    grow(hash, old == null ? 1 : 0);
+    hash.put(field, Numbers.format(sum), Expiry.KEEP);
+    hash.save();
     return sum;
   }
 
   /** Adds to the number in a field; absent is 0. Returns the text of the sum. @param delta finite */
   public static byte[] addFloat(KeySpace keys, byte[] key, byte[] field, LongDouble delta) {
-    CollectionKey hash = findOrMake(keys, key);
-    byte[] old = hash.elements().get(field);
+    OpenHash hash = OpenHash.findOrMake(keys, key);
+    byte[] old = hash.get(field);
     LongDouble value = old == null ? LongDouble.ZERO : LongDouble.parse(old);
     if (value == null) {
       throw Refusals.FIELD_NOT_A_FLOAT;
@@ -135,15 +125,15 @@ public final class Hashes {
       throw Refusals.NOT_FINITE;
     }
     byte[] text = sum.format();
-    hash.elements().put(field, text);
-    grow(hash, old == null ? 1 : 0);
+    hash.put(field, text, Expiry.KEEP);
+    hash.save();
     return text;
   }
 
   /** Hands on one field with its value; nothing if there is none. Not every field is equally likely, but each can come. */
   public static void randomOne(KeySpace keys, byte[] key, RandomGenerator random,
       BiConsumer<byte[], byte[]> sink) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     if (hash != null) {
       draws(hash, random).one(sink);
     }
@@ -152,7 +142,7 @@ public final class Hashes {
   /** Hands on so many different fields with their values, or all of them. */
   public static void randomDifferent(KeySpace keys, byte[] key, long count, RandomGenerator random,
       BiConsumer<byte[], byte[]> sink) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     if (hash != null) {
       draws(hash, random).different(count, sink);
     }
@@ -161,13 +151,13 @@ public final class Hashes {
   /** Hands on so many fields with their values, each drawn from all; they may come in byte order. */
   public static void randomAny(KeySpace keys, byte[] key, int count, RandomGenerator random,
       BiConsumer<byte[], byte[]> sink) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     if (hash != null) {
       draws(hash, random).any(count, sink);
     }
   }
 
-  private static RandomElements draws(CollectionKey hash, RandomGenerator random) {
+  private static RandomElements draws(OpenHash hash, RandomGenerator random) {
     return new RandomElements(hash.elements(), hash.size(), random,
         dice -> Objects.requireNonNull(hash.elements().random(Elements.FROM_START, null, dice)),
         RANDOM_STEPS);
@@ -175,7 +165,7 @@ public final class Hashes {
 
   /** The first field that is accepted, in byte order; null: none is. */
   public static byte @Nullable [] first(KeySpace keys, byte[] key, Predicate<byte[]> accepted) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     if (hash == null) {
       return null;
     }
@@ -192,7 +182,7 @@ public final class Hashes {
   /** A page of the fields from one on, all of a small hash. Returns the field that comes next; null: that was all. */
   public static byte @Nullable [] scan(KeySpace keys, byte[] key, byte[] from, PageBudget budget,
       BiConsumer<byte[], byte[]> sink) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     if (hash == null) {
       return null;
     }
@@ -208,7 +198,7 @@ public final class Hashes {
    */
   public static byte @Nullable [] range(KeySpace keys, byte[] key, byte[] from, byte @Nullable [] to,
       PageBudget budget, BiConsumer<byte[], byte[]> sink) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     if (hash == null) {
       return null;
     }
@@ -225,7 +215,7 @@ public final class Hashes {
    */
   public static byte @Nullable [] rangeBack(KeySpace keys, byte[] key, byte @Nullable [] from, byte[] to,
       PageBudget budget, BiConsumer<byte[], byte[]> sink) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     if (hash == null) {
       return null;
     }
@@ -254,7 +244,7 @@ public final class Hashes {
 
   /** Whether Redis would keep it as a list. */
   static boolean isCompact(KeySpace keys, byte[] key) {
-    CollectionKey hash = find(keys, key);
+    OpenHash hash = OpenHash.find(keys, key);
     if (hash == null || hash.size() > COMPACT_FIELDS) {
       return false;
     }
@@ -268,18 +258,4 @@ public final class Hashes {
     return true;
   }
 
-  private static void grow(CollectionKey hash, int by) {
-    if (by != 0) {
-      hash.grow(by);
-      hash.save();
-    }
-  }
-
-  private static @Nullable CollectionKey find(KeySpace keys, byte[] key) {
-    return CollectionKey.find(keys, key, Entry.HASH);
-  }
-
-  private static CollectionKey findOrMake(KeySpace keys, byte[] key) {
-    return CollectionKey.findOrMake(keys, key, Entry.HASH);
-  }
 }

@@ -1,6 +1,5 @@
 package io.pika.node.type;
 
-import java.util.function.Predicate;
 import io.pika.node.store.ElementWalk;
 import io.pika.node.store.Elements;
 import java.nio.ByteBuffer;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -434,6 +434,10 @@ public final class OpenGroup {
 
   private boolean isIdle(Pending before, long minIdleMs) {
     return minIdleMs == 0 || stream.nowMs() - before.deliveredMs() >= minIdleMs;
+  }
+
+  public boolean isPending(StreamId id) {
+    return pending > 0 && pending(id) != null;
   }
 
   private @Nullable Pending pending(StreamId id) {

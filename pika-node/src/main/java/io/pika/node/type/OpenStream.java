@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class OpenStream {
   /** What is not more than this is deleted one by one: ranges are for what would be many deletes. */
   private static final int FEW = 128;
+  /** Ids that a trim holds in memory at once. */
+  private static final int MAX_RUN = 65_536;
   private static final int OWN_BYTES = 3 * StreamId.BYTES + 3 * Long.BYTES;
   /** Redis' bound for the names and values of one entry. */
   private static final long ENTRY_BYTES_MAX = 1 << 30;
@@ -114,7 +116,7 @@ public final class OpenStream {
       firstId = id;
     }
     if (trim != null) {
-      deleteFirst(trim.count(this));
+      shorten(trim);
     }
     save();
     return id;
@@ -186,12 +188,54 @@ public final class OpenStream {
 
   /** Deletes from the beginning; returns how many entries. */
   public long trim(StreamTrim trim) {
-    long count = trim.count(this);
+    long count = shorten(trim);
     if (count > 0) {
-      deleteFirst(count);
       save();
     }
     return count;
+  }
+
+  private long shorten(StreamTrim trim) {
+    long count = trim.count(this);
+    if (count == 0 || groups == 0 || trim.policy() == StreamReferences.Policy.KEEPREF) {
+      deleteFirst(count);
+      return count;
+    }
+    StreamReferences references = new StreamReferences(this, trim.policy());
+    long deleted = 0;
+    for (StreamId from = firstId; from != null && deleted < count;) {
+      List<StreamId> run = deletableRun(from, Math.min(count - deleted, MAX_RUN), trim.bound(), references);
+      if (run.isEmpty()) {
+        break;
+      }
+      references.release(run);
+      deleteAll(entries(run.getFirst(), run.getLast()));
+      deleted += run.size();
+      from = run.getLast().next();
+    }
+    collection.grow(-deleted);
+    firstId = firstFrom(firstId);
+    return deleted;
+  }
+
+  /** The next adjacent entries that may be trimmed. */
+  private List<StreamId> deletableRun(StreamId from, long limit, StreamTrim.Bound bound,
+      StreamReferences references) {
+    List<StreamId> run = new ArrayList<>();
+    try (ElementWalk walk = walk(from, references.lastDeletable())) {
+      while (run.size() < limit && walk.next()) {
+        StreamId id = StreamNames.idOf(walk.name());
+        if (bound instanceof StreamTrim.Bound.From(StreamId least) && !least.isAfter(id)) {
+          break;
+        }
+        if (references.allowsDeleting(id)) {
+          run.add(id);
+        } else if (!run.isEmpty()) {
+          break;
+        }
+      }
+    }
+    return run;
   }
 
   /** Sets what the next id has to be greater than. @param added null: stays @param maxDeleted null: stays */

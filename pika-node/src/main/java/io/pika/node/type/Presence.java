@@ -4,7 +4,7 @@ package io.pika.node.type;
 public enum Presence {
   ANY, ABSENT, PRESENT;
 
-  boolean admits(boolean present) {
+  public boolean admits(boolean present) {
     return switch (this) {
       case ANY -> true;
       case ABSENT -> !present;

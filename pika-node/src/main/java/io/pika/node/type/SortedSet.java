@@ -1,9 +1,18 @@
 package io.pika.node.type;
 
+import static io.pika.node.store.SortedSetLayout.MEMBERS;
+import static io.pika.node.store.SortedSetLayout.ORDER;
+import static io.pika.node.store.SortedSetLayout.ORDER_BYTES;
+import static io.pika.node.store.SortedSetLayout.order;
+import static io.pika.node.store.SortedSetLayout.orderName;
+
+import io.pika.core.model.FeatureLevel;
+import io.pika.node.store.Cleanup;
 import io.pika.node.store.ElementWalk;
 import io.pika.node.store.Elements;
 import io.pika.node.store.Entry;
 import io.pika.node.store.KeySpace;
+import io.pika.node.store.SortedSetLayout;
 import io.pika.node.type.MemberRange.ByName;
 import io.pika.node.type.MemberRange.ByRank;
 import io.pika.node.type.MemberRange.ByScore;
@@ -33,9 +42,7 @@ final class SortedSet implements OrderedMembers {
   static final double ABSENT = Double.NaN;
 
   private static final byte RANKS = 'c';
-  private static final byte MEMBERS = 'm';
-  private static final byte ORDER = 's';
-  private static final int ORDER_BYTES = 1 + Long.BYTES;
+
   static final byte[] MEMBERS_FROM = {MEMBERS};
   static final byte[] MEMBERS_TO = {MEMBERS + 1};
   private static final byte[] ORDER_FROM = {ORDER};
@@ -45,6 +52,9 @@ final class SortedSet implements OrderedMembers {
   private static final int FEW = 128;
   /** What is taken out member by member: the index has few blocks to change. */
   private static final int ONE_BY_ONE = 4;
+  /** A removal with more effects than this leaves the member index to the expirer, see {@link SortedSetLayout}. */
+  private static final long EAGER_REMOVAL_BYTES = 4 << 20;
+  private static final int EFFECT_OVERHEAD_BYTES = 64;
 
   private final CollectionKey key;
   private final Elements elements;
@@ -106,8 +116,13 @@ final class SortedSet implements OrderedMembers {
   /** A member's score, or {@link #ABSENT}. */
   @Override
   public double score(byte[] member) {
-    byte[] found = elements.get(memberName(member));
-    return found == null ? ABSENT : ByteBuffer.wrap(found).getDouble();
+    byte[] name = memberName(member);
+    byte[] found = elements.get(name);
+    return found == null || isStale(name, found) ? ABSENT : ByteBuffer.wrap(found).getDouble();
+  }
+
+  private boolean isStale(byte[] memberName, byte[] score) {
+    return key.cleanup() != null && SortedSetLayout.isStale(elements, memberName, score);
   }
 
   /** Writes a member's score. @param before the other score that it has, or {@link #ABSENT} */
@@ -118,7 +133,11 @@ final class SortedSet implements OrderedMembers {
     elements.add(name, NO_VALUE);
     ends.added(name);
     if (Double.isNaN(before)) {
-      elements.add(memberName(member), value);
+      if (key.cleanup() == null) {
+        elements.add(memberName(member), value);
+      } else {
+        elements.put(memberName(member), value);
+      }
       key.grow(1);
       ranks.added(name, size());
     } else {
@@ -243,7 +262,9 @@ final class SortedSet implements OrderedMembers {
         }
         last = hash;
         left.take(hashed.length);
-        out.take(MemberHash.member(hashed), ByteBuffer.wrap(walk.value()).getDouble());
+        if (!isStale(walk.name(), walk.value())) {
+          out.take(MemberHash.member(hashed), ByteBuffer.wrap(walk.value()).getDouble());
+        }
       }
     }
     return 0;
@@ -255,6 +276,9 @@ final class SortedSet implements OrderedMembers {
     byte[] from = last == null ? MEMBERS_FROM : after(memberName(last.bytes()));
     try (ElementWalk walk = elements.walk(from, MEMBERS_TO)) {
       for (long bytes = 0; members.size() < most && bytes < ENOUGH_BYTES && walk.next();) {
+        if (isStale(walk.name(), walk.value())) {
+          continue;
+        }
         ByteBuffer name = ByteBuffer.wrap(walk.name(), 1, walk.name().length - 1);
         int hash = name.getInt();
         byte[] member = new byte[name.remaining()];
@@ -340,16 +364,23 @@ final class SortedSet implements OrderedMembers {
     ends.removedRange(stretch.from, stretch.to);
     ranks.removing(stretch.from, stretch.to, count, size());
     boolean each = count <= FEW;
+    long budgetBytes = key.keys().featureLevel() < FeatureLevel.SERVERLESS
+        ? Long.MAX_VALUE
+        : EAGER_REMOVAL_BYTES;
     try (ElementWalk walk = elements.walk(stretch.from, stretch.to)) {
-      while (walk.next()) {
+      while (budgetBytes > 0 && walk.next()) {
         byte[] name = walk.name();
         elements.delete(memberName(memberOf(name)));
         if (each) {
           elements.delete(name);
         }
+        budgetBytes -= name.length + EFFECT_OVERHEAD_BYTES;
       }
     }
-    if (!each) {
+    if (budgetBytes <= 0) {
+      key.cleanup(new Cleanup.StaleMembers(key.keys().nowMs(), 0));
+    }
+    if (!each || budgetBytes <= 0) {
       elements.deleteRange(stretch.from, stretch.to);
     }
     key.grow(-count);
@@ -424,10 +455,6 @@ final class SortedSet implements OrderedMembers {
     return joined(MEMBERS_FROM, MemberHash.name(member));
   }
 
-  private static byte[] orderName(double score, byte[] member) {
-    return joined(prefix(order(score)), member);
-  }
-
   private static byte[] prefix(long order) {
     return ByteBuffer.allocate(ORDER_BYTES).put(ORDER).putLong(order).array();
   }
@@ -438,12 +465,6 @@ final class SortedSet implements OrderedMembers {
 
   static double scoreOf(byte[] orderName) {
     return scoreOf(ByteBuffer.wrap(orderName).getLong(1));
-  }
-
-  /** Bits that have, unsigned, the order of the scores. The one after that of infinity is no score's. */
-  private static long order(double score) {
-    long bits = Double.doubleToRawLongBits(score == 0 ? 0 : score);
-    return bits < 0 ? ~bits : bits ^ Long.MIN_VALUE;
   }
 
   private static double scoreOf(long order) {

@@ -5,9 +5,13 @@ package io.pika.node.type;
  *
  * @param effort how exactly, and how much at once
  */
-public record StreamTrim(Bound bound, Effort effort) {
+public record StreamTrim(Bound bound, Effort effort, StreamReferences.Policy policy) {
   /** Roughly is to whole hundreds, so many entries as Redis has in one node of its tree at most. */
   private static final long NODE_ENTRIES = 100;
+
+  public StreamTrim(Bound bound, Effort effort) {
+    this(bound, effort, StreamReferences.Policy.KEEPREF);
+  }
 
   /** What may stay. */
   public sealed interface Bound {

@@ -1,17 +1,18 @@
 package io.pika.node.acl;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Collections;
 import io.pika.proxy.protocol.Category;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.CommandDocs;
 import io.pika.proxy.protocol.Group;
 import io.pika.proxy.protocol.SubCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /** Words of SETUSER and commands to try, sensible ones and others. */
 final class RuleDice {
@@ -40,10 +41,12 @@ final class RuleDice {
   private final Random random;
   private final List<Command> commands = Arrays.stream(Command.values())
       .filter(command -> command.spec().group() != Group.PIKA && command.spec().group() != Group.SENTINELS
-          && command != Command.MIGRATE)
+          && command != Command.MIGRATE && !CommandDocs.of(command.spec()).isAfterRedis70())
       .toList();
   private final List<SubCommand> subCommands = Arrays.stream(SubCommand.values())
-      .filter(sub -> commands.contains(sub.command()) && sub.spec().group() != Group.SENTINELS).toList();
+      .filter(sub -> commands.contains(sub.command()) && sub.spec().group() != Group.SENTINELS
+          && !CommandDocs.of(sub.spec()).isAfterRedis70())
+      .toList();
 
   RuleDice(Random random) {
     this.random = random;
@@ -106,7 +109,11 @@ final class RuleDice {
     while (words.size() < size) {
       words.add(one(ARGUMENTS));
     }
-    return isMisjudgedByRedis(alone, words) ? command() : words.stream().map(RuleDice::bytes).toList();
+    // Redis 7.0 does not know WITHSCORE.
+    boolean newer = (alone == Command.ZRANK || alone == Command.ZREVRANK) && words.size() > 3;
+    return newer || isMisjudgedByRedis(alone, words)
+        ? command()
+        : words.stream().map(RuleDice::bytes).toList();
   }
 
   /** See {@link StricterThanRedisTest}. */

@@ -1,5 +1,6 @@
 package io.pika.node.command;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.node.engine.KeyHandler;
 import io.pika.node.engine.Leadership;
 import io.pika.node.engine.RangeExecutor;
@@ -72,6 +73,7 @@ final class StoreTarget implements Target {
   StoreTarget(Handlers handlers, Path directory, StoreOptions options) {
     this.handlers = handlers;
     this.store = Store.open(directory, options, InstantSource.system());
+    store.followFeatureLevel(() -> FeatureLevel.MAX);
     this.executor = new SlotExecutor(store, leadership);
     this.ranges = new RangeExecutor(executor, 64 << 20);
   }

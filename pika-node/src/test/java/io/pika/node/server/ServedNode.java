@@ -8,6 +8,8 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.PasswordHash;
 import io.pika.core.model.SlotRange;
@@ -132,6 +134,17 @@ final class ServedNode implements AutoCloseable {
     topology.apply(
         new TopologyChange(topology.version() + 1, false, List.of(new NodeInfo(1, "127.0.0.1", 1, 2, 3, ""),
             new NodeInfo(2, "127.0.0.1", 4, 5, 6, "")), List.of(tables), List.of(), List.of()));
+  }
+
+  /** Raises the feature level from 1, where the node starts, to the highest. */
+  ServedNode finalized() {
+    topology.apply(finalization(topology));
+    return this;
+  }
+
+  static TopologyChange finalization(Topology topology) {
+    return new TopologyChange(topology.version() + 1, 0, false, List.of(), List.of(), List.of(), List.of(),
+        List.of(), new ClusterConfig(FeatureLevel.MAX, List.of()));
   }
 
   void drop(int table) {

@@ -1,6 +1,7 @@
 package io.pika.node.type;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.FeatureLevel;
 import io.pika.node.store.Elements;
 import io.pika.node.store.Entry;
 import io.pika.node.store.KeyFilter;
@@ -45,6 +46,12 @@ public final class InMemoryKeySpace implements KeySpace {
   @Override
   public Savepoint savepoint() {
     throw new UnsupportedOperationException("nothing can be taken back here");
+  }
+
+  @Override
+  public int featureLevel() {
+    // This fake runs no cleanups.
+    return FeatureLevel.CLASSIC;
   }
 
   @Override

@@ -61,11 +61,14 @@ import static io.pika.proxy.protocol.KeyAccess.RW_ACCESS_INSERT;
 import static io.pika.proxy.protocol.KeyAccess.RW_ACCESS_UPDATE;
 import static io.pika.proxy.protocol.KeyAccess.RW_ACCESS_UPDATE_VARIABLE;
 import static io.pika.proxy.protocol.KeyAccess.RW_DELETE;
+import static io.pika.proxy.protocol.KeyAccess.RW_DELETE_VARIABLE;
 import static io.pika.proxy.protocol.KeyAccess.RW_INSERT;
 import static io.pika.proxy.protocol.KeyAccess.RW_UPDATE;
+import static io.pika.proxy.protocol.KeyAccess.RW_UPDATE_DELETE;
 import static io.pika.proxy.protocol.KeySpec.allAfter;
 import static io.pika.proxy.protocol.KeySpec.at;
 import static io.pika.proxy.protocol.KeySpec.counted;
+import static io.pika.proxy.protocol.KeySpec.countedPairs;
 import static io.pika.proxy.protocol.KeySpec.from;
 import static io.pika.proxy.protocol.KeySpec.halfAfter;
 import static io.pika.proxy.protocol.KeySpec.oneAfter;
@@ -97,7 +100,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command table: every command of Redis 7.0 and of Pika, the one place that says what a command is. Node, gateway,
+ * The command table: the commands of Redis, Valkey and Pika, the one place that says what a command is. Node, gateway,
  * command line and documentation read it. A row says how the command is served or why it is refused, its group, its
  * arity (count of arguments with the name, negative = at least), its flags and where its keys are.
  *
@@ -191,6 +194,9 @@ public enum Command {
   APPEND(IN_SLOT, STRINGS, 3, is(WRITES, DENYOOM, FAST), at(1, RW_INSERT)),
   DECR(IN_SLOT, STRINGS, 2, is(WRITES, DENYOOM, FAST), at(1, RW_ACCESS_UPDATE)),
   DECRBY(IN_SLOT, STRINGS, 3, is(WRITES, DENYOOM, FAST), at(1, RW_ACCESS_UPDATE)),
+  DELEX(IN_SLOT, STRINGS, -2, is(WRITES, FAST), at(1, RW_DELETE_VARIABLE)),
+  DELIFEQ(IN_SLOT, STRINGS, 3, is(WRITES, FAST), at(1, RM_DELETE)),
+  DIGEST(IN_SLOT, STRINGS, 2, is(READS, FAST), at(1, RO_ACCESS)),
   GET(IN_SLOT, STRINGS, 2, is(READS, FAST), at(1, RO_ACCESS)),
   GETDEL(IN_SLOT, STRINGS, 2, is(WRITES, FAST), at(1, RW_ACCESS_DELETE)),
   GETEX(IN_SLOT, STRINGS, -2, is(WRITES, FAST), at(1, RW_ACCESS_UPDATE)),
@@ -202,6 +208,7 @@ public enum Command {
   LCS(IN_SLOT, STRINGS, -3, is(READS, LONG), range(1, 1, 1, RO_ACCESS)),
   MGET(SPLIT, STRINGS, -2, is(READS, FAST), from(1, RO_ACCESS)),
   MSET(SPLIT, STRINGS, -3, is(WRITES, DENYOOM), range(1, -1, 2, OW_UPDATE)),
+  MSETEX(IN_SLOT, STRINGS, -4, is(WRITES, DENYOOM), countedPairs(1, OW_UPDATE)),
   MSETNX(IN_SLOT, STRINGS, -3, is(WRITES, DENYOOM), range(1, -1, 2, OW_INSERT)),
   PSETEX(IN_SLOT, STRINGS, 4, is(WRITES, DENYOOM), at(1, OW_UPDATE)),
   SET(IN_SLOT, STRINGS, -3, is(WRITES, DENYOOM), at(1, RW_ACCESS_UPDATE_VARIABLE)),
@@ -228,19 +235,31 @@ public enum Command {
   // Hashes
   HDEL(IN_SLOT, HASHES, -3, is(WRITES, FAST), at(1, RW_DELETE)),
   HEXISTS(IN_SLOT, HASHES, 3, is(READS, FAST), at(1, RO)),
+  HEXPIRE(IN_SLOT, HASHES, -6, is(WRITES, FAST), at(1, RW_UPDATE)),
+  HEXPIREAT(IN_SLOT, HASHES, -6, is(WRITES, FAST), at(1, RW_UPDATE)),
+  HEXPIRETIME(IN_SLOT, HASHES, -5, is(READS, FAST), at(1, RO_ACCESS)),
   HGET(IN_SLOT, HASHES, 3, is(READS, FAST), at(1, RO_ACCESS)),
   HGETALL(IN_SLOT, HASHES, 2, is(READS), at(1, RO_ACCESS)),
+  HGETDEL(IN_SLOT, HASHES, -5, is(WRITES, FAST), at(1, RW_ACCESS_DELETE)),
+  HGETEX(IN_SLOT, HASHES, -5, is(WRITES, FAST), at(1, RW_ACCESS_UPDATE)),
   HINCRBY(IN_SLOT, HASHES, 4, is(WRITES, DENYOOM, FAST), at(1, RW_ACCESS_UPDATE)),
   HINCRBYFLOAT(IN_SLOT, HASHES, 4, is(WRITES, DENYOOM, FAST), at(1, RW_ACCESS_UPDATE)),
   HKEYS(IN_SLOT, HASHES, 2, is(READS), at(1, RO_ACCESS)),
   HLEN(IN_SLOT, HASHES, 2, is(READS, FAST), at(1, RO)),
   HMGET(IN_SLOT, HASHES, -3, is(READS, FAST), at(1, RO_ACCESS)),
   HMSET(IN_SLOT, HASHES, -4, is(WRITES, DENYOOM, FAST), at(1, RW_UPDATE)),
+  HPERSIST(IN_SLOT, HASHES, -5, is(WRITES, FAST), at(1, RW_UPDATE)),
+  HPEXPIRE(IN_SLOT, HASHES, -6, is(WRITES, FAST), at(1, RW_UPDATE)),
+  HPEXPIREAT(IN_SLOT, HASHES, -6, is(WRITES, FAST), at(1, RW_UPDATE)),
+  HPEXPIRETIME(IN_SLOT, HASHES, -5, is(READS, FAST), at(1, RO_ACCESS)),
+  HPTTL(IN_SLOT, HASHES, -5, is(READS, FAST), at(1, RO_ACCESS)),
   HRANDFIELD(IN_SLOT, HASHES, -2, is(READS), at(1, RO_ACCESS)),
   HSCAN(IN_SLOT, HASHES, -3, is(READS), at(1, RO_ACCESS)),
   HSET(IN_SLOT, HASHES, -4, is(WRITES, DENYOOM, FAST), at(1, RW_UPDATE)),
+  HSETEX(IN_SLOT, HASHES, -6, is(WRITES, DENYOOM, FAST), at(1, RW_UPDATE)),
   HSETNX(IN_SLOT, HASHES, 4, is(WRITES, DENYOOM, FAST), at(1, RW_INSERT)),
   HSTRLEN(IN_SLOT, HASHES, 3, is(READS, FAST), at(1, RO)),
+  HTTL(IN_SLOT, HASHES, -5, is(READS, FAST), at(1, RO_ACCESS)),
   HVALS(IN_SLOT, HASHES, 2, is(READS), at(1, RO_ACCESS)),
 
   // Lists
@@ -313,7 +332,7 @@ public enum Command {
   ZRANGEBYLEX(IN_SLOT, SORTED_SETS, -4, is(READS), at(1, RO_ACCESS)),
   ZRANGEBYSCORE(IN_SLOT, SORTED_SETS, -4, is(READS), at(1, RO_ACCESS)),
   ZRANGESTORE(IN_SLOT, SORTED_SETS, -5, is(WRITES, DENYOOM), at(1, OW_UPDATE), at(2, RO_ACCESS)),
-  ZRANK(IN_SLOT, SORTED_SETS, 3, is(READS, FAST), at(1, RO_ACCESS)),
+  ZRANK(IN_SLOT, SORTED_SETS, -3, is(READS, FAST), at(1, RO_ACCESS)),
   ZREM(IN_SLOT, SORTED_SETS, -3, is(WRITES, FAST), at(1, RW_DELETE)),
   ZREMRANGEBYLEX(IN_SLOT, SORTED_SETS, 4, is(WRITES), at(1, RW_DELETE)),
   ZREMRANGEBYRANK(IN_SLOT, SORTED_SETS, 4, is(WRITES), at(1, RW_DELETE)),
@@ -321,7 +340,7 @@ public enum Command {
   ZREVRANGE(IN_SLOT, SORTED_SETS, -4, is(READS), at(1, RO_ACCESS)),
   ZREVRANGEBYLEX(IN_SLOT, SORTED_SETS, -4, is(READS), at(1, RO_ACCESS)),
   ZREVRANGEBYSCORE(IN_SLOT, SORTED_SETS, -4, is(READS), at(1, RO_ACCESS)),
-  ZREVRANK(IN_SLOT, SORTED_SETS, 3, is(READS, FAST), at(1, RO_ACCESS)),
+  ZREVRANK(IN_SLOT, SORTED_SETS, -3, is(READS, FAST), at(1, RO_ACCESS)),
   ZSCAN(IN_SLOT, SORTED_SETS, -3, is(READS), at(1, RO_ACCESS)),
   ZSCORE(IN_SLOT, SORTED_SETS, 3, is(READS, FAST), at(1, RO_ACCESS)),
   ZUNION(IN_SLOT, SORTED_SETS, -3, is(READS), counted(1, RO_ACCESS)),
@@ -341,10 +360,12 @@ public enum Command {
 
   // Streams
   XACK(IN_SLOT, STREAMS, -4, is(WRITES, FAST), at(1, RW_UPDATE)),
+  XACKDEL(IN_SLOT, STREAMS, -6, is(WRITES, FAST), at(1, RW_UPDATE_DELETE)),
   XADD(IN_SLOT, STREAMS, -5, is(WRITES, DENYOOM, FAST), at(1, RW_UPDATE)),
   XAUTOCLAIM(IN_SLOT, STREAMS, -6, is(WRITES, FAST), at(1, RW_DELETE)),
   XCLAIM(IN_SLOT, STREAMS, -6, is(WRITES, FAST), at(1, RW_UPDATE)),
   XDEL(IN_SLOT, STREAMS, -3, is(WRITES, FAST), at(1, RW_DELETE)),
+  XDELEX(IN_SLOT, STREAMS, -5, is(WRITES, FAST), at(1, RW_DELETE)),
   XGROUP(IN_SLOT, STREAMS, -2, is(LEADS)),
   XINFO(IN_SLOT, STREAMS, -2, is(LEADS)),
   XLEN(IN_SLOT, STREAMS, 2, is(READS, FAST), at(1, RO)),

@@ -28,6 +28,11 @@ public final class CommandDocs {
   public record Doc(String since, String complexity, String summary, List<String> tips,
       String deprecatedSince,
       String replacedBy, boolean system) {
+    /** Whether Redis 7.0 does not have it, but a later Redis or Valkey does. */
+    public boolean isAfterRedis70() {
+      return Character.isDigit(since.charAt(0)) && (since.indexOf('.') > 1 || since.compareTo("7.1") > 0);
+    }
+
     public boolean deprecated() {
       return !deprecatedSince.isEmpty();
     }

@@ -18,6 +18,8 @@ public enum KeyAccess {
   RW_UPDATE("RW", "update"),
   RW_INSERT("RW", "insert"),
   RW_DELETE("RW", "delete"),
+  RW_DELETE_VARIABLE("RW", "delete", "variable_flags"),
+  RW_UPDATE_DELETE("RW", "update", "delete"),
   OW_UPDATE("OW", "update"),
   OW_INSERT("OW", "insert"),
   RM_DELETE("RM", "delete"),

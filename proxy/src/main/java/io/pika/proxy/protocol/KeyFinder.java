@@ -68,6 +68,7 @@ public final class KeyFinder {
       case PFMERGE ->
         request.size() == 2 ? oneKey(KeyAccess.RW_ACCESS_INSERT) : specifiedKeys(request, command.keys());
       case SET -> oneKey(setAccess(request));
+      case DELEX -> oneKey(request.size() > 2 ? KeyAccess.RW_DELETE : KeyAccess.RM_DELETE);
       case BITFIELD -> oneKey(bitfieldAccess(request));
       default -> specifiedKeys(request, spec(request, command).keys());
     };
@@ -243,12 +244,15 @@ public final class KeyFinder {
 
   /** SET shows the old value only with GET. */
   private static KeyAccess setAccess(Request request) {
+    boolean compares = false;
     for (int i = 3; i < request.size(); i++) {
       if (request.argIs(i, "GET")) {
         return KeyAccess.RW_ACCESS_UPDATE;
       }
+      compares |= request.argIs(i, "IFEQ") || request.argIs(i, "IFNE") || request.argIs(i, "IFDEQ")
+          || request.argIs(i, "IFDNE");
     }
-    return KeyAccess.OW_UPDATE;
+    return compares ? KeyAccess.RW_UPDATE : KeyAccess.OW_UPDATE;
   }
 
   /** BITFIELD with nothing but GET only reads. */

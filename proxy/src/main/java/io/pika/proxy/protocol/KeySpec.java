@@ -51,6 +51,11 @@ public record KeySpec(KeyAccess access, Begin begin, Find find) {
     return new KeySpec(access, new Begin.Index(position), new Find.Count(0, 1, 1));
   }
 
+  /** A count of keys, then each key with its value. */
+  static KeySpec countedPairs(int position, KeyAccess access) {
+    return new KeySpec(access, new Begin.Index(position), new Find.Count(0, 1, 2));
+  }
+
   /** Behind a word: keys, as many as there are values behind them. */
   static KeySpec halfAfter(String word, int from, KeyAccess access) {
     return new KeySpec(access, new Begin.Keyword(word, from), new Find.Range(-1, 1, 2));

@@ -15,7 +15,7 @@ public final class Payload {
 
   /** A payload of what was written: type and value. */
   public static byte[] of(RdbWriter value) {
-    value.putLittleEndian(RdbVersion.WRITTEN, 2);
+    value.putLittleEndian(value.version(), 2);
     value.putLittleEndian(value.crc64(), 8);
     return value.bytes();
   }

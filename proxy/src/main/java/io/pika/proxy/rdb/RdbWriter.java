@@ -10,6 +10,7 @@ public final class RdbWriter {
   private static final int COMPRESS_FROM_BYTES = 21;
 
   private final GrowingBytes out;
+  private int version = RdbVersion.WRITTEN;
 
   /** @param bytesMax more than this is refused with {@link TooLongException} */
   public RdbWriter(long bytesMax) {
@@ -27,6 +28,12 @@ public final class RdbWriter {
 
   void putType(RdbType type) {
     out.put(type.code());
+    version = Math.max(version, type.version());
+  }
+
+  /** The RDB version that what was written needs. */
+  int version() {
+    return version;
   }
 
   /** @param length an unsigned number of 64 bits */

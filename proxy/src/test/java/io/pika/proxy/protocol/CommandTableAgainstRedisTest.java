@@ -55,6 +55,8 @@ class CommandTableAgainstRedisTest {
         .map(Command::redisName).toList();
     Set<String> ours = new TreeSet<>(rows);
     names.forEach(ours::remove);
+    assertThat(names).doesNotContainAnyElementsOf(newerRows());
+    newerRows().forEach(ours::remove);
     ours.removeIf(name -> name.startsWith("sentinel|"));
     assertThat(ours).containsExactlyInAnyOrderElementsOf(pika);
   }
@@ -64,7 +66,8 @@ class CommandTableAgainstRedisTest {
     for (int protocol : List.of(2, 3)) {
       for (CommandSpec row : rows()) {
         Request request = Request.of("COMMAND", "INFO", row.redisName());
-        String theirs = normal(ask(protocol, request));
+        // Redis 7.2 added WITHSCORE.
+        String theirs = normal(ask(protocol, request).replace("rank\r\n:3\r\n", "rank\r\n:-3\r\n"));
         String ours = normal(Model.encode(CommandReplies.info(new Args(request, 2)), protocol));
         assertThat(ours).as(row.redisName()).isEqualTo(theirs);
       }
@@ -115,8 +118,17 @@ class CommandTableAgainstRedisTest {
       Set<Object> known = new TreeSet<>(theirs);
       Set<Object> redisOnly = new TreeSet<>(ours);
       rowsOfPika().forEach(redisOnly::remove);
+      newerRows().forEach(redisOnly::remove);
       assertThat(redisOnly).as(category.name()).isEqualTo(known);
     }
+  }
+
+  /** CurrentCommandsTest compares these with Redis 8.8. */
+  private static List<String> newerRows() {
+    return Stream
+        .concat(Stream.of(Command.values()).map(Command::spec),
+            Stream.of(SubCommand.values()).map(SubCommand::spec))
+        .filter(row -> CommandDocs.of(row).isAfterRedis70()).map(CommandSpec::redisName).toList();
   }
 
   private static List<String> rowsOfPika() {
@@ -131,6 +143,7 @@ class CommandTableAgainstRedisTest {
         .filter(row -> !NOT_IN_A_PLAIN_SERVER.contains(row))
         .flatMap(
             row -> Stream.concat(Stream.of(row.spec()), row.subCommands().stream().map(SubCommand::spec)))
+        .filter(row -> !CommandDocs.of(row).isAfterRedis70())
         .toList();
   }
 

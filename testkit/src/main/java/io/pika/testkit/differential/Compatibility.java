@@ -15,7 +15,8 @@ public final class Compatibility {
       Compatibility::negativeZero, Compatibility::storedDistance,
       Compatibility::shrunk, Compatibility::unsettledOrder, Compatibility::boundedByTheHeap)
       .partingIn(Compatibility::storesUnsettledOrder)
-      .partingIn(Compatibility::staleError);
+      .partingIn(Compatibility::staleError)
+      .partingIn(Compatibility::newerSyntax);
 
   /** The same for a table of several slots: where keys meet that do not lie together, there is no common way on. */
   public static final Judgement OVER_SLOTS = JUDGEMENT.allowing(Compatibility::dumpOfCollection)
@@ -122,6 +123,15 @@ public final class Compatibility {
   private static boolean staleError(Call call, byte[] expected, byte[] actual) {
     return SORT.contains(call.name()) && text(expected).startsWith("-ERR One or more scores")
         && actual[0] != '-';
+  }
+
+  /** Redis 7.0 refuses what later versions added. {@link CurrentGrammars} compares these forms. */
+  private static boolean newerSyntax(Call call, byte[] expected, byte[] actual) {
+    return expected[0] == '-' && !Arrays.equals(expected, actual) && switch (call.name()) {
+      case "ZRANK", "ZREVRANK" -> call.arguments().size() > 3;
+      case "XREAD", "XREADGROUP" -> has(call, "+");
+      default -> false;
+    };
   }
 
   private static boolean has(Call call, String word) {

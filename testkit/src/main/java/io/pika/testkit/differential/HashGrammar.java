@@ -74,7 +74,7 @@ public final class HashGrammar {
   static Piece scanOptions() {
     return options(all(word("COUNT"), oneOf("1", "3", "10", "1000", "0", "-1", "x", "9223372036854775807")),
         all(word("MATCH"), oneOf("*", "a*", "?", "[ab]", "*:1*", "", "x", "[^a]*", "\\a")),
-        all(word("MATCH"), oneOf("*b", "*5*", "*")), word("NOVALUES"), all(word("TYPE"), text("hash")));
+        all(word("MATCH"), oneOf("*b", "*5*", "*")), all(word("TYPE"), text("hash")));
   }
 
   private static Piece anything(Vocabulary words) {

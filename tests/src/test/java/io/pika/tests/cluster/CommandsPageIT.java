@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -125,7 +126,9 @@ class CommandsPageIT {
         RespConnection ours = connect(cluster)) {
       for (Row row : rows()) {
         boolean known = !theirs.call("COMMAND", "INFO", row.redisName()).items().getFirst().isNull();
-        for (int more = 0; known && more <= 3; more++) {
+        // Redis 7.0 does not know their WITHSCORE.
+        int mostExtra = Set.of("ZRANK", "ZREVRANK").contains(row.name()) ? 0 : 3;
+        for (int more = 0; known && more <= mostExtra; more++) {
           String[] asked = Stream
               .concat(Stream.of("COMMAND", "GETKEYS"), Stream.of(row.request(more))).toArray(String[]::new);
           assertThat(ours.call(asked)).as(String.join(" ", asked)).isEqualTo(theirs.call(asked));

@@ -62,7 +62,7 @@ class ImportVersionsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"redis", "valkey"})
-  void fieldExpiryIsNamedByImportAndRefusedByRestore(String server, TestCluster cluster) throws IOException {
+  void fieldExpiryIsNamedByImportAndKeptByRestore(String server, TestCluster cluster) throws IOException {
     try (RedisServer source = start(server)) {
       ImportTarget table = ImportTarget.create(cluster, "import-fields-" + server, directory);
       fillExpiringFields(source);
@@ -70,8 +70,9 @@ class ImportVersionsIT {
         byte[][] restore = Request.of("RESTORE", "small", "0", "").args();
         restore[3] = ((RespValue.Bulk) send(source, "DUMP small")).bytes();
         assertThat(client.call(restore).text())
-            .contains("expiry times of hash fields, which are not supported");
-        assertThat(table.contents()).isEmpty();
+            .isEqualTo("OK");
+        assertThat(client.call("OBJECT", "ENCODING", "small").text()).isEqualTo("listpackex");
+        table.call("FLUSHDB");
       }
       // Replication, then DUMP, then pages.
       for (String rule : List.of("+@all", "-psync", "-dump")) {

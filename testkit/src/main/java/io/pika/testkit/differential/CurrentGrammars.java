@@ -1,0 +1,89 @@
+package io.pika.testkit.differential;
+
+import static io.pika.testkit.differential.Grammar.rule;
+import static io.pika.testkit.differential.Piece.all;
+import static io.pika.testkit.differential.Piece.maybe;
+import static io.pika.testkit.differential.Piece.oneOf;
+import static io.pika.testkit.differential.Piece.options;
+import static io.pika.testkit.differential.Piece.text;
+import static io.pika.testkit.differential.Piece.times;
+import static io.pika.testkit.differential.Piece.word;
+
+import java.util.List;
+
+/** Commands and options added after Redis 7.0. Expiry times are long past or far ahead, so no reply depends on the clock. */
+public final class CurrentGrammars {
+  private static final Piece KEY = oneOf("k", "k", "k", "other");
+  private static final Piece NAME = oneOf("a", "b", "c", "");
+  private static final Piece VALUE = oneOf("1", "27", "text", "");
+  private static final Piece SECONDS = oneOf("4000000000", "4000000001", "4100000000", "4200000000", "5");
+  private static final Piece MILLIS = oneOf("4000000000000", "4000000000001", "4100000000000", "5");
+  private static final Piece EXPIRY = oneOf(all(word("EXAT"), SECONDS), all(word("PXAT"), MILLIS));
+  private static final Piece MISTAKE = oneOf("x", "-1", "0", "2", "FIELDS", "IDS");
+
+  private CurrentGrammars() {}
+
+  public static Grammar hashes() {
+    Piece fields = all(word("FIELDS"), counted(NAME));
+    Piece condition = maybe(50, oneOf("NX", "xx", "GT", "lt"));
+    return new Grammar(List.of(
+        rule("HSET", 8, KEY, times(1, 4, all(NAME, VALUE))),
+        rule("HSETEX", 8, KEY, options(EXPIRY, word("KEEPTTL"), oneOf("FNX", "FXX")), word("FIELDS"),
+            counted(all(NAME, VALUE))),
+        rule("HEXPIREAT", 5, KEY, SECONDS, condition, fields),
+        rule("HPEXPIREAT", 5, KEY, MILLIS, condition, fields),
+        rule("HGETEX", 5, KEY, options(EXPIRY, word("PERSIST")), fields),
+        rule("HGETDEL", 2, KEY, fields), rule("HPERSIST", 3, KEY, fields),
+        rule("HEXPIRETIME", 3, KEY, fields), rule("HPEXPIRETIME", 8, KEY, fields),
+        rule("HINCRBY", 2, KEY, NAME, text("3")), rule("HINCRBYFLOAT", 1, KEY, NAME, text("0.5")),
+        rule("HSETNX", 1, KEY, NAME, VALUE), rule("HDEL", 2, KEY, NAME),
+        rule("HGETALL", 3, KEY), rule("HLEN", 2, KEY), rule("EXISTS", 2, KEY),
+        rule("COPY", 2, KEY, KEY, word("REPLACE")), rule("RENAME", 2, KEY, KEY),
+        rule("SETNX", 1, text("other"), VALUE), rule("DEL", 1, KEY)), MISTAKE);
+  }
+
+  public static Grammar strings() {
+    // The first digest is that of "v".
+    Piece condition = oneOf(all(oneOf("IFEQ", "ifne"), VALUE), all(oneOf("IFDEQ", "IFDNE"),
+        oneOf("f7042be43fb80714", "F7042BE43FB80714", "0000000000000000", "12")));
+    return new Grammar(List.of(
+        rule("SET", 6, NAME, oneOf(VALUE, text("v")), maybe(70, condition), options(EXPIRY, word("KEEPTTL"))),
+        rule("MSETEX", 6, counted(all(NAME, VALUE)), options(EXPIRY, word("KEEPTTL"), oneOf("NX", "XX"))),
+        rule("DELEX", 3, NAME, maybe(85, condition)), rule("DIGEST", 1, NAME),
+        rule("BITOP", 4, oneOf("DIFF", "diff1", "ANDOR", "ONE"), NAME, times(1, 5, NAME)),
+        rule("GET", 6, NAME), rule("PEXPIRETIME", 3, NAME), rule("SADD", 1, text("c"), VALUE)), MISTAKE);
+  }
+
+  public static Grammar valkeyStrings() {
+    return new Grammar(List.of(
+        rule("SET", 6, NAME, VALUE, maybe(60, all(word("IFEQ"), VALUE)), options(word("GET"), word("XX"))),
+        rule("DELIFEQ", 4, NAME, VALUE), rule("GET", 3, NAME), rule("SADD", 1, text("c"), VALUE)), MISTAKE);
+  }
+
+  public static Grammar ranks() {
+    return new Grammar(List.of(
+        rule("ZADD", 3, KEY, oneOf("1", "2.5", "-inf"), NAME),
+        rule("ZRANK", 2, KEY, NAME, maybe(80, word("WITHSCORE"))),
+        rule("ZREVRANK", 2, KEY, NAME, maybe(80, word("WITHSCORE")))), MISTAKE);
+  }
+
+  /** For a stream {@code k} with the groups {@code g} and {@code h}. */
+  public static Grammar streams() {
+    Piece key = text("k");
+    Piece group = oneOf("g", "h");
+    Piece id = oneOf("1-0", "1-1", "1-2", "1-3", "1-4", "1-7");
+    Piece policy = maybe(85, oneOf("KEEPREF", "delref", "ACKED", "acked"));
+    Piece trim = all(oneOf(all(word("MAXLEN"), oneOf("0", "2", "4")), all(word("MINID"), id)), policy);
+    return new Grammar(List.of(
+        rule("XADD", 3, key, maybe(30, trim), text("1-*"), NAME, VALUE), rule("XTRIM", 3, key, trim),
+        rule("XDELEX", 3, key, policy, word("IDS"), counted(id)),
+        rule("XACKDEL", 6, key, group, policy, word("IDS"), counted(id)),
+        rule("XACK", 5, key, group, times(1, 4, id)), rule("XPENDING", 4, key, group),
+        rule("XREAD", 2, word("STREAMS"), KEY, text("+")),
+        rule("XRANGE", 3, key, text("-"), text("+")), rule("XLEN", 1, key)), MISTAKE);
+  }
+
+  private static Piece counted(Piece item) {
+    return oneOf(all(text("1"), item), all(text("2"), item, item), all(text("3"), item, item, item));
+  }
+}

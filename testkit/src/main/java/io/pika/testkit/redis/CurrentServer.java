@@ -1,0 +1,25 @@
+package io.pika.testkit.redis;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Redis 8.8 and Valkey 9.1, which {@code ./pika test} installs from conda-forge into {@code target/tools}. */
+public enum CurrentServer {
+  REDIS, VALKEY;
+
+  /** Tests that need the program are skipped where it is missing. They run in their module's directory. */
+  public Optional<Path> program() {
+    String name = name().toLowerCase(Locale.ROOT);
+    return Optional.of(Path.of("../target/tools", name, "bin", name + "-server").toAbsolutePath())
+        .filter(Files::isExecutable);
+  }
+
+  /** See {@link RedisServer#start(Path, String...)}. */
+  public RedisServer start(Path directory, String... settings) {
+    Path program = program().orElseThrow(() -> new IllegalStateException(this + " is not installed"));
+    return RedisServer.start(List.of(program.toString(), "--save", ""), directory, settings);
+  }
+}
