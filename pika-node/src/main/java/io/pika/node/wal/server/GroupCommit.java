@@ -21,7 +21,9 @@ final class GroupCommit implements AutoCloseable {
   static final int MAX_QUEUED_BYTES = 16 << 20;
   /** Charged per command, which also bounds their number. */
   private static final int OVERHEAD_BYTES = 1024;
-  private static final long FILLER_AFTER_MS = 10;
+  private static final long MIN_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  /** A commit is stalled after this many average commit times, so that a slow disk does not get fillers all the time. */
+  private static final int STALL_FACTOR = 4;
   private static final long TIMEOUT_SECONDS = 30;
 
   private final Function<List<WalCommand>, CompletableFuture<List<WalReply>>> raft;
@@ -30,6 +32,7 @@ final class GroupCommit implements AutoCloseable {
   private final Semaphore room = new Semaphore(MAX_QUEUED_BYTES);
   private final Thread thread;
   private volatile boolean closed;
+  private long averageNanos;
 
   private record Proposal(WalCommand command, int bytes, CompletableFuture<WalReply> reply) {}
 
@@ -84,7 +87,9 @@ final class GroupCommit implements AutoCloseable {
     try {
       List<WalCommand> commands = batch.stream().map(Proposal::command).toList();
       List<WalReply> replies = await(raft.apply(commands));
-      metrics.committed(commands, System.nanoTime() - started);
+      long nanos = System.nanoTime() - started;
+      averageNanos += (nanos - averageNanos) / 8;
+      metrics.committed(commands, nanos);
       for (int i = 0; i < batch.size(); i++) {
         batch.get(i).reply().complete(replies.get(i));
       }
@@ -99,7 +104,7 @@ final class GroupCommit implements AutoCloseable {
   private List<WalReply> await(Future<List<WalReply>> entry)
       throws InterruptedException, ExecutionException, TimeoutException {
     try {
-      return entry.get(FILLER_AFTER_MS, TimeUnit.MILLISECONDS);
+      return entry.get(Math.max(MIN_STALL_NANOS, STALL_FACTOR * averageNanos), TimeUnit.NANOSECONDS);
     } catch (TimeoutException slow) {
       // Ratis's apply thread can miss a wake-up and sleep for 100 ms. Committing an empty entry wakes it.
       var _ = raft.apply(List.of());

@@ -3,8 +3,11 @@ package io.pika.node.wal.transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -99,11 +102,18 @@ final class FollowerAppender extends LogAppenderBase {
     };
   }
 
-  private boolean sendSnapshot(SnapshotInfo snapshot) {
+  private boolean sendSnapshot(SnapshotInfo snapshot) throws InterruptedException {
     FollowerInfo follower = getFollower();
     try {
-      for (InstallSnapshotRequestProto chunk : newInstallSnapshotRequests(UUID.randomUUID().toString(),
-          snapshot)) {
+      Iterator<InstallSnapshotRequestProto> chunks = newInstallSnapshotRequests(UUID.randomUUID().toString(),
+          snapshot).iterator();
+      while (chunks.hasNext()) {
+        // Building a chunk takes the server's lock, which a leader that steps down holds while it waits for this thread.
+        InstallSnapshotRequestProto chunk = CompletableFuture
+            .supplyAsync(chunks::next, Thread::startVirtualThread).get();
+        if (!isRunning()) {
+          return false;
+        }
         follower.updateLastRpcSendTime(false);
         InstallSnapshotReplyProto reply = getServerRpc().installSnapshot(chunk);
         follower.updateLastRpcResponseTime();
@@ -115,7 +125,7 @@ final class FollowerAppender extends LogAppenderBase {
           return false;
         }
       }
-    } catch (IOException | IllegalStateException unreachableOrSnapshotReplaced) {
+    } catch (IOException | ExecutionException unreachableOrSnapshotReplaced) {
       return false;
     }
     follower.setSnapshotIndex(snapshot.getIndex());
