@@ -86,16 +86,19 @@ final class ImportRun implements AutoCloseable {
     }
     State state = begun.orElseGet(
         () -> new State(identity == null ? "" : identity, options.table().toString(), newRun(), null,
-            List.of()));
+            List.of(), false));
     start = state.place();
     tally.resume(state.losses());
+    if (state.deferredFields()) {
+      expiry.resumeFields();
+    }
     resumed = begun.isPresent();
     existing = existing();
     Lanes opened = new Lanes(options.lanes(), options.table(), tally);
     lanes = opened;
     marks = Marks.load(options.table(), state.run(), shardSuffix);
     if (stateFile != null) {
-      keeper = new StateKeeper(stateFile, state, opened::reached, tally);
+      keeper = new StateKeeper(stateFile, state, opened::reached, tally, expiry);
     }
   }
 
@@ -162,7 +165,7 @@ final class ImportRun implements AutoCloseable {
 
   /** Where keys go. */
   KeyTaker keys() {
-    return lanes == null ? new DryRun(tally) : new KeyFeed(lanes, options.table(), tally, existing);
+    return lanes == null ? new DryRun(tally) : new KeyFeed(lanes, options.table(), tally, existing, expiry);
   }
 
   /** Where the commands of a log go. */

@@ -3,16 +3,17 @@ package io.pika.cli.source;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
 import io.pika.cli.transfer.Choice;
+import io.pika.cli.transfer.FieldExpiry;
 import io.pika.cli.transfer.KeyTaker;
 import io.pika.cli.transfer.Tally;
-import io.pika.proxy.protocol.Numbers;
+import io.pika.cli.transfer.ValueTaker;
 import io.pika.proxy.rdb.UnsupportedPart;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Copies or counts what a scan of keys and values does not show. For one thread. */
@@ -70,43 +71,18 @@ final class ScanExtras {
     }
   }
 
-  /** Counts the fields of a hash that have an expiry time, which a table cannot store. */
-  void countFieldExpiry(RedisConnection source, byte[] key) throws IOException {
-    byte[] cursor = ascii("0");
-    while (mayExpireFields) {
-      List<RedisReply> page = source.call(ascii("HSCAN"), key, cursor, ascii("COUNT"), ascii("1000")).items();
-      if (!countPage(source, key, page.get(1).items()) || page.get(0).text().equals("0")) {
-        return;
-      }
-      cursor = page.get(0).bytes();
+  /** Passes on the expiry times of a hash that was read by pages. */
+  void copyFieldExpiry(RedisConnection source, byte[] key, ValueTaker to) throws IOException {
+    if (!mayExpireFields) {
+      return;
     }
-  }
-
-  /** False if the source does not tell. */
-  private boolean countPage(RedisConnection source, byte[] key, List<RedisReply> fieldsAndValues)
-      throws IOException {
-    if (fieldsAndValues.isEmpty()) {
-      return true;
+    Optional<RedisReply> error = FieldExpiry.read(source, key,
+        page -> page.forEach(each -> to.fieldExpiry(each.getKey(), each.getValue())));
+    if (error.isPresent() && isUnknownCommand(error.get())) {
+      mayExpireFields = false;
+    } else if (error.isPresent()) {
+      tally.leftOut("checks for hash field expiry (the source refuses HPEXPIRETIME)", 1, Tally.shown(key));
     }
-    List<byte[]> command = new ArrayList<>(
-        List.of(ascii("HPTTL"), key, ascii("FIELDS"), Numbers.format(fieldsAndValues.size() / 2)));
-    for (int i = 0; i < fieldsAndValues.size(); i += 2) {
-      command.add(fieldsAndValues.get(i).bytes());
-    }
-    RedisReply times = source.call(command.toArray(byte[][]::new));
-    if (times.isError()) {
-      mayExpireFields = !isUnknownCommand(times);
-      if (mayExpireFields) {
-        tally.leftOut("checks for hash field expiry (the source refuses HPTTL)", 1, Tally.shown(key));
-      }
-      return false;
-    }
-    for (RedisReply time : times.items()) {
-      if (time.number() >= 0) {
-        tally.leftOut(UnsupportedPart.FIELD_EXPIRY.description(), 1, Tally.shown(key));
-      }
-    }
-    return true;
   }
 
   /** Counts what only the streams of Redis 8 have. */

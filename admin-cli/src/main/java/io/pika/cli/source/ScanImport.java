@@ -160,12 +160,12 @@ final class ScanImport {
       } else {
         keys.read(key.name, key.kind, value);
       }
-      value.end(null);
       if (key.kind == Kind.HASH) {
-        extras.countFieldExpiry(connection, key.name);
+        extras.copyFieldExpiry(connection, key.name, value);
       } else if (key.kind == Kind.STREAM) {
         extras.countStreamParts(connection, key.name);
       }
+      value.end(null);
       taker.reached(place);
     }
     slowDown(names.size());

@@ -39,6 +39,11 @@ record BothTakers(ValueTaker first, ValueDigest digest, java.util.function.Consu
   }
 
   @Override
+  public void fieldExpiry(byte[] field, long expireAtMs) {
+    first.fieldExpiry(field, expireAtMs);
+  }
+
+  @Override
   public void scored(byte[] member, double score) {
     digest.scored(member, score);
     first.scored(member, score);

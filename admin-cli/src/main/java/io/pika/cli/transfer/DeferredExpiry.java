@@ -3,7 +3,9 @@ package io.pika.cli.transfer;
 import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
+import io.pika.cli.redis.RedisTrouble;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.Request;
 import java.io.IOException;
@@ -13,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -29,7 +33,30 @@ public final class DeferredExpiry {
   private static final long MAX_DEADLINE_MS = 500_000_000_000_000L;
   private static final Duration REPLY = Duration.ofSeconds(60);
 
+  /** About 1,100 years; the deadline of a hash field has only 46 bits. */
+  private static final long FIELD_SHIFT_MS = 1L << 45;
+  private static final long MAX_FIELD_DEADLINE_MS = 1L << 42;
+
   private volatile boolean pending;
+  private volatile boolean fieldsPending;
+
+  long deferField(long expireAtMs) {
+    if (expireAtMs <= 0 || expireAtMs > MAX_FIELD_DEADLINE_MS) {
+      return expireAtMs;
+    }
+    fieldsPending = true;
+    return expireAtMs + FIELD_SHIFT_MS;
+  }
+
+  /** Kept in the state file, because looking for such fields reads every hash. */
+  boolean hasDeferredFields() {
+    return fieldsPending;
+  }
+
+  /** An earlier run has left deferred deadlines of fields in the table. */
+  public void resumeFields() {
+    fieldsPending = true;
+  }
 
   /** The deadline to write in place of this one. 0, for none, stays 0. */
   public long defer(long expireAtMs) {
@@ -69,6 +96,8 @@ public final class DeferredExpiry {
       case SETEX -> options(new byte[][]{ascii("SET"), words[1], words[3], ascii("EX"), words[2]}, 3);
       case PSETEX -> options(new byte[][]{ascii("SET"), words[1], words[3], ascii("PX"), words[2]}, 3);
       case RESTORE -> restoreCommand(request, words);
+      case MSETEX -> options(words, 2 + 2 * KeyFinder.keyPositions(request).length);
+      case HPEXPIREAT, HSETEX -> fieldCommand(request, words);
       default -> words;
     };
   }
@@ -85,6 +114,16 @@ public final class DeferredExpiry {
       if (deferArgument(words, i + 1,
           new String(words[i], StandardCharsets.US_ASCII).toUpperCase(Locale.ROOT))) {
         words[i] = ascii("PXAT");
+      }
+    }
+    return words;
+  }
+
+  /** Servers log every expiry of a field as an absolute time in milliseconds. */
+  private byte[][] fieldCommand(Request request, byte[][] words) {
+    for (int i = 2; i < words.length && !request.argIs(i, "FIELDS"); i++) {
+      if (Numbers.isLong(words[i]) && (i == 2 || request.argIs(i - 1, "PXAT"))) {
+        words[i] = Numbers.format(deferField(Numbers.parseLong(words[i])));
       }
     }
     return words;
@@ -121,7 +160,7 @@ public final class DeferredExpiry {
 
   /** Scans the table and sets the real deadlines, which deletes the keys that have expired. Idempotent. */
   public void restore(RedisAddress table, Tally tally, Meter meter) throws IOException {
-    if (!pending) {
+    if (!pending && !fieldsPending) {
       return;
     }
     try (RedisConnection connection = RedisConnection.open(table, REPLY)) {
@@ -130,10 +169,14 @@ public final class DeferredExpiry {
         List<RedisReply> page = connection.demand("SCAN", cursor, "COUNT", "1000").items();
         cursor = page.get(0).text();
         restorePage(connection, page.get(1).items(), tally);
+        if (fieldsPending) {
+          restoreHashes(connection, page.get(1).items(), meter);
+        }
         meter.addExpiryChecks(page.get(1).items().size());
       } while (!cursor.equals("0"));
     }
     pending = false;
+    fieldsPending = false;
   }
 
   private static void restorePage(RedisConnection connection, List<RedisReply> keys, Tally tally)
@@ -155,6 +198,45 @@ public final class DeferredExpiry {
       if (connection.read().number() == 1 && deadline <= System.currentTimeMillis()) {
         tally.expired();
       }
+    }
+  }
+
+  private static void restoreHashes(RedisConnection connection, List<RedisReply> keys, Meter meter)
+      throws IOException {
+    for (RedisReply key : keys) {
+      connection.send(ascii("TYPE"), key.bytes());
+    }
+    connection.flush();
+    List<byte[]> hashes = new ArrayList<>();
+    for (RedisReply key : keys) {
+      if (Arrays.equals(connection.read().bytes(), ascii("hash"))) {
+        hashes.add(key.bytes());
+      }
+    }
+    for (byte[] key : hashes) {
+      Optional<RedisReply> error = FieldExpiry.read(connection, key, deadlines -> {
+        restoreFields(connection, key, deadlines);
+        meter.addExpiryChecks(1);
+      });
+      if (error.isPresent()) {
+        throw new RedisTrouble("cannot set the expiry times of hash fields: " + error.get().text());
+      }
+    }
+  }
+
+  private static void restoreFields(RedisConnection connection, byte[] key,
+      List<Map.Entry<byte[], Long>> deadlines) throws IOException {
+    int sent = 0;
+    for (Map.Entry<byte[], Long> field : deadlines) {
+      long real = field.getValue() - FIELD_SHIFT_MS;
+      if (real > 0 && real <= MAX_FIELD_DEADLINE_MS) {
+        connection.send(FieldExpiry.command(key, field.getKey(), real));
+        sent++;
+      }
+    }
+    connection.flush();
+    for (; sent > 0; sent--) {
+      connection.read().items(); // Throws on an error reply.
     }
   }
 

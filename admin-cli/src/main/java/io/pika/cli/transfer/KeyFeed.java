@@ -31,10 +31,12 @@ public final class KeyFeed implements KeyTaker {
   private final RedisAddress table;
   private final Tally tally;
   private final Existing existing;
+  private final DeferredExpiry expiry;
   private List<Step> open = new ArrayList<>();
   private long openBytes;
 
-  public KeyFeed(Lanes lanes, RedisAddress table, Tally tally, Existing existing) {
+  public KeyFeed(Lanes lanes, RedisAddress table, Tally tally, Existing existing, DeferredExpiry expiry) {
+    this.expiry = expiry;
     this.lanes = lanes;
     this.table = table;
     this.tally = tally;
@@ -56,6 +58,11 @@ public final class KeyFeed implements KeyTaker {
         tally.note("library of functions " + reply.text() + " was loaded");
       }
     }
+  }
+
+  /** Always deferred: a hash must not shrink or vanish while it is written and compared. */
+  long fieldDeadline(long expireAtMs) {
+    return expiry.deferField(expireAtMs);
   }
 
   void string(byte[] name, byte[] value, long expireAtMs) throws IOException {

@@ -37,13 +37,14 @@ public record StateFile(Path path) {
    * @param place null: nothing is in the table yet
    * @param losses see {@link Tally#losses}
    */
-  public record State(String source, String table, String run, @Nullable Place place, List<String> losses) {
+  public record State(String source, String table, String run, @Nullable Place place, List<String> losses,
+      boolean deferredFields) {
     public State {
       losses = List.copyOf(losses);
     }
 
-    public State at(Place reached, List<String> lost) {
-      return new State(source, table, run, reached, lost);
+    public State at(Place reached, List<String> lost, DeferredExpiry expiry) {
+      return new State(source, table, run, reached, lost, deferredFields || expiry.hasDeferredFields());
     }
   }
 
@@ -59,7 +60,8 @@ public record StateFile(Path path) {
       }
       return Optional.of(new State(node.path("source").asString(), node.path("table").asString(),
           node.path("run").asString(), place(node),
-          node.path("losses").valueStream().map(JsonNode::asString).toList()));
+          node.path("losses").valueStream().map(JsonNode::asString).toList(),
+          node.path("deferredFields").asBoolean(false)));
     } catch (JacksonException damaged) {
       throw new IOException(path + " is no state of an import: " + damaged.getOriginalMessage(), damaged);
     }
@@ -70,6 +72,7 @@ public record StateFile(Path path) {
     ObjectNode node = JSON.createObjectNode();
     node.put("format", FORMAT).put("source", state.source).put("table", state.table).put("run", state.run);
     state.losses.forEach(node.putArray("losses")::add);
+    node.put("deferredFields", state.deferredFields);
     switch (state.place) {
       case null -> node.put("in", "nothing");
       case Place.InRdb(RdbFile.Position at) ->

@@ -13,11 +13,13 @@ public final class StateKeeper implements AutoCloseable {
   private final State first;
   private final Supplier<@Nullable Place> reached;
   private final Tally tally;
+  private final DeferredExpiry expiry;
   private final Thread thread;
   private @Nullable Place saved;
 
-  public StateKeeper(StateFile file, State first, Supplier<@Nullable Place> reached, Tally tally)
-      throws IOException {
+  public StateKeeper(StateFile file, State first, Supplier<@Nullable Place> reached, Tally tally,
+      DeferredExpiry expiry) throws IOException {
+    this.expiry = expiry;
     this.tally = tally;
     this.file = file;
     this.first = first;
@@ -43,7 +45,7 @@ public final class StateKeeper implements AutoCloseable {
   private synchronized void save() throws IOException {
     Place place = reached.get();
     if (place != null && !place.equals(saved)) {
-      file.save(first.at(place, tally.losses()));
+      file.save(first.at(place, tally.losses(), expiry));
       saved = place;
     }
   }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ final class ValueWriter implements ValueTaker {
   private final Kind kind;
   private final long expireAtMs;
   private final List<byte[]> words = new ArrayList<>();
+  private final List<Map.Entry<byte[], Long>> fieldDeadlines = new ArrayList<>();
   private long bytes;
   private byte @Nullable [] string;
   private @Nullable Pieces pieces;
@@ -46,7 +48,7 @@ final class ValueWriter implements ValueTaker {
     byte[] whole = string;
     if (whole != null) {
       feed.string(name, whole, expireAtMs);
-    } else if (pieces == null && dump != null) {
+    } else if (pieces == null && dump != null && fieldDeadlines.isEmpty()) {
       feed.dumped(name, kind, dump, expireAtMs);
     } else {
       writePiece();
@@ -72,6 +74,12 @@ final class ValueWriter implements ValueTaker {
   @Override
   public void field(byte[] field, byte[] value) {
     add(field.length + value.length, field, value);
+  }
+
+  @Override
+  public void fieldExpiry(byte[] field, long deadlineMs) {
+    fieldDeadlines.add(Map.entry(field, feed.fieldDeadline(deadlineMs)));
+    account(field.length);
   }
 
   @Override
@@ -123,6 +131,11 @@ final class ValueWriter implements ValueTaker {
       } else {
         to.piece(List.<byte[][]>of(command));
       }
+    }
+    if (!fieldDeadlines.isEmpty()) {
+      to.piece(fieldDeadlines.stream()
+          .map(each -> FieldExpiry.command(to.name(), each.getKey(), each.getValue())).toList());
+      fieldDeadlines.clear();
     }
     bytes = 0;
   }

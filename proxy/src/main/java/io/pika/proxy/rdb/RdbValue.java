@@ -12,6 +12,9 @@ public interface RdbValue {
 
   void field(byte[] field, byte[] value);
 
+  /** The Unix time in milliseconds at which a field that was given before expires. Takers that store nothing may ignore it. */
+  default void fieldExpiry(byte[] field, long expireAtMs) {}
+
   /** A member of a sorted set. */
   void scored(byte[] member, double score);
 
@@ -23,7 +26,12 @@ public interface RdbValue {
       case STRING -> to.string(StringDump.read(in));
       case LIST -> ListDump.read(type, in, to::item);
       case SET -> SetDump.read(type, in, to::member);
-      case HASH -> HashDump.read(type, in, to::field);
+      case HASH -> HashDump.read(type, in, (field, value, expireAtMs) -> {
+        to.field(field, value);
+        if (expireAtMs != 0) {
+          to.fieldExpiry(field, expireAtMs);
+        }
+      });
       case ZSET -> SortedSetDump.read(type, in, to::scored);
       case STREAM -> StreamReader.read(type, in, to.stream());
     }

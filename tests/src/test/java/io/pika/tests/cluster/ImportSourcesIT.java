@@ -14,6 +14,7 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.tls.TestCertificate;
 import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -295,6 +296,17 @@ class ImportSourcesIT {
           .contains("--replace kept 1 keys that the source does not have: extra");
       assertThat(table.run(0, rdb("0001610131").toString(), "--replace")).contains("--replace kept 1 keys");
     }
+  }
+
+  @Test
+  void lateReplayExpiresFieldsAsRedisWould(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-late-fields", directory);
+    table.run(0, log("HSETEX h PXAT 3000 FIELDS 2 gone 1 kept 1", "HINCRBY h gone 1", "HINCRBY h kept 1",
+        "HPEXPIREAT h 4000000000000 FIELDS 1 kept", "MSETEX 1 n 1 PXAT 3000", "INCR n"));
+    assertThat(table.contents()).containsOnlyKeys("h");
+    assertThat(table.call("HGETALL h").items()).extracting(RespValue::text).containsExactly("kept", "2");
+    assertThat(table.call("HPEXPIRETIME h FIELDS 1 kept").items().getFirst().number())
+        .isEqualTo(4_000_000_000_000L);
   }
 
   private RedisServer redis(String name, String... settings) throws IOException {

@@ -7,7 +7,6 @@ import static io.pika.tests.cluster.ImportTarget.url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.pika.proxy.protocol.Request;
 import io.pika.proxy.rdb.IgnoredValue;
 import io.pika.proxy.rdb.RdbDamage;
 import io.pika.proxy.rdb.RdbEntry;
@@ -15,8 +14,6 @@ import io.pika.proxy.rdb.RdbFile;
 import io.pika.testkit.process.FreePort;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
-import io.pika.testkit.wire.RespConnection;
-import io.pika.testkit.wire.RespValue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,26 +59,28 @@ class ImportVersionsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"redis", "valkey"})
-  void fieldExpiryIsNamedByImportAndKeptByRestore(String server, TestCluster cluster) throws IOException {
-    try (RedisServer source = start(server)) {
+  void fieldExpiryIsCopied(String server, TestCluster cluster) throws IOException {
+    try (RedisServer source = start(server, "appendonly", "yes")) {
       ImportTarget table = ImportTarget.create(cluster, "import-fields-" + server, directory);
       fillExpiringFields(source);
-      try (RespConnection client = TestCluster.connect(cluster.node(1), "import-fields-" + server, "")) {
-        byte[][] restore = Request.of("RESTORE", "small", "0", "").args();
-        restore[3] = ((RespValue.Bulk) send(source, "DUMP small")).bytes();
-        assertThat(client.call(restore).text())
-            .isEqualTo("OK");
-        assertThat(client.call("OBJECT", "ENCODING", "small").text()).isEqualTo("listpackex");
-        table.call("FLUSHDB");
-      }
+      send(source, "HSETEX small EX 200000 FIELDS 1 c 3");
+      table.run(0, directory + "/appendonlydir");
+      assertSameFields(source, table);
       // Replication, then DUMP, then pages.
       for (String rule : List.of("+@all", "-psync", "-dump")) {
-        send(source, "ACL SETUSER default " + rule);
-        assertThat(table.run(1, url(source)))
-            .contains("left out 3 expiry times of hash fields: large, small");
-        assertThat(table.contents()).isEqualTo(contents(source));
         table.call("FLUSHDB");
+        send(source, "ACL SETUSER default " + rule);
+        table.run(0, url(source));
+        assertSameFields(source, table);
       }
+    }
+  }
+
+  private static void assertSameFields(RedisServer source, ImportTarget table) throws IOException {
+    assertThat(table.contents()).isEqualTo(contents(source));
+    for (String key : List.of("small", "large")) {
+      String times = "HPEXPIRETIME " + key + " FIELDS 3 a b c";
+      assertThat(table.call(times).items()).isEqualTo(send(source, times).items());
     }
   }
 
