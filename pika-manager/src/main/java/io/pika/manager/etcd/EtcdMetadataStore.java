@@ -57,6 +57,7 @@ public final class EtcdMetadataStore implements MetadataStore {
   /** So a member that has gone without a word is noticed; gRPC does not ask more often than each ten seconds. */
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
   private static final long RETRY_MS = 50;
+  private static final String NO_SPACE = "database space exceeded";
   /** Entries of one answer: a megabyte or so of tables. */
   private static final int PAGE = 4_000;
   private static final Duration KEEP_ALIVE_ANSWER = Duration.ofSeconds(3);
@@ -155,9 +156,44 @@ public final class EtcdMetadataStore implements MetadataStore {
   public TransactionResult commit(Transaction transaction) {
     Cmp[] compares = transaction.compares().stream().map(EtcdMetadataStore::compare).toArray(Cmp[]::new);
     Op[] writes = transaction.writes().stream().map(EtcdMetadataStore::write).toArray(Op[]::new);
-    TxnResponse done = ask(member -> member.getKVClient().txn().If(compares).Then(writes).commit(),
-        writes.length == 0 ? Kind.UNAVAILABLE : Kind.OUTCOME_UNKNOWN);
-    return new TransactionResult(done.isSucceeded(), done.getHeader().getRevision());
+    try {
+      TxnResponse done = ask(member -> member.getKVClient().txn().If(compares).Then(writes).commit(),
+          writes.length == 0 ? Kind.UNAVAILABLE : Kind.OUTCOME_UNKNOWN);
+      return new TransactionResult(done.isSucceeded(), done.getHeader().getRevision());
+    } catch (MetadataException failure) {
+      if (failure.kind() != Kind.OUTCOME_UNKNOWN
+          || !String.valueOf(failure.getMessage()).contains(NO_SPACE)) {
+        throw failure;
+      }
+      return readBack(transaction, failure);
+    }
+  }
+
+  /** etcd may apply a transaction that crosses its quota and still answer with an error. Reads go on working, and show whether it did. */
+  private TransactionResult readBack(Transaction transaction, MetadataException noSpace) {
+    long putRevision = 0;
+    long storeRevision = 0;
+    for (Write write : transaction.writes()) {
+      GetResponse found;
+      try {
+        found = ask(member -> member.getKVClient().get(bytes(write.key())), Kind.UNAVAILABLE);
+      } catch (MetadataException unreadable) {
+        noSpace.addSuppressed(unreadable);
+        throw noSpace;
+      }
+      storeRevision = found.getHeader().getRevision();
+      boolean applied = write instanceof Write.Delete && found.getKvs().isEmpty();
+      if (write instanceof Write.Put put && !found.getKvs().isEmpty()) {
+        KeyValue stored = found.getKvs().getFirst();
+        applied = stored.getValue().equals(bytes(put.value())) && stored.getLease() == put.lease()
+            && (putRevision == 0 || putRevision == stored.getModRevision());
+        putRevision = stored.getModRevision();
+      }
+      if (!applied) {
+        throw new MetadataException(Kind.UNAVAILABLE, "etcd: " + NO_SPACE, noSpace);
+      }
+    }
+    return new TransactionResult(true, putRevision == 0 ? storeRevision : putRevision);
   }
 
   private static Cmp compare(Compare compare) {
@@ -296,6 +332,9 @@ public final class EtcdMetadataStore implements MetadataStore {
     }
     if (text.contains("requested lease not found")) {
       return new MetadataException(Kind.LEASE_LOST, text, cause);
+    }
+    if (text.contains(NO_SPACE)) {
+      return new MetadataException(late, text, cause);
     }
     boolean nothingDone = code != null && saysThatNothingWasDone(code) || wasNotSent(cause);
     return new MetadataException(nothingDone ? Kind.UNAVAILABLE : late, text, cause);

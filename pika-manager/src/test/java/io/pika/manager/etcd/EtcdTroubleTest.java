@@ -24,7 +24,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -136,6 +140,37 @@ final class EtcdTroubleTest {
     assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(DEADLINE.multipliedBy(10));
     etcd.members().getFirst().thaw();
     await().atMost(ENOUGH).ignoreExceptions().until(() -> near.get(Bytes.of("t/a")).isPresent());
+  }
+
+  /** Concurrent writes all pass etcd's first quota check, and cross the quota while they are applied. */
+  @Test
+  void aWriteAtTheQuotaIsRefusedOnlyIfItWasNotStored() throws Exception {
+    etcd.members().getFirst().kill();
+    etcd.members().getFirst().start("--quota-backend-bytes=500000", "--backend-batch-limit=1");
+    try (
+        MetadataStore store = EtcdMetadataStore
+            .open(new EtcdOptions(List.of(etcd.endpoints()), "/pika/", null, null, ENOUGH));
+        ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
+      await().atMost(ENOUGH).ignoreExceptions().until(() -> store.get(Bytes.of("t/a")).isEmpty());
+      List<Future<Integer>> counts = IntStream.range(0, 32)
+          .mapToObj(writer -> writers.submit(() -> putUntilRefused(store, "t/" + writer + "/"))).toList();
+      int committed = 0;
+      for (Future<Integer> count : counts) {
+        committed += count.get();
+      }
+      assertThat(store.range(ALL, 10_000).entries().size()).isPositive().isEqualTo(committed);
+    }
+  }
+
+  private static int putUntilRefused(MetadataStore store, String prefix) {
+    for (int count = 0;; count++) {
+      try {
+        put(store, prefix + count, "v".repeat(2_000));
+      } catch (MetadataException refused) {
+        assertThat(refused.kind()).isEqualTo(Kind.UNAVAILABLE);
+        return count;
+      }
+    }
   }
 
   private static final class Seen implements WatchListener {

@@ -111,13 +111,14 @@ public final class EtcdCluster implements AutoCloseable {
     }
 
     /** Starts it on what it has on its disk. */
-    public void start() {
+    public void start(String... flags) {
       Path program = program()
           .orElseThrow(() -> new IllegalStateException("etcd is not installed"));
       List<String> command = new ArrayList<>(List.of(program.toString(), "--name", name, "--data-dir",
           directory.resolve(name).toString(), "--listen-client-urls", client, "--advertise-client-urls",
           client, "--listen-peer-urls", "http://127.0.0.1:" + peerPort, "--initial-advertise-peer-urls", peer,
           "--initial-cluster", initial));
+      command.addAll(List.of(flags));
       if (certificates != null) {
         command.addAll(List.of("--client-cert-auth", "--trusted-ca-file", certificates.authority().toString(),
             "--cert-file", certificates.certificate().toString(), "--key-file",
