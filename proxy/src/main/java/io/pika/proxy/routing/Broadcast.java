@@ -39,7 +39,7 @@ final class Broadcast {
       case SCAN -> new ScanWalk(ranges, call, sink).start();
       case PKPATTERNMATCHDEL -> everywhere(call, result -> sink.reply(sumOfWrites(result)));
       case PKSCANRANGE, PKRSCANRANGE, SCANX ->
-        everywhere(call, result -> sink.reply(ordered(result, new OrderedPages(call))));
+        ordered(call, sink);
       case WAIT -> everywhere(call, result -> sink.reply(fewest(result)));
       case SLOTSDEL -> slotsDelete(call, table.slots(), sink);
       case SLOTSINFO -> slotsInfo(call, table.slots(), sink);
@@ -91,13 +91,11 @@ final class Broadcast {
     return error == null ? SlotsInfo.merged(result.replies()) : error;
   }
 
-  private Reply ordered(EveryRange.Result result, OrderedPages pages) {
-    Reply error = Merge.firstError(result.replies(), false);
-    if (error == null && result.tooLong()) {
-      result.replies().forEach(Reply::release);
-      return RouterOptions.replyTooLong(options.maxReplyBytes());
-    }
-    return error == null ? pages.merged(result.replies()) : error;
+  private void ordered(RangeRouter.Call call, ReplySink sink) {
+    OrderedPages pages = new OrderedPages(call);
+    new EveryRange(ranges, call, options.maxReplyBytes(),
+        result -> sink.reply(pages.merged(result.replies())))
+        .reducing(parts -> pages.combined(parts, options.maxReplyBytes() / 2)).askAll();
   }
 
   private static Reply sumOfWrites(EveryRange.Result result) {

@@ -1,6 +1,5 @@
 package io.pika.proxy.routing;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.proxy.protocol.Reply;
@@ -10,7 +9,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ final class EveryRange implements RangeRouter.Answers {
   private int asked;
   private long bytes;
   private boolean ended;
+  private @Nullable Function<List<Reply>, Reply> reducer;
 
   /** @param tableSlots how many the table had when these stood for all keys that they are asked about; {@link #EXACT}: for theirs alone */
   private record Slots(int from, int to, int tableSlots) {}
@@ -58,6 +60,12 @@ final class EveryRange implements RangeRouter.Answers {
     this.call = call;
     this.maxBytes = maxBytes;
     this.whenAll = whenAll;
+  }
+
+  /** Instead of giving up when the replies exceed the limit, replaces them with one of about half the limit. */
+  synchronized EveryRange reducing(Function<List<Reply>, Reply> toHalf) {
+    reducer = toHalf;
+    return this;
   }
 
   void askAll() {
@@ -169,7 +177,12 @@ final class EveryRange implements RangeRouter.Answers {
         };
       }
     }
-    if (bytes > maxBytes) {
+    if (bytes > maxBytes && reducer != null) {
+      Reply reduced = reducer.apply(parts.stream().map(Part::reply).toList());
+      parts.clear();
+      parts.add(new Part(from, to, reduced));
+      bytes = maxBytes / 2;
+    } else if (bytes > maxBytes) {
       open.clear();
     }
   }

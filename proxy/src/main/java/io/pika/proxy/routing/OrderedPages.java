@@ -48,6 +48,28 @@ public final class OrderedPages {
 
   /** The key at which the next page begins, empty at the end, and what there is up to it. Takes over the parts. */
   Reply merged(List<Reply> parts) {
+    Reply combined = combined(parts, Long.MAX_VALUE);
+    if (!(combined instanceof Reply.Array(List<Reply> page))) {
+      return combined;
+    }
+    List<Reply> found = new ArrayList<>();
+    for (int i = 1; i < page.size(); i += 2) {
+      if (!page.get(i + 1).equals(Reply.NIL)) {
+        found.add(page.get(i));
+      }
+      if (page.get(i + 1) instanceof Reply.Bulk value) {
+        found.add(value);
+      }
+    }
+    return Reply.array(page.getFirst() instanceof Reply.Bulk next ? next : Reply.EMPTY, Reply.array(found));
+  }
+
+  /** One page in the leaders' format, or their first error. Only its first item may exceed {@code maxBytes}. Takes over the parts. */
+  Reply combined(List<Reply> parts, long maxBytes) {
+    Reply error = Merge.firstError(parts, false);
+    if (error != null) {
+      return error;
+    }
     List<Item> items = new ArrayList<>();
     byte[] horizon = null;
     boolean sound = true;
@@ -63,7 +85,7 @@ public final class OrderedPages {
         horizon = horizon == null || order.compare(next, horizon) < 0 ? next : horizon;
       }
     }
-    return sound ? page(items, horizon) : ReplyReader.NONSENSE;
+    return sound ? page(items, horizon, maxBytes) : ReplyReader.NONSENSE;
   }
 
   private static boolean add(List<Reply> page, List<Item> items) {
@@ -76,24 +98,23 @@ public final class OrderedPages {
     return true;
   }
 
-  private Reply page(List<Item> items, byte @Nullable [] horizon) {
+  private Reply page(List<Item> items, byte @Nullable [] horizon, long maxBytes) {
     items.sort((one, other) -> order.compare(one.key, other.key));
     List<Reply> found = new ArrayList<>();
     byte[] next = horizon;
     int looked = 0;
+    long bytes = 0;
     for (Item item : items) {
       boolean beyond = horizon != null && order.compare(item.key, horizon) >= 0;
-      if (beyond || looked++ == limit) {
+      bytes += item.key.length + (item.content instanceof Reply.Bulk(byte[] value) ? value.length : 0L);
+      if (beyond || looked++ == limit || bytes > maxBytes && !found.isEmpty()) {
         next = beyond ? horizon : item.key;
         break;
       }
-      if (!item.content.equals(Reply.NIL)) {
-        found.add(Reply.bulk(item.key));
-      }
-      if (item.content instanceof Reply.Bulk value) {
-        found.add(value);
-      }
+      found.add(Reply.bulk(item.key));
+      found.add(item.content);
     }
-    return Reply.array(next == null ? Reply.EMPTY : Reply.bulk(next), Reply.array(found));
+    found.addFirst(Reply.bulkOrNil(next));
+    return Reply.array(found);
   }
 }

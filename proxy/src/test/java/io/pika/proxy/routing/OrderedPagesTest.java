@@ -51,6 +51,15 @@ final class OrderedPagesTest {
   }
 
   @Test
+  void aPageCutBySizeContinuesAtTheFirstKeyLeftOut() {
+    OrderedPages ten = pages("SCANX", "string", "");
+    List<Reply> parts = List.of(part("", "b", "f"), part("", "d"));
+
+    assertThat(merged(ten, ten.combined(parts, 2), part("", "a", "e", "g"))).isEqualTo("f[a, b, d, e]");
+    assertThat(merged(ten, ten.combined(parts, 0))).isEqualTo("d[b]");
+  }
+
+  @Test
   void whatDoesNotMatchCounts() {
     assertThat(merged(pages("SCANX", "string", "", "MATCH", "COUNT", "count", "2"), part("", "a-", "c"),
         part("", "b", "d"))).isEqualTo("c[b]");
