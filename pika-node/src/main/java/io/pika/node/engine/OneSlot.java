@@ -53,6 +53,38 @@ public final class OneSlot {
     }
   }
 
+  /** Whether replies from this slot may need {@link #confirmInherited}. It takes two changes of leader to get there. */
+  boolean mayNeedConfirmation(int table, int slot, long epoch) {
+    return epoch > 2 && followers.areAsked() && !followers.isSharedLog()
+        && followers.mustHave(table, slot, Long.MAX_VALUE);
+  }
+
+  boolean isUnconfirmed(Batch batch, int table, int slot, long epoch) {
+    return mayNeedConfirmation(table, slot, epoch) && batch.mayHaveRivals(table, slot, epoch);
+  }
+
+  /** Logs a record of this epoch if an election could still discard the slot's records, as {@link Execution} does for commands with keys. */
+  void confirmInherited(int table, int slot, long epoch) {
+    if (!mayNeedConfirmation(table, slot, epoch)) {
+      return;
+    }
+    int stripe = store.locks().stripe(table, slot);
+    Batch batch = store.batch();
+    store.locks().lock(stripe);
+    try {
+      requireLed(batch, table, slot, epoch);
+      if (batch.mayHaveRivals(table, slot, epoch)) {
+        batch.confirm(table, slot, epoch);
+        batch.commit();
+      }
+    } catch (LogException e) {
+      batch.undo();
+      throw new RefusalException(SlotExecutor.misconf(e));
+    } finally {
+      store.locks().unlock(stripe);
+    }
+  }
+
   private void requireLed(Batch batch, int table, int slot, long epoch) {
     Verdict verdict = leadership.check(table, slot, epoch);
     verdict = verdict == Verdict.LEADS ? Execution.enter(batch, table, slot, epoch) : verdict;

@@ -212,6 +212,7 @@ public final class RangeExecutor {
     long[] changes = {0};
     int next = task.from();
     int begun = next;
+    long inFinishedSlots = 0;
     try (SlotWalk walk = walk(task, next)) {
       requireLed(task);
       for (int withKeys = -1; next <= task.to(); next++) {
@@ -222,12 +223,17 @@ public final class RangeExecutor {
         requireLed(task, next);
         begun = next;
         if (next == withKeys) {
+          executor.oneSlot().confirmInherited(task.table(), next, task.epoch());
           work.change(next, count -> changes[0] += count);
+          inFinishedSlots = changes[0];
         }
       }
     } catch (RuntimeException e) {
       if (changes[0] == 0) {
         fail(task, e, lease);
+      } else if (changes[0] > inFinishedSlots) {
+        // Repeating a half-done slot would delete keys that were written again after their deletion.
+        fail(task, interrupted(e), lease);
       } else {
         RangeTask done = new RangeTask(task.table(), task.from(), begun, task.epoch(), task.reply());
         executor.answers().tell(done, new PartlyDone(next, reply.apply(changes[0])).reply(), lease);
@@ -235,6 +241,15 @@ public final class RangeExecutor {
       return;
     }
     executor.answers().tell(task, reply.apply(changes[0]), lease);
+  }
+
+  private static RuntimeException interrupted(RuntimeException cause) {
+    String partly = "; only some of the matching keys were deleted";
+    return switch (cause) {
+      case NotLedException _ -> new RefusalException("IOERR a slot changed its leader" + partly);
+      case RefusalException refused -> new RefusalException(refused.reply().text() + partly);
+      default -> cause;
+    };
   }
 
   private void requireWrites() {
@@ -287,7 +302,12 @@ public final class RangeExecutor {
           throw new TooMuchWorkException();
         }
         ScanPage page = executor.oneSlot().readNow(task.table(), slot, task.epoch(),
-            (batch, keys) -> keys.scan(after, accepts, limit));
+            (batch, keys) -> {
+              if (executor.oneSlot().isUnconfirmed(batch, task.table(), slot, task.epoch())) {
+                throw new TooMuchWorkException();
+              }
+              return keys.scan(after, accepts, limit);
+            });
         if (page == null) {
           throw new TooMuchWorkException();
         }
@@ -300,6 +320,7 @@ public final class RangeExecutor {
   }
 
   private ScanPage page(RangeTask task, int slot, byte @Nullable [] after, KeyFilter filter, int limit) {
+    executor.oneSlot().confirmInherited(task.table(), slot, task.epoch());
     return executor.oneSlot().run(task.table(), slot, task.epoch(),
         (batch, keys) -> keys.scan(after, filter, limit));
   }
@@ -322,12 +343,23 @@ public final class RangeExecutor {
   /** Slots without data are not looked into; but one may have gone to another node, or half of its keys to a new slot. */
   private void answer(RangeTask task, Supplier<Reply> work) {
     answerForSome(task, () -> {
+      confirmInherited(task);
       Reply reply = work.get();
       for (int slot = task.from(); slot <= task.to(); slot++) {
         requireLed(task, slot);
       }
       return reply;
     });
+  }
+
+  private void confirmInherited(RangeTask task) {
+    if (executor.oneSlot().mayNeedConfirmation(task.table(), task.from(), task.epoch())) {
+      try (SlotWalk walk = walk(task, task.from())) {
+        for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
+          executor.oneSlot().confirmInherited(task.table(), slot, task.epoch());
+        }
+      }
+    }
   }
 
   private void answerForSome(RangeTask task, Supplier<Reply> work) {

@@ -9,12 +9,15 @@ import io.pika.node.store.KeyFilter;
 import io.pika.proxy.protocol.Reply;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -221,5 +224,77 @@ class RangeExecutorTest {
     engine.run(engine.set(1, "a", "v"));
     assertThat(run(ranges::flush)).isEqualTo("+PARTLY 3");
     assertThat(engine.bench.store().keys(1, 0, SLOTS - 1)).isEqualTo(1);
+  }
+
+  @Test
+  void aHalfDeletedSlotIsNotRepeatedAfterAHandOver() throws Exception {
+    engine.bench.run(1, 3, keys -> {
+      for (int i = 0; i < RangeExecutor.PAGE_KEYS + 5; i++) {
+        keys.put(bytes("key" + i), Entry.string(new byte[0], 0));
+      }
+    });
+    engine.bench.store().flush();
+    KeyFilter handsOver = (key, type) -> {
+      engine.movedSlot = 3;
+      return Arrays.equals(key, bytes("key0"));
+    };
+
+    assertThat(run(task -> ranges.delete(task, handsOver)))
+        .isEqualTo("-IOERR a slot changed its leader; only some of the matching keys were deleted");
+    assertThat(engine.bench.store().keys(1, 3, 3)).isEqualTo(RangeExecutor.PAGE_KEYS + 4);
+  }
+
+  @Test
+  void inheritedKeysAreShownOnlyAfterARecordOfThisEpochIsReplicated() {
+    engine.run(engine.set(3, "a", "v"));
+    PromptFollowers followers = new PromptFollowers();
+    engine.followers = followers;
+    ranges = new RangeExecutor(engine.executor(), 64 << 20);
+    Map<String, Consumer<RangeTask>> reads = Map.of(":1", ranges::count, "[a]",
+        task -> ranges.keys(task, KeyFilter.ALL), "[0, [a]]",
+        task -> ranges.scan(task, new ScanQuery(0, 10, KeyFilter.ALL)));
+
+    reads.forEach((reply, read) -> {
+      engine.epoch += 2;
+      long before = engine.bench.store().log().endPosition();
+      assertThat(scanNow(0, 10)).isNull();
+      assertThat(run(read)).isEqualTo(reply);
+      long confirmed = followers.awaited;
+      assertThat(confirmed).isGreaterThan(before);
+      assertThat(run(read)).isEqualTo(reply);
+      assertThat(scanNow(0, 10)).isEqualTo("[0, [a]]");
+      assertThat(followers.awaited).as("one record is enough").isEqualTo(confirmed);
+    });
+  }
+
+  private static final class PromptFollowers implements Followers {
+    long awaited;
+
+    @Override
+    public boolean areAsked() {
+      return true;
+    }
+
+    @Override
+    public boolean mustHave(int table, int slot, long position) {
+      return true;
+    }
+
+    @Override
+    public Reply.@Nullable Err tooFew(int table, int slot) {
+      return null;
+    }
+
+    @Override
+    public void whenKept(int table, int from, int to, long position, Kept then) {
+      awaited = position;
+      then.settled(null);
+    }
+
+    @Override
+    public void whenFollowed(int table, int from, int to, long position, int followers, long timeoutMs,
+        IntConsumer then) {
+      then.accept(followers);
+    }
   }
 }
