@@ -1,6 +1,7 @@
 package io.pika.node;
 
 import io.netty.handler.ssl.SslContext;
+import io.pika.core.model.NodeRole;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.ProcessArguments.Switch;
@@ -81,6 +82,8 @@ public final class NodeMain implements AutoCloseable {
       "Go on although the log is damaged: it is cut at the damage, what follows is kept in side files. Loses data.");
   private static final Switch ACCEPT_RESTORE = new Switch("--accept-restored-manager",
       "Follow a manager that was restored from an old copy: tables and slots that it does not know here are deleted. Loses data.");
+  private static final Switch DISCARD_REPLICATED = new Switch("--discard-replicated-tables",
+      "With --accept-restored-manager: also delete tables with several replicas, which cannot be copied out first. Loses data.");
   private static final Duration MANAGER_DEADLINE = Duration.ofSeconds(3);
   /** Most that the event loops' last work may take; clients and peers are gone by then. */
   private static final long STOP_MS = 2_000;
@@ -91,7 +94,7 @@ public final class NodeMain implements AutoCloseable {
 
   public static void main(String[] arguments) throws InterruptedException {
     switch (ProcessArguments.parse(arguments, NodeSettings.SPEC, NodeVersion.TEXT, ACCEPT_LOG_DAMAGE,
-        ACCEPT_RESTORE)) {
+        ACCEPT_RESTORE, DISCARD_REPLICATED)) {
       case ProcessArguments.Outcome.Say(String text, int exitCode) -> {
         (exitCode == ExitCode.OK ? System.out : System.err).println(text);
         System.exit(exitCode);
@@ -170,6 +173,9 @@ public final class NodeMain implements AutoCloseable {
     check(memory);
     Path directory = directory(settings, roles);
     Store store = open(directory, settings, roles, memory, switches.contains(ACCEPT_LOG_DAMAGE), clock);
+    if (roles.profile().roles().contains(NodeRole.DATA)) {
+      CopyGuard.check(directory, listeners.advertisedHost(settings) + ":" + listeners.peers().getPort());
+    }
     // Before the manager is waited for, who is being connected to meanwhile.
     PeerTransport transport = transport(settings, certificates, end);
     TopologyCache cache = closing(TopologyCache.open(directory.resolve("topology")));
@@ -186,6 +192,9 @@ public final class NodeMain implements AutoCloseable {
         startedAtMs, System::nanoTime));
     control.ending(how -> endByOrder(how, roles, end));
     NodeAdmin admin = closing(listenForAdmin(listeners, secrets));
+    if (switches.contains(DISCARD_REPLICATED)) {
+      control.discardReplicatedTables();
+    }
     join(control, switches.contains(ACCEPT_RESTORE));
 
     serve(new Joined(settings, listeners, roles, secrets, certificates, memory, directory, store, transport,

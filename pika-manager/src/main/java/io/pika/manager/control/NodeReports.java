@@ -131,6 +131,11 @@ public final class NodeReports {
     return new Heard(news[0], heartbeat.getAppliedVersion() >= after.leaseFrom());
   }
 
+  /** Older nodes do not report it, and must not block a removal for ever. */
+  private static long sweptVersion(HeartbeatRequest heartbeat) {
+    return heartbeat.hasSweptVersion() ? heartbeat.getSweptVersion() : heartbeat.getAppliedVersion();
+  }
+
   private static List<LetGo> letGo(HeartbeatRequest heartbeat) {
     return heartbeat.getLetGoList().stream()
         .map(slots -> new LetGo(slots.getTable(), slots.getFrom(), slots.getTo(), slots.getEpoch())).toList();
@@ -303,7 +308,8 @@ public final class NodeReports {
           : !report.hasSpoken() || silentNanos > leaseNanos ? Health.SUSPECT : Health.ALIVE;
       return new Observed(health, TimeUnit.NANOSECONDS.toMillis(silentNanos),
           report.heartbeat().getAppliedVersion(), report.purged(), isOver(report, nowNanos),
-          report.replicas(), letGo(report.heartbeat()), report.heartbeat().getServes());
+          report.replicas(), letGo(report.heartbeat()), report.heartbeat().getServes(),
+          sweptVersion(report.heartbeat()));
     };
   }
 

@@ -315,12 +315,16 @@ public final class Failover {
       return new Verdict.Leads(highest(votes).node(), votes.stream().map(Vote::voter).toList());
     }
     // Not a learner: half of a copy is not empty.
-    return Placement.candidates(state, observations).stream()
+    List<Placement.Candidate> others = Placement.candidates(state, observations).stream()
         .filter(candidate -> !range.replicas().contains(candidate.node())
             && !observations.of(candidate.node()).leaseIsOver())
+        .toList();
+    return Placement.swept(others, table, observations).stream()
         .min(Comparator.comparingLong(Placement.Candidate::load))
         .<Verdict>map(candidate -> new Verdict.Leads(candidate.node(), List.of()))
-        .orElse(new Verdict.Waits("their nodes were removed; add one, on which they begin empty"));
+        .orElse(new Verdict.Waits(others.isEmpty()
+            ? "their nodes were removed; add one, on which they begin empty"
+            : "waiting for a node to delete its old slots of the table"));
   }
 
   /** Where one answer is enough, also one that is about to be connected: it may be the only one that has the newest writes. */

@@ -18,14 +18,15 @@ import java.util.Set;
  * @param replicas by table of which it reports replicas: those of the slots that it leads that are not in step
  * @param letGo slots that it leads as far as it knows, and will not serve: they were to be handed over
  * @param serves whether it lets clients in: not while it is starting
+ * @param sweptVersion it has deleted the slots that this topology version does not give it
  */
 public record Observed(Health health, long silentMs, long appliedVersion, Set<Integer> purged,
     boolean leaseIsOver, Map<Integer, List<Behind>> replicas, List<LetGo> letGo,
-    boolean serves) {
+    boolean serves, long sweptVersion) {
   /** A node that has let go of nothing. */
   public Observed(Health health, long silentMs, long appliedVersion, Set<Integer> purged,
       boolean leaseIsOver, Map<Integer, List<Behind>> replicas) {
-    this(health, silentMs, appliedVersion, purged, leaseIsOver, replicas, List.of(), true);
+    this(health, silentMs, appliedVersion, purged, leaseIsOver, replicas, List.of(), true, Long.MAX_VALUE);
   }
 
   /** A node that reports no replicas. */

@@ -2,6 +2,7 @@ package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
 import io.pika.manager.state.StateView;
+import io.pika.manager.state.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,6 +40,13 @@ public final class Placement {
     return state.nodes().stream().filter(node -> node.takesSlots() && observations.of(node.id()).isAlive())
         .map(node -> new Candidate(node.id(), state.slotsLed(node.id()), state.replicasHeld(node.id()),
             node.info().zone()))
+        .toList();
+  }
+
+  /** The candidates on which slots of a table can start empty: they hold no data of slots that were taken from them. */
+  static List<Candidate> swept(List<Candidate> candidates, TableRecord table, Observations observations) {
+    return candidates.stream()
+        .filter(each -> observations.of(each.node()).sweptVersion() >= table.changedVersion())
         .toList();
   }
 

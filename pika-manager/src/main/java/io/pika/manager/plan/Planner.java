@@ -240,7 +240,12 @@ public final class Planner {
     int cursor = job.cursor();
     for (TableRecord table : tables.after(cursor)) {
       if (table.ranges().stream().anyMatch(range -> range.leader() == job.subject())) {
-        List<SlotRange> ranges = Placement.replace(alone(table), job.subject(), candidates());
+        List<Candidate> swept = Placement.swept(candidates(), table, observations);
+        if (swept.isEmpty()) {
+          waiting.put(job.id(), "waiting for a node to delete its old slots of table " + table.name());
+          return;
+        }
+        List<SlotRange> ranges = Placement.replace(alone(table), job.subject(), swept);
         ranges.stream().filter(range -> !table.ranges().contains(range))
             .forEach(range -> plannedSlots.merge(range.leader(), (long) range.slots(), Long::sum));
         moves.add(new Request.Placed(table.id(), table.ranges(), ranges));

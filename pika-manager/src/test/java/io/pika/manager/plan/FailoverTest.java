@@ -38,6 +38,7 @@ final class FailoverTest {
   /** Registered so many milliseconds ago, and not heard since. */
   private final Map<Integer, Long> starting = new HashMap<>();
   private final Set<Integer> leaseless = new HashSet<>();
+  private long sweptVersion = Long.MAX_VALUE;
   private boolean brakeIsOff;
   private boolean acceptsLoss;
 
@@ -98,7 +99,8 @@ final class FailoverTest {
     };
     return Failover.plan(state, state.replicatedTables(), node -> new Observed(
         silent.contains(node) ? Health.SUSPECT : Health.ALIVE, starting.getOrDefault(node, 0L), 0, Set.of(),
-        silent.contains(node) || leaseless.contains(node), Map.of(), List.of(), !starting.containsKey(node)),
+        silent.contains(node) || leaseless.contains(node), Map.of(), List.of(), !starting.containsKey(node),
+        sweptVersion),
         ballot,
         overrides);
   }
@@ -277,6 +279,10 @@ final class FailoverTest {
     assertThat(plan().stuck()).extracting(Failover.Stuck::why)
         .containsExactly("their nodes were removed; add one, on which they begin empty");
     node(4, 5);
+    sweptVersion = Objects.requireNonNull(state.table(7)).changedVersion() - 1;
+    assertThat(plan().stuck()).extracting(Failover.Stuck::why)
+        .containsExactly("waiting for a node to delete its old slots of the table");
+    sweptVersion = Long.MAX_VALUE;
     assertThat(after(plan())).containsExactly(
         new SlotRange(0, 3, 2, 4, List.of(1, 2, 3, 4), List.of(1, 2, 3), state.nextVersion()));
   }

@@ -64,6 +64,8 @@ final class PlannerStory {
       case "applied" -> observed.computeIfPresent(Integer.parseInt(words[1]),
           (id, seen) -> new Observed(seen.health(), seen.silentMs(), state.counters().topologyVersion(),
               seen.purged(), seen.leaseIsOver(), seen.replicas()));
+      case "unswept" -> observed.put(Integer.parseInt(words[1]),
+          new Observed(Health.ALIVE, 0, 0, Set.of(), false, Map.of(), List.of(), true, 0));
       case "lags" -> lags(words);
       case "elect" -> elect(id(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3]));
       case "set" -> request(new Request.SetReplication(id(words[1]),

@@ -1,6 +1,8 @@
 package io.pika.node.control;
 
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.Table;
+import io.pika.core.model.TableState;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.SlotsAsked;
@@ -11,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -41,6 +44,7 @@ public final class ControlPlane implements AutoCloseable {
   private final Promises promises;
   private final TableData data;
   private final Backing backing;
+  private boolean discardsReplicatedTables;
 
   /** @param nanoTime monotonic; {@code lease} counts on the same one */
   public ControlPlane(ManagerClient manager, NodeAddress address, IdentityKeeper identity, Topology topology,
@@ -80,6 +84,7 @@ public final class ControlPlane implements AutoCloseable {
   public void start(boolean acceptRestore) throws ManagerRefusal, IOException, InterruptedException {
     int firstLostTable = register(acceptRestore);
     if (firstLostTable > 0) {
+      protectReplicatedTables(firstLostTable);
       giveUp(firstLostTable);
     }
     boolean known = firstLostTable == 0 && keeper.load();
@@ -113,6 +118,25 @@ public final class ControlPlane implements AutoCloseable {
             onDisk > 0 ? "is to accept a restore" : "has no topology on disk");
         Thread.sleep(RETRY);
       }
+    }
+  }
+
+  /** Lets an accepted restore delete tables with several replicas too. Call it before the start. */
+  public void discardReplicatedTables() {
+    discardsReplicatedTables = true;
+  }
+
+  /** They are not served without a manager, so the operator cannot have copied them out. */
+  private void protectReplicatedTables(int firstLostTable) throws ManagerRefusal {
+    Set<Integer> stored = data.tables();
+    List<String> names = keeper.replicatedTablesOnDisk().stream()
+        .filter(table -> table.id() >= firstLostTable && table.state() != TableState.DROPPING
+            && stored.contains(table.id()))
+        .map(Table::name).sorted().toList();
+    if (!names.isEmpty() && !discardsReplicatedTables) {
+      throw new ManagerRefusal("the restored manager does not know the replicated tables " + names
+          + "; nothing was deleted. Restore a newer copy of the manager, or add"
+          + " --discard-replicated-tables to delete them");
     }
   }
 
@@ -191,6 +215,11 @@ public final class ControlPlane implements AutoCloseable {
     @Override
     public long durableTopologyVersion() {
       return keeper.durableVersion();
+    }
+
+    @Override
+    public long sweptVersion() {
+      return slotSweeper.sweptVersion();
     }
 
     @Override

@@ -43,6 +43,9 @@ public final class Membership implements AutoCloseable {
     /** The topology version that the node serves by and has on its disk. */
     long durableTopologyVersion();
 
+    /** See {@link SlotSweeper#sweptVersion}. */
+    long sweptVersion();
+
     /** The newest topology that it has. */
     Seen seen();
 
@@ -275,7 +278,7 @@ public final class Membership implements AutoCloseable {
     roleStatus.accept(heartbeat);
     return heartbeat.setClusterId(identity.clusterId()).setNodeId(identity.nodeId())
         .setStoreId(identity.storeId()).setAppliedVersion(version).setSeen(seen())
-        .setKeys(report.keys())
+        .setSweptVersion(facts.sweptVersion()).setKeys(report.keys())
         .setDiskUsedBytes(report.diskUsedBytes()).setDiskFreeBytes(report.diskFreeBytes())
         .setMemoryUsedBytes(report.memoryUsedBytes()).setOperations(report.operations())
         .setConnections(report.connections()).setStartedAtMs(startedAtMs).setTrouble(report.trouble())

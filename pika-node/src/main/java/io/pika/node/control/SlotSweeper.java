@@ -41,6 +41,9 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
   private final Semaphore due = new Semaphore(0);
   private final LongAdder deleted = new LongAdder();
   private volatile boolean upToDate;
+  private volatile long sweptVersion;
+  /** The running sweep has skipped a slot because the topology was not on disk yet. */
+  private boolean skipped;
   private @Nullable Thread thread;
 
   /**
@@ -67,6 +70,11 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
     return deleted.sum();
   }
 
+  /** The newest topology version for which a sweep has finished; 0: none. */
+  long sweptVersion() {
+    return sweptVersion;
+  }
+
   /** The topology is the manager's newest. */
   void upToDate() {
     upToDate = true;
@@ -76,9 +84,7 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
   @Override
   public void topologyChanged(TopologyChange change) {
     upToDate |= change.snapshot();
-    if (!change.tables().isEmpty()) {
-      due.release();
-    }
+    due.release();
   }
 
   private void run() {
@@ -99,7 +105,9 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
 
   /** False: there may be more to do. */
   private boolean sweep() throws InterruptedException {
-    if (durableVersion.getAsLong() < topology.version()) {
+    long version = topology.version();
+    skipped = false;
+    if (durableVersion.getAsLong() < version) {
       return false;
     }
     try {
@@ -109,7 +117,10 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
           sweep(table);
         }
       }
-      return true;
+      if (!skipped) {
+        sweptVersion = version;
+      }
+      return !skipped;
     } catch (IOException | RuntimeException failure) {
       LOG.warn("the data of slots that other nodes have now could not be deleted, will try again", failure);
       return false;
@@ -144,8 +155,11 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
   private boolean isUnneeded(int table, int slot, long epoch) {
     Table now = topology.table(table);
     // A sweep takes its time, and this may be a newer table than the disk has.
-    if (now == null || now.state() == TableState.DROPPING || slot >= now.slots()
-        || durableVersion.getAsLong() < topology.version()) {
+    if (durableVersion.getAsLong() < topology.version()) {
+      skipped = true;
+      return false;
+    }
+    if (now == null || now.state() == TableState.DROPPING || slot >= now.slots()) {
       return false;
     }
     SlotRange range = now.range(slot);

@@ -1,5 +1,6 @@
 package io.pika.node.control;
 
+import io.pika.core.model.Table;
 import io.pika.core.rpc.Seen;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
@@ -35,6 +36,13 @@ final class TopologyKeeper {
     cache.load().stream().filter(change -> change.version() > 0).forEach(topology::apply);
     durableVersion = topology.version();
     return durableVersion > 0;
+  }
+
+  /** The tables on disk that have several replicas. Applies nothing. */
+  List<Table> replicatedTablesOnDisk() {
+    Topology stored = new Topology();
+    cache.load().stream().filter(change -> change.version() > 0).forEach(stored::apply);
+    return List.copyOf(stored.replicatedTables());
   }
 
   /** Instead of {@link #load}: nothing is known any more, also after a restart. */

@@ -261,6 +261,7 @@ class ControlPlaneTest {
     manager.announced = 2;
     manager.first.add(update(2, shared(2)));
     await().until(() -> tables.erased.equals(Set.of(2, 3)) && control.deletedSlots() == 2);
+    await().until(() -> manager.beats.stream().anyMatch(beat -> beat.getSweptVersion() == 2));
   }
 
   /** This node has a replica of half of the slots. */
@@ -290,6 +291,27 @@ class ControlPlaneTest {
         .until(() -> control.troubles().stream().anyMatch(each -> each.contains("older than this node's")));
     assertThat(topology.version()).isEqualTo(9);
     assertThat(topology.table("default")).isNotNull();
+  }
+
+  @Test
+  void anAcceptedRestoreDeletesAReplicatedTableOnlyWhenToldTo() throws Exception {
+    manager.first.set(0, update(1, new Table(7, "shop", 4, TableState.READY, false, "", shared(1).ranges())));
+    tables.ids.add(7);
+    control().start(false);
+    awaitOnDisk(1);
+    restart();
+    manager.first.set(0, update(1, table(0, "default", TableState.READY)));
+    manager.answer = manager.answer.toBuilder().setFirstLostTable(7).build();
+
+    assertThatThrownBy(() -> control().start(true)).isInstanceOf(ManagerRefusal.class)
+        .hasMessageContainingAll("[shop]", "--discard-replicated-tables");
+    assertThat(tables.ids).containsExactly(7);
+
+    restart();
+    ControlPlane control = control();
+    control.discardReplicatedTables();
+    control.start(true);
+    assertThat(tables.ids).isEmpty();
   }
 
   @Test

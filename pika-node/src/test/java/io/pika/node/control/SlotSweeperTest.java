@@ -163,4 +163,13 @@ class SlotSweeperTest {
     putOnDisk(1, EPOCH, List.of(4), List.of(4));
     await().until(() -> slots.epochs.isEmpty());
   }
+
+  @Test
+  void aVersionCountsAsSweptOnlyWhenItsSlotsAreDeleted() {
+    sweeper.upToDate();
+    putOnDisk(1, EPOCH, List.of(SELF), List.of(4));
+
+    await().until(() -> sweeper.sweptVersion() == 1);
+    assertThat(slots.epochs).containsOnlyKeys(0, 1);
+  }
 }
