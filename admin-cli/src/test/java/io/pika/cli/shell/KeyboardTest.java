@@ -77,7 +77,7 @@ class KeyboardTest {
   @Test
   void commandsAndTheirSubCommandsAreCompleted() {
     assertThat(CommandHelp.next(List.of())).extracting(CommandHelp.Entry::name).contains("GET", "CLIENT")
-        .doesNotContain("MONITOR");
+        .doesNotContain("SHUTDOWN");
     assertThat(CommandHelp.next(List.of("client"))).extracting(CommandHelp.Entry::name).contains("LIST",
         "KILL");
     assertThat(CommandHelp.next(List.of("GET"))).isEmpty();

@@ -54,6 +54,7 @@ public final class Handlers {
     new StringCommands(strings).bind(handlers);
     new KeyCommands(new Dumps(limits.valueBytes())).bind(handlers);
     ObjectCommands.bind(handlers);
+    MemoryCommands.bind(handlers);
     new BitmapCommands(strings).bind(handlers);
     HyperLogLogCommands.bind(handlers);
     new SortedSetCommands(limits, random).bind(handlers);

@@ -1,6 +1,8 @@
 package io.pika.node.server;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.node.pubsub.ChannelKind;
+import io.pika.node.tracking.TrackingOptions;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
@@ -26,17 +28,22 @@ final class ClientCommands {
       .error("ERR CLIENT CACHING can be called only when the client is in"
           + " tracking mode with OPTIN or OPTOUT mode enabled");
 
+  private static final int MAX_INFO_BYTES = 1024;
+
   private final ClientConnections connections;
   private final Pauses pauses;
   private final TableNames names;
   private final LongSupplier nanoTime;
+  private final Observers observers;
 
   /** Names of tables for what people read. */
   interface TableNames {
     String name(int table);
   }
 
-  ClientCommands(ClientConnections connections, Pauses pauses, TableNames names, LongSupplier nanoTime) {
+  ClientCommands(ClientConnections connections, Pauses pauses, TableNames names, LongSupplier nanoTime,
+      Observers observers) {
+    this.observers = observers;
     this.connections = connections;
     this.pauses = pauses;
     this.names = names;
@@ -46,6 +53,7 @@ final class ClientCommands {
   Reply run(ClientConnection connection, SubCommand subCommand, Request request) {
     Session session = connection.session();
     Args args = new Args(request, 2);
+    TrackedConnection tracked = session.tracking();
     return switch (subCommand) {
       case CLIENT_ID -> Reply.of(connection.id());
       case CLIENT_GETNAME -> session.name().isEmpty() ? Reply.NIL : Reply.bulk(session.name());
@@ -63,12 +71,17 @@ final class ClientCommands {
         yield Reply.OK;
       }
       case CLIENT_REPLY -> reply(session, args);
-      case CLIENT_NO_EVICT -> noEvict(args);
+      case CLIENT_NO_EVICT -> onOrOff(args);
       case CLIENT_UNBLOCK -> unblock(connection, args);
-      case CLIENT_GETREDIR -> Reply.MINUS_ONE;
-      case CLIENT_TRACKINGINFO -> Reply.map(Reply.bulk("flags"), Reply.set(List.of(Reply.bulk("off"))),
-          Reply.bulk("redirect"), Reply.MINUS_ONE, Reply.bulk("prefixes"), Reply.EMPTY_ARRAY);
-      case CLIENT_CACHING -> NOT_TRACKING;
+      case CLIENT_SETINFO -> setInfo(session, args);
+      case CLIENT_NO_TOUCH -> {
+        Reply reply = onOrOff(args);
+        session.noTouch = request.argIs(2, "ON");
+        yield reply;
+      }
+      case CLIENT_GETREDIR -> Reply.of(redirect(tracked));
+      case CLIENT_TRACKINGINFO -> trackingInfo(tracked);
+      case CLIENT_CACHING -> tracked == null ? NOT_TRACKING : tracked.cachingReply(request);
       case CLIENT_HELP -> HelpTexts.CLIENT;
       default -> throw new IllegalStateException(subCommand.redisName() + " is not served but came here");
     };
@@ -95,8 +108,42 @@ final class ClientCommands {
     return Reply.ZERO;
   }
 
-  /** No client is ever evicted, so there is nothing to remember. */
-  private static Reply noEvict(Args args) {
+  private static long redirect(@Nullable TrackedConnection tracked) {
+    return tracked == null ? -1 : tracked.options().redirect();
+  }
+
+  private static Reply trackingInfo(@Nullable TrackedConnection tracked) {
+    List<String> flags = tracked == null ? List.of("off") : tracked.flags();
+    List<Bytes> prefixes = tracked == null ? List.of() : tracked.options().prefixes();
+    return Reply.map(Reply.bulk("flags"), Reply.set(flags.stream().map(Reply::bulk).toList()),
+        Reply.bulk("redirect"), Reply.of(redirect(tracked)),
+        Reply.bulk("prefixes"),
+        Reply.array(prefixes.stream().map(prefix -> Reply.bulk(prefix.array())).toList()));
+  }
+
+  private static Reply setInfo(Session session, Args args) {
+    String attribute = args.takeText();
+    boolean isName = attribute.equalsIgnoreCase("lib-name");
+    if (!isName && !attribute.equalsIgnoreCase("lib-ver")) {
+      return Reply.error("ERR Unrecognized option '" + attribute + "'");
+    }
+    String value = args.takeText();
+    if (value.length() > MAX_INFO_BYTES) {
+      return Reply.error("ERR " + attribute + " cannot be longer than " + MAX_INFO_BYTES + " bytes");
+    }
+    if (value.chars().anyMatch(letter -> letter < '!' || letter > '~')) {
+      return Reply.error("ERR " + attribute + " cannot contain spaces, newlines or special characters.");
+    }
+    if (isName) {
+      session.libraryName = value;
+    } else {
+      session.libraryVersion = value;
+    }
+    return Reply.OK;
+  }
+
+  /** Neither clients nor keys are evicted, so NO-EVICT and NO-TOUCH change no behaviour. */
+  private static Reply onOrOff(Args args) {
     return switch (args.takeUpper()) {
       case "ON", "OFF" -> Reply.OK;
       default -> throw new RefusalException(Reply.SYNTAX_ERROR);
@@ -246,8 +293,9 @@ final class ClientCommands {
         + " qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0"
         + " rbp=0 obl=0 oll=0 omem=" + each.outputBytes() + " tot-mem="
         + (each.inputBytes() + each.outputBytes())
-        + " events=r cmd=" + each.lastCommand() + " user=" + user(session) + " redir=-1 resp="
-        + session.protocol() + "\n";
+        + " events=r cmd=" + each.lastCommand() + " user=" + user(session) + " redir="
+        + redirect(session.tracking()) + " resp=" + session.protocol() + " lib-name=" + session.libraryName
+        + " lib-ver=" + session.libraryVersion + "\n";
   }
 
   /** The table's own password has the table's name, and {@code default}. */
@@ -262,8 +310,12 @@ final class ClientCommands {
 
   private static String flags(ClientConnection each) {
     Session session = each.session();
-    String flags = (session.isSubscriber() ? "P" : "") + (session.queued() < 0 ? "" : "x")
-        + (each.isWaiting() ? "b" : "");
+    TrackedConnection tracked = session.tracking();
+    String flags = (session.isMonitor() ? "O" : "") + (session.isSubscriber() ? "P" : "")
+        + (session.queued() < 0 ? "" : "x")
+        + (each.isWaiting() ? "b" : "") + (tracked == null ? "" : "t")
+        + (tracked != null && tracked.options().has(TrackingOptions.Option.BCAST) ? "B" : "")
+        + (session.noTouch ? "T" : "");
     return flags.isEmpty() ? "N" : flags;
   }
 
@@ -276,6 +328,10 @@ final class ClientCommands {
     @Nullable SubCommand subCommand = request.subCommand();
     if (subCommand == null) {
       throw new IllegalStateException("the dispatcher lets only known sub-commands through");
+    }
+    if (subCommand == SubCommand.CLIENT_TRACKING) {
+      observers.track(connection, request, reply);
+      return;
     }
     Reply answer = run(connection, subCommand, request);
     if (subCommand == SubCommand.CLIENT_REPLY) {

@@ -431,7 +431,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   /** The topology has changed: whoever may not use the table any more hears nothing of it any more. */
   void checkSubscriber() {
-    if (session.isSubscriber() && !server.dispatcher().admits(session)) {
+    if (session.listens() && !server.dispatcher().admits(session)) {
       LOG.info("disconnecting subscriber {}: its table may not be used any more", address());
       cut();
     }

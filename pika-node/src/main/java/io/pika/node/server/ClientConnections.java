@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The clients that are connected to this node. Any thread. */
 final class ClientConnections {
@@ -48,6 +49,13 @@ final class ClientConnections {
     if (byId.remove(connection.id()) != null) {
       count.decrementAndGet();
     }
+  }
+
+  /** Null if the table has no such client. */
+  @Nullable
+  ClientConnection find(int table, long id) {
+    ClientConnection found = byId.get(id);
+    return found != null && found.session().table() == table ? found : null;
   }
 
   int size() {

@@ -100,7 +100,7 @@ final class ClientServer {
     long idleNanos = TimeUnit.SECONDS.toNanos(context.limits().idleSeconds());
     long now = context.nanoTime().getAsLong();
     for (ClientConnection each : context.connections().all()) {
-      boolean listens = each.session().isSubscriber() || each.isWaiting();
+      boolean listens = each.session().isSubscriber() || each.session().isMonitor() || each.isWaiting();
       if (idleNanos > 0 && !listens && now - each.lastActiveNanos() > idleNanos) {
         each.cut();
       } else if (each.outputBytes() > 0) {

@@ -66,12 +66,14 @@ final class Dispatcher {
   private final WaitingCommands waiting;
   private final BooleanSupplier messagesBusy;
   private final IntPredicate keyEventsOn;
+  private final Observers observers;
   private final Map<Command, SessionHandler> handlers = new EnumMap<>(Command.class);
 
   /** @param messagesBusy whether a publisher should wait for the answers to what it has published before */
   Dispatcher(CommandChecks checks, Pauses pauses, Statistics statistics, KeyCommands keys,
       Transactions transactions, WaitingCommands waiting, BooleanSupplier messagesBusy,
-      IntPredicate keyEventsOn) {
+      IntPredicate keyEventsOn, Observers observers) {
+    this.observers = observers;
     this.keyEventsOn = keyEventsOn;
     this.checks = checks;
     this.pauses = pauses;
@@ -110,7 +112,7 @@ final class Dispatcher {
   /** The session's table, if its commands may run as streaks, past everything here; else null. */
   @Nullable
   Table tableOfStreaks(Session session) {
-    return session.sendsReplies() && !keyEventsOn.test(session.table())
+    return session.sendsReplies() && !keyEventsOn.test(session.table()) && !observers.watch(session)
         && !pauses.holds(session.table(), true)
             ? checks.tableIfUnchecked(session)
             : null;
@@ -152,7 +154,7 @@ final class Dispatcher {
     boolean overSlots = Router.isBarrier(command) || command == Command.INFO
         || Router.isOverSeveralSlots(connection.table(), request);
     boolean alone = BARRIERS.contains(command) || SUBSCRIBING.contains(command) || command == Command.WAIT
-        || command == Command.CONFIG || WaitingCommands.mayWait(request);
+        || command == Command.CONFIG || WaitingCommands.mayWait(request) || Observers.starts(request);
     if (alone && !connection.replies().isEmpty() || overSlots && connection.replies().isUnsettled()
         || PUBLISHING.contains(command) && mustWait(connection)
         || hasOtherSlots(connection)) {
@@ -161,11 +163,16 @@ final class Dispatcher {
     boolean waits = alone || Transactions.isAlone(session, command);
     connection.ran(command, request.subCommand());
     PendingReply reply = connection.expectReply(request);
+    boolean observed = observers.watch(session);
+    if (observed) {
+      observers.observe(connection, request);
+    }
     runNow(connection, request, reply);
     if (command == Command.QUIT) {
       return Next.CLOSE;
     }
-    if (PLAIN.contains(command) && session.user() == null && !pauses.holds(session.table(), true)) {
+    if (PLAIN.contains(command) && !observed && session.user() == null
+        && !pauses.holds(session.table(), true)) {
       return Next.FOLLOW;
     }
     return waits || overSlots && !connection.replies().isSettledBy(reply) ? Next.WAIT : Next.GO_ON;

@@ -87,6 +87,12 @@ final class HelpTexts {
           Assign the name <name> to the current connection.
       UNBLOCK <clientid> [TIMEOUT|ERROR]
           Unblock the specified blocked client.
+      SETINFO (LIB-NAME|LIB-VER) <value>
+          Record the client library's name or version for CLIENT LIST.
+      NO-TOUCH (ON|OFF)
+          Accepted for compatibility: access times of keys are not recorded.
+      TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> ...] [OPTIN] [OPTOUT] [NOLOOP]
+          Send invalidation messages for client-side caching.
       TRACKINGINFO
           Report tracking status for the current connection.
       NO-EVICT (ON|OFF)

@@ -69,7 +69,7 @@ final class InfoSections {
             clients.stream().mapToLong(ClientConnection::outputBytes).max().orElse(0))
         .put("pubsub_clients", clients.stream().filter(each -> each.session().isSubscriber()).count())
         .put("blocked_clients", clients.stream().filter(ClientConnection::isWaiting).count())
-        .put("tracking_clients", 0);
+        .put("tracking_clients", clients.stream().filter(each -> each.session().tracking() != null).count());
   }
 
   private void memory(int table, InfoSection lines) {

@@ -213,6 +213,10 @@ final class LoginCommands {
     } else {
       session.enterAs(table.id(), user);
     }
+    TrackedConnection tracked = session.tracking();
+    if (tracked != null) {
+      tracked.followTable();
+    }
   }
 
   private static Reply.Err error(PasswordChecks.Verdict verdict) {

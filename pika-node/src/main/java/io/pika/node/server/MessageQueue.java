@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import io.pika.node.pubsub.ChannelKind;
 import io.pika.node.pubsub.Message;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,11 +41,19 @@ final class MessageQueue {
   Message next(Session session) {
     for (Message next = waiting.poll(); next != null; next = waiting.poll()) {
       bytes.addAndGet(-next.size());
-      if (next.table() == session.table() && session.channels().has(next.kind(), next.name())) {
+      if (next.table() == session.table() && isWanted(next, session)) {
         return next;
       }
     }
     return null;
+  }
+
+  private static boolean isWanted(Message message, Session session) {
+    ChannelKind kind = message.kind();
+    if (kind != null) {
+      return session.channels().has(kind, message.name());
+    }
+    return message.resp2().array()[0] == Message.RESP3_TYPE ? session.protocol() == 3 : session.isMonitor();
   }
 
   boolean isEmpty() { return waiting.isEmpty(); }

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.util.internal.PlatformDependent;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.NodeInfo;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.Load;
@@ -22,6 +23,7 @@ import io.pika.node.control.Attachments;
 import io.pika.node.control.Backing;
 import io.pika.node.control.Questions;
 import io.pika.node.copy.CopyThrottle;
+import io.pika.node.discovery.ClusterView;
 import io.pika.node.engine.Leadership;
 import io.pika.node.engine.RangeExecutor;
 import io.pika.node.engine.SlotExecutor;
@@ -122,6 +124,7 @@ public final class NodeServer implements AutoCloseable {
   private final RangeCommands ranges;
   private final Activator activator;
   private final TableActivity activity;
+  private final Observers observers;
   private final Router router;
   private final ThreadLocal<LoopStreaks> streaks;
   private final PubSub pubSub;
@@ -146,7 +149,6 @@ public final class NodeServer implements AutoCloseable {
     this.users = new TableUsers(parts.topology);
     this.userChanges = new UserChanges(connections, users);
     this.accessLog = new AccessLog(parts.clock);
-    this.clientCommands = new ClientCommands(connections, pauses, this::tableName, parts.nanoTime);
     this.slowLog = new SlowLog(settings.get(NodeSettings.SLOWLOG_LOG_SLOWER_THAN),
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));
     this.pubSub = new PubSub(parts.self, parts.topology, parts.upstream,
@@ -175,6 +177,8 @@ public final class NodeServer implements AutoCloseable {
     this.activator = new Activator(parts.topology, parts.waker, parts.upstream, parts.timer,
         parts.wakeTimeout);
     this.activity = new TableActivity(parts.topology, parts.executor.oneSlot());
+    this.observers = new Observers(parts, connections, activity, session -> commands().admits(session));
+    this.clientCommands = new ClientCommands(connections, pauses, this::tableName, parts.nanoTime, observers);
     this.router = new Router(parts.self, parts.topology,
         new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
         parts.upstream, parts.timer, parts.random, routerOptions(settings), activator);
@@ -265,7 +269,7 @@ public final class NodeServer implements AutoCloseable {
         .report(keyCounts, keyCountsByType);
     Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec, scripting);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics, this::route,
-        transactions, new WaitingCommands(waits()), pubSub::isBusy, eventSettings::isOn);
+        transactions, new WaitingCommands(waits()), pubSub::isBusy, eventSettings::isOn, observers);
     dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
         .on(Command.WATCH, transactions::watch).on(Command.UNWATCH, transactions::unwatch)
         .on(Command.EXEC,
@@ -277,7 +281,9 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.TIME, basics::time).on(Command.WAIT, basics::wait)
         .on(Command.SCANDB, keyCountsByType::run)
         .on(Command.SLOTSHASHKEY, new SlotHashCommand(access)::run)
-        .on(Command.CLIENT, clientCommands::run)
+        .on(Command.CLIENT, clientCommands::run).on(Command.MONITOR, observers::monitor)
+        .on(Command.CLUSTER, this::describeCluster)
+        .on(Command.ROLE, (_, _, reply) -> reply.complete(ClusterView.ROLE))
         .on(Command.CONFIG,
             new ConfigCommands(parts.settings, statistics, keyCounts, eventSettings, pools.users)::run)
         .on(Command.ACL,
@@ -291,6 +297,14 @@ public final class NodeServer implements AutoCloseable {
   /** From now on clients that want to may read what this node has of other nodes' slots. */
   public void readCopies(Freshness known) {
     copyReads.follow(known);
+  }
+
+  private void describeCluster(ClientConnection connection, Request request, PendingReply reply) {
+    NodeInfo node = parts.topology.node(parts.self);
+    int port = ((InetSocketAddress) connection.channel().localAddress()).getPort();
+    reply.complete(node == null
+        ? Reply.error("CLUSTERDOWN this node is not in the cluster")
+        : new ClusterView(node, port).answer(request));
   }
 
   private void denied(Session session, Request request, Denial denial) {
@@ -369,7 +383,7 @@ public final class NodeServer implements AutoCloseable {
     userChanges.topologyChanged(change);
     change.removedTables().forEach(this::forget);
     if (change.snapshot() || !change.tables().isEmpty() || !change.removedTables().isEmpty()) {
-      connections.all().stream().filter(each -> each.session().isSubscriber())
+      connections.all().stream().filter(each -> each.session().listens())
           .forEach(each -> each.channel().eventLoop().execute(each::checkSubscriber));
     }
   }
@@ -393,7 +407,7 @@ public final class NodeServer implements AutoCloseable {
   /** What other nodes ask for. */
   public PeerService peerService(Backing backing) {
     return new PeerRequests(parts.executor, jobs, ranges, parts.leadership, pubSub, scripting, backing,
-        streaks::get, eventSettings::isOn, parts.random.nextLong(), activity);
+        streaks::get, eventSettings::isOn, parts.random.nextLong(), activity, observers);
   }
 
   /** Starts listening for clients. @throws IOException the address cannot be listened on */
@@ -416,7 +430,10 @@ public final class NodeServer implements AutoCloseable {
   }
 
   public void start() {
-    clients.keepSweeping(parts.timer, this::closeUnreadSnapshots);
+    clients.keepSweeping(parts.timer, () -> {
+      closeUnreadSnapshots();
+      observers.tick();
+    });
   }
 
   /** Whoever reads for a client gives up by then; this is for those that are lost. */
@@ -464,6 +481,11 @@ public final class NodeServer implements AutoCloseable {
   /** See {@link TableActivity#idleWaits}. */
   public byte[] idleWaits(int table) {
     return activity.idleWaits(table);
+  }
+
+  /** Of CLIENT TRACKING and MONITOR. */
+  public MeterBinder observerMetrics() {
+    return observers;
   }
 
   public MeterBinder gatewayMetrics() {

@@ -14,6 +14,7 @@ import io.pika.node.engine.SlotTask;
 import io.pika.node.engine.TaskReply;
 import io.pika.node.engine.Unpark;
 import io.pika.node.engine.Verdict;
+import io.pika.node.feed.Feed;
 import io.pika.node.gateway.KeyCountProbe;
 import io.pika.node.idle.TableActivity;
 import io.pika.node.pubsub.PubSub;
@@ -80,6 +81,7 @@ final class PeerRequests implements PeerService {
   private final Scripting scripting;
   private final Backing backing;
   private final TableActivity activity;
+  private final Observers observers;
   private final Supplier<LoopStreaks> streaks;
   private final IntPredicate observed;
   private final AtomicLong lastNumber;
@@ -92,7 +94,8 @@ final class PeerRequests implements PeerService {
   PeerRequests(SlotExecutor executor, SlotJobs jobs, RangeCommands ranges, Leadership leadership,
       PubSub pubSub, Scripting scripting, Backing backing, Supplier<LoopStreaks> streaks,
       IntPredicate observed,
-      long firstNumber, TableActivity activity) {
+      long firstNumber, TableActivity activity, Observers observers) {
+    this.observers = observers;
     this.activity = activity;
     this.streaks = streaks;
     this.observed = observed;
@@ -165,6 +168,11 @@ final class PeerRequests implements PeerService {
         return;
       }
       TaskReply reply = new PeerReply(forwarded, request, answer, longReplies);
+      Feed feed = observers.feedOf(request);
+      if (feed != null) {
+        feed.answer(node, forwarded.table(), request, reply::done);
+        return;
+      }
       if (command.scope() == Scope.TABLE || RangeCommands.isWait(request)) {
         if (!KeyCountProbe.is(request)) {
           activity.touch(forwarded.table());

@@ -177,7 +177,14 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     if (size >= CHUNK_BYTES && size < ReplySize.IN_PIECES) {
       longestBytes = Math.max(longestBytes, size);
     }
-    if (onLoop && inTurn || !drainDue.compareAndSet(false, true)) {
+    if (!onLoop || !inTurn) {
+      drainSoon();
+    }
+  }
+
+  /** There may be something to send. Any thread. */
+  void drainSoon() {
+    if (!drainDue.compareAndSet(false, true)) {
       return;
     }
     try {
@@ -211,7 +218,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private void write(Message message) {
     byte[] encoded = message.resp2().array();
     out = out == null ? channel.alloc().directBuffer(FIRST_BYTES) : out;
-    out.writeByte(session.protocol() == 3 ? Message.RESP3_TYPE : encoded[0]);
+    out.writeByte(session.protocol() == 3 && message.kind() != null ? Message.RESP3_TYPE : encoded[0]);
     if (encoded.length < CHUNK_BYTES) {
       out.writeBytes(encoded, 1, encoded.length - 1);
       if (out.readableBytes() >= CHUNK_BYTES) {
@@ -246,6 +253,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   }
 
   private void drainReady() {
+    TrackedConnection tracked = session.tracking();
     boolean written = isFlushDue;
     isFlushDue = false;
     settled = 0;
@@ -255,6 +263,9 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
         break;
       }
       pending.remove();
+      if (tracked != null) {
+        tracked.answered(added - pending.size(), reply);
+      }
       long size = ReplySize.of(reply);
       ownBytes -= size;
       try {
@@ -274,6 +285,11 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     }
     if (closed) {
       dropBehindFirst();
+    } else if (tracked != null && fetch == null && channel.isWritable()) {
+      for (Message push : tracked.pushesAfter(added - pending.size())) {
+        write(push);
+        written = true;
+      }
     }
     owner.left();
     writeOut();
@@ -300,6 +316,9 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
 
   /** The client has made room. */
   void writable() {
+    if (session.tracking() != null) {
+      drainSoon();
+    }
     if (fetch != null) {
       fetch.goOn();
     }

@@ -53,6 +53,14 @@ final class Session {
   private @Nullable TransactionQueue queue;
   private @Nullable WatchedKeys watched;
   private volatile int queued = NOT_QUEUEING;
+  /** Null: CLIENT TRACKING is off. */
+  private volatile @Nullable TrackedConnection tracking;
+  /** Ends MONITOR mode; null outside it. */
+  private volatile @Nullable Runnable monitor;
+  /** Set by CLIENT SETINFO and CLIENT NO-TOUCH, and only shown by CLIENT LIST. */
+  volatile String libraryName = "";
+  volatile String libraryVersion = "";
+  volatile boolean noTouch;
 
   /** @param loopback the client is on this machine: it may use tables without a password */
   Session(boolean loopback) {
@@ -72,12 +80,50 @@ final class Session {
     unproven = false;
     replies = Replies.ON;
     readsCopies = false;
+    noTouch = false;
+    stopTracking();
     endTransaction();
+  }
+
+  @Nullable
+  TrackedConnection tracking() {
+    return tracking;
+  }
+
+  void tracking(@Nullable TrackedConnection tracked) {
+    tracking = tracked;
+  }
+
+  void stopTracking() {
+    TrackedConnection tracked = tracking;
+    if (tracked != null) {
+      tracked.stop();
+    }
+  }
+
+  void monitor(Runnable stop) {
+    monitor = stop;
+  }
+
+  void stopMonitor() {
+    Runnable stop = monitor;
+    if (stop != null) {
+      monitor = null;
+      stop.run();
+    }
+  }
+
+  boolean isMonitor() { return monitor != null; }
+
+  /** Whether it is sent data of its table without asking. */
+  boolean listens() {
+    return isSubscriber() || isMonitor() || tracking != null;
   }
 
   /** Whether it is content with what there was a moment ago (READONLY). */
   boolean readsCopies() {
-    return readsCopies;
+    // A follower may still have the old value after its invalidation was sent.
+    return readsCopies && tracking == null;
   }
 
   void readsCopies(boolean content) {

@@ -126,9 +126,10 @@ final class Subscribing {
     reply.complete(Reply.raw(out));
   }
 
-  /** Leaves all channels without a word: the session ends, or begins anew. */
+  /** Leaves all channels and MONITOR mode without a word: the session ends, or begins anew. */
   static void leave(Subscriptions subscriptions, ClientConnection connection) {
     Session session = connection.session();
+    session.stopMonitor();
     if (session.isSubscriber()) {
       subscriptions.unsubscribeAll(session.table(), connection, session.channels());
     }

@@ -150,7 +150,7 @@ final class Transactions {
     Command command = request.command();
     boolean subscribes = row.flags().contains(Flag.PUBSUBS) && row.flags().contains(Flag.NOSCRIPT);
     if (row.scope() == Scope.TABLE || command == Command.AUTH || command == Command.HELLO
-        || request.subCommand() == SubCommand.CLIENT_REPLY || subscribes) {
+        || request.subCommand() == SubCommand.CLIENT_REPLY || subscribes || Observers.starts(request)) {
       return Reply.error("ERR '" + row.redisName() + "' cannot run in a transaction");
     }
     if (command == Command.SELECT) {

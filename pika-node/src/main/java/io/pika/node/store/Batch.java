@@ -236,11 +236,15 @@ public final class Batch {
 
   /** Ends the command and keeps its effects. Returns whether there are any. */
   public boolean end() {
+    SlotChanges changes = running().changes;
     SlotState slot = running().state();
     current = null;
     if (changed) {
       slot.advance(epoch, records.end(slot.keys));
       slot.madeBytes += records.newestBytes();
+    }
+    if (changes != null) {
+      changes.report();
     }
     return changed;
   }
@@ -249,6 +253,9 @@ public final class Batch {
   public boolean drop() {
     SlotView view = running();
     current = null;
+    if (view.changes != null) {
+      view.changes.discard();
+    }
     boolean any = changed || undos.size() > undosBefore;
     if (changed) {
       records.abandon();
@@ -417,6 +424,21 @@ public final class Batch {
 
   int featureLevel() {
     return store.featureLevel.getAsInt();
+  }
+
+  @Nullable
+  SlotChanges changesOf(int table) {
+    ChangeListener listener = store.changeListeners.apply(table);
+    return listener == null ? null : new SlotChanges(listener);
+  }
+
+  /** The running command writes elements of a collection. */
+  void touch(long collection) {
+    SlotView view = running();
+    view.state().touch(collection);
+    if (view.changes != null) {
+      view.changes.changed(collection);
+    }
   }
 
   HeavyKeys heavyKeys() {

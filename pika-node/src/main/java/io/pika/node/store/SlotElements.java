@@ -43,26 +43,26 @@ final class SlotElements implements Elements {
   @Override
   public void put(byte[] name, byte[] value) {
     batch.put(slot, hashed(name), value);
-    slot.touch(collection);
+    batch.touch(collection);
   }
 
   @Override
   public void add(byte[] name, byte[] value) {
     batch.add(slot, hashed(name), value);
-    slot.touch(collection);
+    batch.touch(collection);
   }
 
   @Override
   public void delete(byte[] name) {
     batch.delete(slot, key(name));
-    slot.touch(collection);
+    batch.touch(collection);
   }
 
   @Override
   public void deleteRange(byte[] from, byte @Nullable [] to) {
     slot.reads.forget(key(from), bound(to));
     batch.deleteRange(slot, key(from), bound(to));
-    slot.touch(collection);
+    batch.touch(collection);
   }
 
   /** Goes with its key, whose going is what others see. */

@@ -45,6 +45,8 @@ final class SlotView implements KeySpace {
   long admittedAt = NOT_ADMITTED;
   /** Records have moved since it looked ahead. */
   boolean isRearranged;
+  /** Null unless a client tracks the table. */
+  final @Nullable SlotChanges changes;
 
   SlotView(Batch batch, Base base, SlotState slot) {
     this.batch = batch;
@@ -52,6 +54,7 @@ final class SlotView implements KeySpace {
     this.slot = slot;
     this.table = slot.table;
     this.number = slot.slot;
+    this.changes = batch.changesOf(slot.table);
     this.epochBefore = slot.epoch;
     this.indexBefore = slot.index;
     this.keysBefore = slot.keys;
@@ -130,6 +133,9 @@ final class SlotView implements KeySpace {
       return lastFound;
     }
     byte[] found = batch.meter().read(slot.read(batch.metaKey(slot, key), base));
+    if (changes != null) {
+      changes.found(key, found);
+    }
     lastKey = key;
     lastFound = found;
     return found;
@@ -207,6 +213,10 @@ final class SlotView implements KeySpace {
     }
     batch.heavyKeys().written(slot, key, before, after);
     slot.touch(key);
+    if (changes != null) {
+      changes.found(key, after);
+      changes.changed(key);
+    }
     lastKey = key;
     lastFound = after;
   }
@@ -314,6 +324,9 @@ final class SlotView implements KeySpace {
       slot.touch(key);
     }
     slot.keys--;
+    if (changes != null) {
+      changes.changed(key);
+    }
     lastKey = key;
     lastFound = null;
   }
@@ -422,6 +435,9 @@ final class SlotView implements KeySpace {
     slot.reads.forgetAll();
     batch.deleteRange(slot, Layout.DATA_FROM, Layout.DATA_TO);
     slot.keys = 0;
+    if (changes != null) {
+      changes.cleared();
+    }
     WatchLog log = slot.watchLog();
     if (log != null) {
       log.cleared(slot.index + 1);

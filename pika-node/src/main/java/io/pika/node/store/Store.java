@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,7 @@ public final class Store implements AutoCloseable {
   private final AtomicLong lives;
   private volatile boolean tellsExpired;
   volatile IntSupplier featureLevel = () -> FeatureLevel.MIN;
+  volatile IntFunction<@Nullable ChangeListener> changeListeners = _ -> null;
   private final NodeLog log;
   private final LogReport report;
 
@@ -205,6 +207,11 @@ public final class Store implements AutoCloseable {
 
   public void followFeatureLevel(IntSupplier level) {
     featureLevel = level;
+  }
+
+  /** @param byTable asked once per batch and slot; returns null if nobody listens */
+  public void reportChanges(IntFunction<@Nullable ChangeListener> byTable) {
+    changeListeners = byTable;
   }
 
   boolean tellsExpired() {

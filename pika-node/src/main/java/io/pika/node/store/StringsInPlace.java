@@ -254,6 +254,7 @@ public final class StringsInPlace {
     int length = Layout.ENTRY_HEADER_BYTES + to - from;
     int keyFrom = entryFrom - (keysTo[current] - keysFrom[current]);
     if (page == null || active == null || address == NOT_IN_PLACE || slot.isObserved()
+        || views[current].changes != null
         || !overwritten.hasRoom(entryTo - keyFrom)
         || length != entryTo - entryFrom && !active.entries().resize(address, length)) {
       return false;

@@ -23,8 +23,6 @@ enum Service {
   INSIDES(SESSION, "it looks into the memory of one Redis process"),
   BETWEEN_NODES(KEY, "nodes ask it of each other"),
   PROCESS(SESSION, "processes are started and stopped by their operator"),
-  WATCHING(SESSION, "it would show other clients' data"),
-  TRACKING(SESSION, "invalidation messages are not served"),
   FILE(SESSION, "settings are kept in the file that the operator writes"),
   CLASSIC(SESSION, "it belongs to the storage engine of classic Pika"),
   SLOTS(SESSION, "slots are moved by the manager");

@@ -193,6 +193,8 @@ class CommandTableAgainstRedisTest {
     boolean subCommands = !normal.isEmpty() && normal.stream().allMatch(item -> item.toString().contains("|")
         && item.toString().startsWith("["));
     if (subCommands) {
+      List<String> newer = newerRows();
+      normal.removeIf(item -> item instanceof List<?> row && newer.contains(row.getFirst()));
       normal.sort(Comparator.comparing(Object::toString));
     }
     return normal;

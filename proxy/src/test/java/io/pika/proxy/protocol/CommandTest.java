@@ -83,7 +83,7 @@ class CommandTest {
     List<String> without = new ArrayList<>();
     for (Command command : Command.values()) {
       boolean byKey = command.scope() == Scope.KEY && command.support() != Support.REFUSED;
-      boolean below = command.subCommands().stream()
+      boolean below = command.subCommands().stream().filter(row -> row.support() != Support.REFUSED)
           .allMatch(row -> !row.keys().isEmpty() || row.redisName().endsWith("|help"));
       if (byKey && command.keys().isEmpty() && (command.subCommands().isEmpty() || !below)) {
         without.add(command.redisName());

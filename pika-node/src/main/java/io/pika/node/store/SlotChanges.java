@@ -1,0 +1,56 @@
+package io.pika.node.store;
+
+import io.pika.core.bytes.Bytes;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the keys that the running command changes, for a {@link ChangeListener}. Lives as long as its batch. */
+final class SlotChanges {
+  private final ChangeListener listener;
+  private final Map<Long, Bytes> collections = new HashMap<>();
+  private final Set<Bytes> keys = new LinkedHashSet<>();
+  private boolean cleared;
+
+  SlotChanges(ChangeListener listener) {
+    this.listener = listener;
+  }
+
+  void found(byte[] key, byte @Nullable [] entry) {
+    if (entry != null && Layout.isCollection(entry)) {
+      collections.put(Layout.collectionOf(entry), Bytes.of(key));
+    }
+  }
+
+  void changed(byte[] key) {
+    keys.add(Bytes.of(key));
+  }
+
+  /** A collection that was never looked up is new, and is reported when its key is written. */
+  void changed(long collection) {
+    Bytes key = collections.get(collection);
+    if (key != null) {
+      keys.add(key);
+    }
+  }
+
+  void cleared() {
+    cleared = true;
+  }
+
+  void report() {
+    if (cleared) {
+      listener.changedAll();
+    } else {
+      keys.forEach(key -> listener.changed(key.array()));
+    }
+    discard();
+  }
+
+  void discard() {
+    keys.clear();
+    cleared = false;
+  }
+}
