@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the npm packages of the test applications and lints their JavaScript and Python.
+# Installs the npm packages of the test applications and lints their JavaScript, Ruby and Python.
 # A missing tool is reported and its step is skipped. A failed install or a lint error fails the script.
 set -euo pipefail
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")"
@@ -17,7 +17,14 @@ if has_node; then
   fi
   npm run --silent lint
 else
-  echo "Node.js 20.19 or newer is missing: skipping ESLint and the BullMQ test" >&2
+  echo "Node.js 20.19 or newer is missing: skipping ESLint and the Node.js applications" >&2
+fi
+
+if command -v ruby >/dev/null; then
+  report=$(ruby -wc sidekiq_app.rb 2>&1) || true
+  [ "$report" = "Syntax OK" ] || { echo "$report" >&2; exit 1; }
+else
+  echo "ruby is missing (Debian, Ubuntu: ruby-sidekiq): skipping the Ruby check" >&2
 fi
 
 for python in /usr/bin/python3 python3; do

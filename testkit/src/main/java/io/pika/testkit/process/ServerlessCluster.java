@@ -217,6 +217,18 @@ public final class ServerlessCluster implements AutoCloseable {
             && group.get("voters").valueStream().noneMatch(voter -> voter.asInt() == lost)));
   }
 
+  /** Suspends a table whose clients may wake it again at once. */
+  public void suspendUnderLoad(String table) {
+    awaitIdleCompute();
+    long before = epoch(table);
+    api().post("/tables/" + table + "/suspend", Map.of()).good();
+    await("the table has suspended", () -> state(table).equals("suspended") || epoch(table) > before);
+  }
+
+  public long epoch(String table) {
+    return processes.table(table).get("ranges").get(0).get("epoch").asLong();
+  }
+
   public void awaitIdleCompute() {
     await("the pool has an idle node", () -> status().get("pool").get("idle").asInt() > 0);
   }

@@ -2,6 +2,7 @@ package io.pika.tests.serverless;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.testkit.process.ServerlessCluster;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A running program of tests/apps that reads numbers and prints their squares. */
+/** A running client program. The job queues in tests/apps read numbers and print their squares. */
 final class Application implements AutoCloseable {
   static final Path DIRECTORY = Stream
       .iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
@@ -25,10 +26,15 @@ final class Application implements AutoCloseable {
   Application(Path log, String url, String... command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).directory(DIRECTORY.toFile())
         .redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.environment().keySet().removeIf(name -> name.startsWith("CELERY_"));
+    builder.environment().keySet().removeIf(name -> name.startsWith("CELERY_") || name.startsWith("REDIS"));
     builder.environment().putAll(Map.of("REDIS_URL", url, "PYTHONDONTWRITEBYTECODE", "1"));
     this.log = log;
     this.process = builder.start();
+  }
+
+  static void assumeInstalled(String program) {
+    assumeTrue(Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1)).anyMatch(
+        directory -> Files.isExecutable(Path.of(directory, program))), program + " is not installed");
   }
 
   static Optional<String> pythonWithCelery() {
@@ -43,8 +49,23 @@ final class Application implements AutoCloseable {
   }
 
   void assertSquares(int number) throws IOException {
-    process.outputWriter().append(number + "\n").flush();
-    String expected = "result " + number * number + "\n";
+    send(Integer.toString(number));
+    awaitOutput("result " + number * number + "\n");
+  }
+
+  void send(String line) throws IOException {
+    process.outputWriter().append(line + "\n").flush();
+  }
+
+  /** Waits for a successful exit and returns the output. */
+  String finish() throws IOException {
+    await().atMost(ServerlessCluster.TIMEOUT)
+        .untilAsserted(() -> assertThat(process.isAlive()).as("running: %s", output()).isFalse());
+    assertThat(process.exitValue()).as("%s", output()).isZero();
+    return output();
+  }
+
+  void awaitOutput(String expected) throws IOException {
     await().atMost(ServerlessCluster.TIMEOUT).untilAsserted(
         () -> assertThat(output()).matches(text -> text.contains(expected) || !process.isAlive()));
     assertThat(output()).contains(expected);

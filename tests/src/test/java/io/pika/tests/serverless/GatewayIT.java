@@ -2,27 +2,27 @@ package io.pika.tests.serverless;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.core.model.NodeRole;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients and job queues see through the gateway while their table suspends and wakes. */
@@ -92,23 +92,6 @@ class GatewayIT {
     return client;
   }
 
-  private long epoch() {
-    return cluster.processes().table(table).get("ranges").get(0).get("epoch").asLong();
-  }
-
-  /** For a table whose clients may wake it again at once. */
-  private void suspendUnderLoad() {
-    cluster.awaitIdleCompute();
-    long before = epoch();
-    cluster.api().post("/tables/" + table + "/suspend", Map.of()).good();
-    ServerlessCluster.await("the table has suspended",
-        () -> cluster.state(table).equals("suspended") || epoch() > before);
-  }
-
-  private String url() {
-    return "redis://" + table + ":" + PASSWORD + "@127.0.0.1:" + cluster.gateway().clientPort();
-  }
-
   @Test
   void sessionsSurviveASuspendAndDoNotWakeTheTable() throws IOException {
     create(Map.of());
@@ -161,9 +144,9 @@ class GatewayIT {
     RespConnection consumer = blocked("XREADGROUP GROUP g c BLOCK %s STREAMS s >", "1");
     await().atMost(ServerlessCluster.TIMEOUT).until(
         () -> call(client, "INFO", "BRPOP a b 0.01").isNull() && cluster.state(table).equals("suspended"));
-    long epoch = epoch();
+    long epoch = cluster.epoch(table);
     assertThat(call(client, "BRPOP b a 0.2").isNull()).isTrue();
-    assertThat(epoch()).isEqualTo(epoch);
+    assertThat(cluster.epoch(table)).isEqualTo(epoch);
 
     assertThat(call(client, "BLPOP full 0.001").items()).endsWith(RespValue.bulk("two"));
     call(client, "RPUSH q job", "XADD s 2-1 f new");
@@ -178,7 +161,7 @@ class GatewayIT {
     RespConnection client = connect();
     call(client, "MSET n0 0 n1 0 n2 0 n3 0", "SADD {n0}set a", "SADD {n1}set b");
     CompletableFuture<Void> suspends = CompletableFuture.runAsync(() -> IntStream.range(0, 2).forEach(_ -> {
-      suspendUnderLoad();
+      cluster.suspendUnderLoad(table);
       cluster.awaitState(table, "active");
     }));
     for (long done = 0; !suspends.isDone(); done += 16) {
@@ -195,33 +178,16 @@ class GatewayIT {
     assertThat(call(client, "SUNION {n0}set {n1}set").items()).hasSize(2);
   }
 
-  @Test
-  void bullMqRunsJobsAcrossASuspend(@TempDir Path logs) throws IOException {
-    assumeTrue(Files.isDirectory(Application.DIRECTORY.resolve("node_modules/bullmq")),
-        "run tests/apps/prepare.sh");
-    create(Map.of());
-    try (Application app = new Application(logs.resolve("app"), url(), "node", "bullmq-app.js")) {
-      app.assertSquares(3);
-      suspendUnderLoad();
-      app.assertSquares(4);
-    }
-    assertThat(call(connect(), "ZCARD bull:squares:completed").number()).isEqualTo(2);
+  @TestFactory
+  Stream<DynamicTest> applicationsOnAClassicTable(@TempDir Path logs) {
+    cluster.api().post("/tables", Map.of("name", table, "slots", 1, "password", PASSWORD)).good();
+    created = true;
+    return new ApplicationSuite(cluster, table, PASSWORD, logs).tests();
   }
 
-  @Test
-  void celeryRunsTasksAcrossASuspend(@TempDir Path logs) throws IOException {
-    Optional<String> python = Application.pythonWithCelery();
-    assumeTrue(python.isPresent(), "install python3-celery and python3-redis");
+  @TestFactory
+  Stream<DynamicTest> applicationsOnAServerlessTable(@TempDir Path logs) {
     create(Map.of());
-    try (
-        Application worker = new Application(logs.resolve("worker"), url() + "/0", python.get(), "-m",
-            "celery", "-A", "celery_app", "worker");
-        Application app = new Application(logs.resolve("app"), url() + "/0", python.get(), "celery_app.py")) {
-      app.assertSquares(3);
-      suspendUnderLoad();
-      app.assertSquares(4);
-      assertThat(worker.output()).doesNotContain("Traceback");
-    }
-    assertThat(call(connect(), "KEYS celery-task-meta-*").items()).hasSize(2);
+    return new ApplicationSuite(cluster, table, PASSWORD, logs).tests();
   }
 }
