@@ -218,7 +218,8 @@ public final class DeferredExpiry {
         restoreFields(connection, key, deadlines);
         meter.addExpiryChecks(1);
       });
-      if (error.isPresent()) {
+      // A table without field expiry has refused the deadlines too, and that is counted already.
+      if (error.isPresent() && !error.get().text().matches(".*(needs feature level|unknown command).*")) {
         throw new RedisTrouble("cannot set the expiry times of hash fields: " + error.get().text());
       }
     }
