@@ -29,6 +29,7 @@ public final class Handlers {
   private final Map<Command, KeyHandler> alone = new EnumMap<>(Command.class);
   private final Map<Command, Waiting.Parser> waiting = new EnumMap<>(Command.class);
 
+  private final Map<Command, KeyHandler> nested = new EnumMap<>(Command.class);
   private @Nullable KeyHandler part;
   private @Nullable KeyHandler usersScript;
 
@@ -67,6 +68,7 @@ public final class Handlers {
     new ListCommands(new Lists(), limits, elements).bind(handlers);
     new SortCommands(new Lists(), limits, scripts.slots()).bind(handlers);
     bindStreams(handlers, limits, elements);
+    new OneSlotTableCommands(limits, random, scripts.slots()).bind(handlers);
     new PartCommands(handlers, limits).bind();
     new BlockingCommands(new Lists(), limits).bind(handlers);
     return handlers;
@@ -134,6 +136,17 @@ public final class Handlers {
   public Waiting.@Nullable Parser findWaiting(Request request) {
     Command command = request.command();
     return command == null ? null : waiting.get(command);
+  }
+
+  /** Like {@link #find}, inside a script or transaction on a one-slot table. */
+  public @Nullable KeyHandler findNested(Request request) {
+    KeyHandler handler = find(request);
+    return handler == null ? nested.get(request.command()) : handler;
+  }
+
+  /** Binds a command without keys for {@link #findNested}. To be called before the handlers are used. */
+  public void onNested(Command command, KeyHandler handler) {
+    check(nested.put(command, handler) == null, command.redisName());
   }
 
   public boolean isBound(Command command) {

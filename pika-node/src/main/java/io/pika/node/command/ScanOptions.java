@@ -1,5 +1,6 @@
 package io.pika.node.command;
 
+import io.pika.node.engine.ScanQuery;
 import io.pika.node.store.KeyFilter;
 import io.pika.node.type.AnyKey;
 import io.pika.proxy.protocol.Args;
@@ -60,5 +61,17 @@ public record ScanOptions(long count, KeyFilter filter) {
     }
     return (key, code) -> (type == null || AnyKey.typeName(code).equalsIgnoreCase(type))
         && (pattern == null || pattern.matches(key));
+  }
+
+  /** The cursor and the options. */
+  public static ScanQuery query(Args args) {
+    long cursor;
+    try {
+      cursor = Long.parseUnsignedLong(args.takeText());
+    } catch (NumberFormatException notANumber) {
+      throw new RefusalException("ERR invalid cursor");
+    }
+    ScanOptions options = parse(args);
+    return new ScanQuery(cursor, options.count(), options.filter());
   }
 }

@@ -1,11 +1,11 @@
 package io.pika.node.command;
 
-import io.pika.node.store.TooMuchWorkException;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.UserReplies;
 import io.pika.node.engine.KeyHandler;
 import io.pika.node.script.ScriptHost;
 import io.pika.node.store.KeySpace;
+import io.pika.node.store.TooMuchWorkException;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.CommandSpec;
@@ -114,7 +114,7 @@ final class SlotCommands implements ScriptHost {
     if (sortRefusal != null) {
       return sortRefusal;
     }
-    KeyHandler handler = handlers.find(request);
+    KeyHandler handler = slots == 1 ? handlers.findNested(request) : handlers.find(request);
     if (handler == null) {
       return onSession(request, row);
     }

@@ -1,5 +1,6 @@
 package io.pika.node.engine;
 
+import io.pika.node.log.LogException;
 import io.pika.node.store.KeyFilter;
 import io.pika.node.store.KeyRange;
 import io.pika.node.store.ScanPage;
@@ -327,6 +328,16 @@ public final class RangeExecutor {
 
   private SlotWalk walk(RangeTask task, int from) {
     return executor.store().walk(task.table(), from, task.to());
+  }
+
+  /** Forces this node's log to disk, whether it leads the slots or follows them. Replies with 1. */
+  public void syncLog(RangeTask task) {
+    try {
+      executor.store().log().sync();
+      task.reply().done(Reply.ONE);
+    } catch (LogException e) {
+      task.reply().done(SlotExecutor.misconf(e));
+    }
   }
 
   /** Answers how many followers have all that there is now, as soon as there are so many, or all, or the time is up. */

@@ -2,6 +2,7 @@ package io.pika.node.engine;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pika.node.store.KeyFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,5 +55,26 @@ final class ScanTokens {
 
   byte @Nullable [] key(int table, long cursor) {
     return keys.getIfPresent(new Place(table, cursor));
+  }
+
+  /** The key that a cursor stands behind; null: the begin of its slot. */
+  byte @Nullable [] resume(int table, long cursor, TableScan.Pages pages) {
+    long token = token(cursor);
+    byte[] known = token == 0 ? null : key(table, cursor);
+    if (token == 0 || known != null) {
+      return known;
+    }
+    byte[][] match = new byte[1][];
+    KeyFilter search = (key, type) -> {
+      if (match[0] == null && tokenOf(key) == token) {
+        match[0] = key;
+      }
+      return false;
+    };
+    byte[] after = null;
+    do {
+      after = pages.page(slot(cursor), after, search, RangeExecutor.PAGE_KEYS).last();
+    } while (after != null && match[0] == null);
+    return match[0];
   }
 }

@@ -18,7 +18,7 @@ final class TableScan {
   /** Slots that one SCAN looks into at most; those without keys are not counted by COUNT. */
   private static final int MOST_SLOTS = 1024;
   /** Keys that one SCAN looks at, whatever COUNT says: it is a hint, and the reply is held in memory. */
-  private static final int MOST_KEYS = 100_000;
+  static final int MOST_KEYS = 100_000;
   private static final long MOST_BYTES = 8 << 20;
 
   private final Store store;
@@ -54,7 +54,7 @@ final class TableScan {
   private long scan(RangeTask task, ScanQuery query, Pages pages, List<Reply> found) {
     long cursor = query.cursor();
     int first = firstSlot(task, cursor);
-    byte[] after = first == ScanTokens.slot(cursor) ? resume(task.table(), cursor, pages) : null;
+    byte[] after = first == ScanTokens.slot(cursor) ? tokens.resume(task.table(), cursor, pages) : null;
     long left = Math.min(query.count(), MOST_KEYS);
     long bytes = 0;
     int slots = 0;
@@ -80,26 +80,5 @@ final class TableScan {
       }
     }
     return 0;
-  }
-
-  /** The key that a cursor stands behind; null: the begin of its slot. */
-  private byte @Nullable [] resume(int table, long cursor, Pages pages) {
-    long token = ScanTokens.token(cursor);
-    byte[] known = token == 0 ? null : tokens.key(table, cursor);
-    if (token == 0 || known != null) {
-      return known;
-    }
-    byte[][] match = new byte[1][];
-    KeyFilter search = (key, type) -> {
-      if (match[0] == null && ScanTokens.tokenOf(key) == token) {
-        match[0] = key;
-      }
-      return false;
-    };
-    byte[] after = null;
-    do {
-      after = pages.page(ScanTokens.slot(cursor), after, search, RangeExecutor.PAGE_KEYS).last();
-    } while (after != null && match[0] == null);
-    return match[0];
   }
 }

@@ -16,7 +16,8 @@ public final class ClientGate {
   /** Session commands that need data, or that rely on what is sent only to nodes with clients. */
   private static final Set<Command> REFUSED = EnumSet.of(Command.SUBSCRIBE, Command.PSUBSCRIBE,
       Command.SSUBSCRIBE, Command.PUBLISH, Command.SPUBLISH,
-      Command.MULTI, Command.WATCH, Command.WAIT, Command.SCANDB, Command.MONITOR, Command.CLUSTER,
+      Command.MULTI, Command.WATCH, Command.WAIT, Command.WAITAOF, Command.SCANDB, Command.MONITOR,
+      Command.CLUSTER,
       Command.SCRIPT);
 
   private final int self;

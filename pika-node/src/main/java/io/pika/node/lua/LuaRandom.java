@@ -1,6 +1,6 @@
 package io.pika.node.lua;
 
-/** The generator of Redis' rand.c, that of drand48: the same numbers in every run. */
+/** The generator of Redis' rand.c, that of drand48. */
 final class LuaRandom {
   private static final long LOW = 0x330E;
   private static final long START = 0x1234ABCD330EL;
@@ -8,6 +8,11 @@ final class LuaRandom {
   static final int MAX = Integer.MAX_VALUE;
 
   private long x = START;
+
+  /** Sets all 48 bits of the state. */
+  void reset(long bits) {
+    x = bits & MASK;
+  }
 
   void seed(int seed) {
     x = (seed & 0xffffffffL) << 16 | LOW;

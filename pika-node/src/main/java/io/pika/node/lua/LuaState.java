@@ -3,6 +3,7 @@ package io.pika.node.lua;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -98,6 +99,11 @@ public final class LuaState {
   /** What a library keeps for this run. */
   public <T> T own(Class<T> kind, Supplier<T> make) {
     return kind.cast(own.computeIfAbsent(kind, any -> make.get()));
+  }
+
+  /** Where math.random starts, unless the script calls math.randomseed. */
+  public void seedRandom(long seed) {
+    random.reset(new SplittableRandom(seed).nextLong());
   }
 
   LuaRandom random() {

@@ -7,6 +7,7 @@ import io.pika.node.lua.LuaNumbers;
 import io.pika.node.lua.LuaState;
 import io.pika.node.lua.LuaString;
 import io.pika.node.lua.LuaTable;
+import io.pika.proxy.protocol.RedisVersion;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.nio.charset.StandardCharsets;
@@ -76,8 +77,8 @@ final class RedisLibrary {
   }
 
   private static BaseLibrary.Library version(BaseLibrary.Library library) {
-    return library.with("REDIS_VERSION_NUM", (double) (7 << 16 | 15))
-        .with("REDIS_VERSION", LuaString.of("7.0.15"));
+    return library.with("REDIS_VERSION_NUM", (double) RedisVersion.CURRENT.number())
+        .with("REDIS_VERSION", LuaString.of(RedisVersion.CURRENT.text()));
   }
 
   private Object[] call(LuaState state, LuaArgs args, boolean raises) {

@@ -1,7 +1,5 @@
 package io.pika.node.script;
 
-import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 import io.pika.node.lua.LuaAborted;
 import io.pika.node.lua.LuaError;
 import io.pika.node.lua.LuaState;
@@ -9,7 +7,10 @@ import io.pika.node.lua.LuaTable;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs scripts and functions. Whoever asks waits, with his slot locked: their time is bounded, and so is their memory. */
 public final class ScriptRunner {
@@ -26,6 +27,8 @@ public final class ScriptRunner {
   private final ScriptThreads threads = new ScriptThreads();
   private final LibraryReader libraries;
   private final RunningScripts running;
+  /** Gives each run its own random numbers. It starts at the clock, so that nodes and restarts differ. */
+  private final AtomicLong seeds;
 
   /** What a script may use; asked each time, for it can be changed. */
   public record Bounds(LongSupplier timeMs, LongSupplier memoryBytes) {}
@@ -41,6 +44,7 @@ public final class ScriptRunner {
   public ScriptRunner(Bounds bounds, LongSupplier nanoClock) {
     this.bounds = bounds;
     this.nanoClock = nanoClock;
+    this.seeds = new AtomicLong(nanoClock.getAsLong());
     this.running = new RunningScripts(nanoClock);
     this.libraries = new LibraryReader(threads, bounds, nanoClock);
   }
@@ -107,8 +111,11 @@ public final class ScriptRunner {
   }
 
   private LuaState state(Globals globals, long ms, long memoryBytes) {
-    return new LuaState(globals.table(), new LuaState.Limits(ms * NANOS_OF_MS, memoryBytes), nanoClock,
+    LuaState state = new LuaState(globals.table(), new LuaState.Limits(ms * NANOS_OF_MS, memoryBytes),
+        nanoClock,
         threads.coroutines());
+    state.seedRandom(seeds.incrementAndGet());
+    return state;
   }
 
   private static Reply reply(Call call, ScriptHost host, LuaState state, Globals globals) {

@@ -1,5 +1,6 @@
 package io.pika.node.server;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Table;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.SortRights;
@@ -169,7 +170,11 @@ final class CommandChecks {
         + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
   }
 
-  private static Reply.@Nullable Err served(CommandSpec row) {
+  private Reply.@Nullable Err served(CommandSpec row) {
+    if (row.has(Flag.LEVEL_2) && access.featureLevel() < FeatureLevel.SERVERLESS) {
+      return Reply.error("ERR '" + row.redisName()
+          + "' needs feature level 2; upgrade all nodes and run 'pika upgrade finalize'");
+    }
     return row.support() == Support.REFUSED
         ? Reply.error("ERR '" + row.redisName() + "' is not served: " + row.note())
         : null;

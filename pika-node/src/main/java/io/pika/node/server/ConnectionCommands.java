@@ -51,16 +51,13 @@ final class ConnectionCommands {
   void wait(ClientConnection connection, Request request, PendingReply reply) {
     Args args = new Args(request, 1);
     long followers = args.takeLong();
-    long timeoutMs = args.takeLong(Reply.error("ERR timeout is not an integer or out of range"));
-    if (timeoutMs < 0) {
-      throw new RefusalException("ERR timeout is negative");
-    }
+    long waitsMs = takeTimeout(args);
     Table table = connection.table();
     if (table == null) {
       throw new RefusalException(Reply.error("ERR the table is gone"));
     }
     reply.markBlocking();
-    long waitsMs = timeoutMs == 0 ? LONGEST_WAIT_MS : Math.min(timeoutMs, LONGEST_WAIT_MS);
+
     router.routeToAll(table, Request.of("WAIT", Long.toString(Math.clamp(followers, 0, Integer.MAX_VALUE)),
         Long.toString(waitsMs)), connection.session().protocol(), reply);
   }
@@ -78,5 +75,14 @@ final class ConnectionCommands {
 
   void quit(ClientConnection connection, Request request, PendingReply reply) {
     reply.complete(Reply.OK);
+  }
+
+  /** The timeout of WAIT and WAITAOF in milliseconds, above 0. */
+  static int takeTimeout(Args args) {
+    long timeoutMs = args.takeLong(Reply.error("ERR timeout is not an integer or out of range"));
+    if (timeoutMs < 0) {
+      throw new RefusalException("ERR timeout is negative");
+    }
+    return (int) (timeoutMs == 0 ? LONGEST_WAIT_MS : Math.min(timeoutMs, LONGEST_WAIT_MS));
   }
 }

@@ -87,7 +87,8 @@ final class Dispatcher {
   private static Set<Command> plainCommands() {
     Set<Command> plain = EnumSet.allOf(Command.class);
     plain.removeIf(command -> command.scope() != Scope.KEY || command.support() != Support.SERVED
-        || command.onlyKey() == 0 || command.has(Flag.BLOCKING) || !command.subCommands().isEmpty());
+        || command.onlyKey() == 0 || command.has(Flag.BLOCKING) || command.has(Flag.LEVEL_2)
+        || !command.subCommands().isEmpty());
     return plain;
   }
 
@@ -154,6 +155,7 @@ final class Dispatcher {
     boolean overSlots = Router.isBarrier(command) || command == Command.INFO
         || Router.isOverSeveralSlots(connection.table(), request);
     boolean alone = BARRIERS.contains(command) || SUBSCRIBING.contains(command) || command == Command.WAIT
+        || command == Command.WAITAOF
         || command == Command.CONFIG || WaitingCommands.mayWait(request) || Observers.starts(request);
     if (alone && !connection.replies().isEmpty() || overSlots && connection.replies().isUnsettled()
         || PUBLISHING.contains(command) && mustWait(connection)

@@ -1,10 +1,14 @@
 package io.pika.node.server;
 
 import io.pika.core.model.Table;
+import io.pika.core.topology.Topology;
+import io.pika.node.store.KeySpace;
 import io.pika.proxy.activation.Activator;
 import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.RedisVersion;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.routing.RouteErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,25 +17,19 @@ import java.util.TreeSet;
 
 /** INFO: sections with Redis's names and fields where they mean the same, about the session's own table. */
 final class InfoReport {
-  /** Clients look at this field to know which commands and protocol they may use. */
-  static final String REDIS_VERSION = "7.0.15";
 
   private static final String KEYSPACE = "keyspace";
   private static final String STATS = "stats";
-  /** The constants that ready checks look for. */
-  private static final List<Section> BEFORE_LOGIN = List.of(
-      new Section("Server", true,
-          (_, lines) -> lines.put("redis_version", REDIS_VERSION).put("redis_mode", "standalone")),
-      new Section("Persistence", true, (_, lines) -> lines.put("loading", 0)),
-      new Section("Replication", true, (_, lines) -> lines.put("role", "master")));
 
   private record Section(String title, boolean byDefault, InfoSection.Source source) {}
 
   private final List<Section> sections = new ArrayList<>();
+  private final Topology topology;
   private final KeyCounts keys;
   private final KeyCountsByType byType;
 
-  InfoReport(KeyCounts keys, KeyCountsByType byType) {
+  InfoReport(KeyCounts keys, KeyCountsByType byType, Topology topology) {
+    this.topology = topology;
     this.keys = keys;
     this.byType = byType;
   }
@@ -48,14 +46,42 @@ final class InfoReport {
     return this;
   }
 
-  void run(ClientConnection connection, Request request, PendingReply reply) {
+  /** The constants that ready checks look for. */
+  private List<Section> beforeLogin() {
+    String version = RedisVersion.at(topology.config().featureLevel()).text();
+    return List.of(
+        new Section("Server", true,
+            (_, lines) -> lines.put("redis_version", version).put("redis_mode", "standalone")),
+        new Section("Persistence", true, (_, lines) -> lines.put("loading", 0)),
+        new Section("Replication", true, (_, lines) -> lines.put("role", "master")));
+  }
+
+  private static Set<String> asked(Args args) {
     Set<String> asked = new TreeSet<>();
-    for (Args args = new Args(request, 1); args.hasNext();) {
+    while (args.hasNext()) {
       asked.add(args.takeText().toLowerCase(Locale.ROOT));
     }
+    return asked;
+  }
+
+  /** INFO in a script, under the lock of the table's only slot. */
+  Reply inScript(Args args, KeySpace slot) {
+    Table table = topology.table(slot.table());
+    return table == null
+        ? RouteErrors.DROPPED
+        : report(table, asked(args), keys.last(table.id(), slot.keys()));
+  }
+
+  private Reply report(Table table, Set<String> asked, KeyCounts.Figures figures) {
+    return Reply.verbatim("txt", text(sections, table.id(), asked, figures)
+        + (isShown(KEYSPACE, true, asked) ? keyspace(table, figures, asked) : ""));
+  }
+
+  void run(ClientConnection connection, Request request, PendingReply reply) {
+    Set<String> asked = asked(new Args(request, 1));
     if (connection.session().isUnproven()) {
       reply.complete(
-          Reply.verbatim("txt", text(BEFORE_LOGIN, Session.FIRST_TABLE, asked, KeyCounts.Figures.NONE)));
+          Reply.verbatim("txt", text(beforeLogin(), Session.FIRST_TABLE, asked, KeyCounts.Figures.NONE)));
       return;
     }
     Table table = connection.table();
@@ -69,8 +95,7 @@ final class InfoReport {
       }
       asked.remove("1");
     }
-    keys.get(table, figures -> reply.complete(Reply.verbatim("txt", text(sections, table.id(), asked, figures)
-        + (isShown(KEYSPACE, true, asked) ? keyspace(table, figures, asked) : ""))));
+    keys.get(table, figures -> reply.complete(report(table, asked, figures)));
   }
 
   /** The last section: counting keys takes a while. Counts of types are for who asks for this section alone. */

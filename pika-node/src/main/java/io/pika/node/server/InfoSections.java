@@ -8,6 +8,7 @@ import io.pika.node.pubsub.ChannelKind;
 import io.pika.node.pubsub.Subscriptions;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.StoreStats;
+import io.pika.proxy.protocol.RedisVersion;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
@@ -41,7 +42,8 @@ final class InfoSections {
   }
 
   InfoReport report(KeyCounts keys, KeyCountsByType byType) {
-    return new InfoReport(keys, byType).section("Server", this::server).section("Clients", this::clients)
+    return new InfoReport(keys, byType, parts.topology()).section("Server", this::server)
+        .section("Clients", this::clients)
         .section("Memory", this::memory).section("Persistence", this::persistence)
         .section("Stats", this::stats)
         .section("Replication", (table, lines) -> lines.put("role", "master").put("connected_slaves", 0))
@@ -51,7 +53,8 @@ final class InfoSections {
 
   private void server(int table, InfoSection lines) {
     long uptime = Duration.ofNanos(parts.nanoTime().getAsLong() - startedNanos).toSeconds();
-    lines.put("redis_version", InfoReport.REDIS_VERSION).put("redis_mode", "standalone")
+    lines.put("redis_version", RedisVersion.at(parts.topology().config().featureLevel()).text())
+        .put("redis_mode", "standalone")
         .put("pika_version", NodeVersion.TEXT).put("os", System.getProperty("os.name") + " "
             + System.getProperty("os.arch"))
         .put("arch_bits", 64).put("process_id", ProcessHandle.current().pid()).put("run_id", runId)

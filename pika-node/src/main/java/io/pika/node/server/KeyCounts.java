@@ -83,6 +83,12 @@ final class KeyCounts {
     }
   }
 
+  /** The last known figures with a current key count, without asking anybody. */
+  Figures last(int table, long keys) {
+    Known known = tables.get(table);
+    return known == null ? new Figures(keys, 0, 0, 0, 0, 0) : known.figures(keys);
+  }
+
   void forget(int table) {
     tables.remove(table);
   }

@@ -5,6 +5,7 @@ import io.pika.node.acl.User;
 import io.pika.node.pubsub.Subscriptions;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Numbers;
+import io.pika.proxy.protocol.RedisVersion;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -281,7 +282,7 @@ final class LoginCommands {
 
   private record Greeting(int protocol, @Nullable String name) {}
 
-  private static void greet(ClientConnection connection, Greeting greeting, boolean refused,
+  private void greet(ClientConnection connection, Greeting greeting, boolean refused,
       PendingReply reply) {
     if (refused) {
       reply.complete(HELLO_NEEDS_AUTH);
@@ -294,7 +295,7 @@ final class LoginCommands {
     }
     List<Reply> fields = new ArrayList<>();
     fields.addAll(List.of(Reply.bulk("server"), Reply.bulk("redis")));
-    fields.addAll(List.of(Reply.bulk("version"), Reply.bulk(InfoReport.REDIS_VERSION)));
+    fields.addAll(List.of(Reply.bulk("version"), Reply.bulk(RedisVersion.at(access.featureLevel()).text())));
     fields.addAll(List.of(Reply.bulk("proto"), Reply.of(greeting.protocol)));
     fields.addAll(List.of(Reply.bulk("id"), Reply.of(connection.id())));
     fields.addAll(List.of(Reply.bulk("mode"), Reply.bulk("standalone")));

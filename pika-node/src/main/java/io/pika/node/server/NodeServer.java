@@ -267,6 +267,7 @@ public final class NodeServer implements AutoCloseable {
     ConnectionCommands basics = new ConnectionCommands(parts.clock, router);
     InfoReport info = new InfoSections(parts, statistics, connections, pubSub.subscriptions())
         .report(keyCounts, keyCountsByType);
+    jobs.handlers().onNested(Command.INFO, info::inScript);
     Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec, scripting);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics, this::route,
         transactions, new WaitingCommands(waits()), pubSub::isBusy, eventSettings::isOn, observers);
@@ -279,6 +280,7 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.QUIT, basics::quit)
         .on(Command.READONLY, basics::readOnly).on(Command.READWRITE, basics::readWrite)
         .on(Command.TIME, basics::time).on(Command.WAIT, basics::wait)
+        .on(Command.WAITAOF, new WaitAofCommand(parts, router, ranges)::run)
         .on(Command.SCANDB, keyCountsByType::run)
         .on(Command.SLOTSHASHKEY, new SlotHashCommand(access)::run)
         .on(Command.CLIENT, clientCommands::run).on(Command.MONITOR, observers::monitor)

@@ -173,7 +173,7 @@ final class PeerRequests implements PeerService {
         feed.answer(node, forwarded.table(), request, reply::done);
         return;
       }
-      if (command.scope() == Scope.TABLE || RangeCommands.isWait(request)) {
+      if (command.scope() == Scope.TABLE || RangeCommands.isWait(request) || command == Command.WAITAOF) {
         if (!KeyCountProbe.is(request)) {
           activity.touch(forwarded.table());
         }

@@ -1,10 +1,10 @@
 package io.pika.node.server;
 
 import io.pika.node.command.KeyRangeOptions;
+import io.pika.node.command.OneSlotTableCommands;
 import io.pika.node.command.ScanOptions;
 import io.pika.node.engine.RangeExecutor;
 import io.pika.node.engine.RangeTask;
-import io.pika.node.engine.ScanQuery;
 import io.pika.node.engine.Workers;
 import io.pika.node.gateway.KeyCountProbe;
 import io.pika.node.store.KeyRange.Order;
@@ -71,12 +71,13 @@ final class RangeCommands {
         case FLUSHDB, FLUSHALL -> flush(task, args);
         case KEYS -> executor.keys(task, ScanOptions.matching(args.takeBytes()));
         case RANDOMKEY -> executor.randomKey(task, random);
-        case SCAN -> executor.scan(task, scanQuery(args));
+        case SCAN -> executor.scan(task, ScanOptions.query(args));
         case SCANX -> executor.ordered(task, KeyRangeOptions.parseFrom(args));
         case PKSCANRANGE -> executor.ordered(task, KeyRangeOptions.parse(args, Order.UP));
         case PKRSCANRANGE -> executor.ordered(task, KeyRangeOptions.parse(args, Order.DOWN));
         case PKPATTERNMATCHDEL -> executor.delete(task, ScanOptions.matchingOfType(args));
         case WAIT -> executor.whenFollowed(task, (int) args.takeLong(), args.takeLong());
+        case WAITAOF -> executor.syncLog(task);
         case SLOTSINFO -> executor.countBySlot(task, (int) args.takeLong(), (int) args.takeLong());
         case null, default -> throw new IllegalStateException(request + " does not run over a table");
       }
@@ -116,30 +117,16 @@ final class RangeCommands {
   }
 
   private void flush(RangeTask task, Args args) {
-    boolean known = !args.hasNext() || args.takeIf("ASYNC") || args.takeIf("SYNC");
-    if (!known || args.hasNext()) {
-      throw new RefusalException(Reply.SYNTAX_ERROR);
-    }
+    OneSlotTableCommands.takeFlushMode(args);
     executor.flush(task);
   }
 
   /** Where the keys are at hand, a SCAN takes less than going to another thread. False: it is for one. */
   private boolean scanNow(RangeTask task, Request request) {
     try {
-      return executor.scanNow(task, scanQuery(new Args(request, 1)));
+      return executor.scanNow(task, ScanOptions.query(new Args(request, 1)));
     } catch (RefusalException unsound) {
       return false;
     }
-  }
-
-  private static ScanQuery scanQuery(Args args) {
-    long cursor;
-    try {
-      cursor = Long.parseUnsignedLong(args.takeText());
-    } catch (NumberFormatException notANumber) {
-      throw new RefusalException("ERR invalid cursor");
-    }
-    ScanOptions options = ScanOptions.parse(args);
-    return new ScanQuery(cursor, options.count(), options.filter());
   }
 }

@@ -26,6 +26,10 @@ final class SlotJobs {
     this.handlers = handlers;
   }
 
+  Handlers handlers() {
+    return handlers;
+  }
+
   /** Null: it is no request that runs on keys. */
   @Nullable
   SlotJob find(Request request) {
@@ -69,7 +73,7 @@ final class SlotJobs {
   }
 
   private KeyHandler handler(Request request) {
-    KeyHandler handler = handlers.find(request);
+    KeyHandler handler = handlers.findNested(request);
     if (handler == null) {
       throw new IllegalArgumentException(request + " does not run on keys");
     }

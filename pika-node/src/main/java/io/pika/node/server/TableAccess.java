@@ -92,4 +92,8 @@ final class TableAccess {
   private static @Nullable Table notDropping(@Nullable Table table) {
     return table == null || table.state() == TableState.DROPPING ? null : table;
   }
+
+  int featureLevel() {
+    return topology.config().featureLevel();
+  }
 }

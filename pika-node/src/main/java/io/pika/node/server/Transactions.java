@@ -1,6 +1,8 @@
 package io.pika.node.server;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Table;
+import io.pika.node.command.OneSlotTableCommands;
 import io.pika.node.engine.Transaction;
 import io.pika.node.store.WatchStamp;
 import io.pika.proxy.protocol.Command;
@@ -126,7 +128,7 @@ final class Transactions {
     }
     SubCommand subCommand = request.subCommand();
     CommandSpec row = subCommand == null ? command.spec() : subCommand.spec();
-    Reply.Err refusal = refusal(session, request, row);
+    Reply.Err refusal = refusal(session, table, request, row);
     if (refusal != null) {
       return queue.fail(refusal);
     }
@@ -146,10 +148,13 @@ final class Transactions {
   }
 
   /** What Redis would queue and we do not. */
-  private Reply.@Nullable Err refusal(Session session, Request request, CommandSpec row) {
+  private Reply.@Nullable Err refusal(Session session, Table table, Request request, CommandSpec row) {
     Command command = request.command();
     boolean subscribes = row.flags().contains(Flag.PUBSUBS) && row.flags().contains(Flag.NOSCRIPT);
-    if (row.scope() == Scope.TABLE || command == Command.AUTH || command == Command.HELLO
+    // A leader of the previous version cannot run these in a transaction.
+    boolean inOneSlot = table.slots() == 1 && OneSlotTableCommands.SERVED.contains(command)
+        && access.featureLevel() >= FeatureLevel.SERVERLESS;
+    if (row.scope() == Scope.TABLE && !inOneSlot || command == Command.AUTH || command == Command.HELLO
         || request.subCommand() == SubCommand.CLIENT_REPLY || subscribes || Observers.starts(request)) {
       return Reply.error("ERR '" + row.redisName() + "' cannot run in a transaction");
     }

@@ -415,9 +415,18 @@ public final class Batch {
     announce(message);
   }
 
+  /** Whether the running command has used a quarter of its limit, and should prefer range deletes. */
+  boolean isLarge() {
+    return effectBytes() > effectLimit / 4;
+  }
+
+  private long effectBytes() {
+    return Math.max(records.size() - recordBefore + messageBytes,
+        (long) LEAST_EFFECT_BYTES * (undos.size() - undosBefore));
+  }
+
   private void checkLimit() {
-    long least = (long) LEAST_EFFECT_BYTES * (undos.size() - undosBefore);
-    if (Math.max(records.size() - recordBefore + messageBytes, least) > effectLimit) {
+    if (effectBytes() > effectLimit) {
       throw new TooManyEffectsException(effectLimit);
     }
   }

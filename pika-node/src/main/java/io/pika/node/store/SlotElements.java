@@ -76,7 +76,7 @@ final class SlotElements implements Elements {
         bytes += keys.getLast().length;
       }
     }
-    if (keys.size() > FEW || bytes > FEW_BYTES) {
+    if (keys.size() > FEW || bytes > FEW_BYTES || keys.size() > 1 && batch.isLarge()) {
       batch.deleteRange(slot, key(FROM_START), bound(null));
     } else {
       keys.forEach(key -> batch.delete(slot, key));

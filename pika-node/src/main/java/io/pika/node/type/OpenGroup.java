@@ -160,10 +160,16 @@ public final class OpenGroup {
       return 0;
     }
     StreamNames.Range range = pendingOf(found, StreamId.ZERO);
+    boolean ownsAll = found.pending() == pending;
+    if (ownsAll) {
+      stream.deleteAll(pendingFrom(StreamId.ZERO));
+    }
     try (ElementWalk walk = elements().walk(range.from(), range.to())) {
       while (walk.next()) {
         StreamId id = StreamNames.idOf(walk.name());
-        elements().delete(StreamNames.pending(number, id));
+        if (!ownsAll) {
+          elements().delete(StreamNames.pending(number, id));
+        }
         first.removed(id);
       }
     }

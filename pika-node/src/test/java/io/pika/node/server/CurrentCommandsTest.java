@@ -7,6 +7,8 @@ import io.pika.node.log.FsyncMode;
 import io.pika.node.type.Xxh3;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.CommandDocs;
+import io.pika.proxy.protocol.SubCommand;
+import io.pika.proxy.protocol.Support;
 import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.CurrentGrammars;
 import io.pika.testkit.differential.Differential;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,6 +101,7 @@ class CurrentCommandsTest {
         "HEXPIRE h 9999 FIELDS 1 a NX", "OBJECT ENCODING h", "HEXPIRE h 9 NX XX FIELDS 1 a",
         "HPEXPIRE h 0 FIELDS 2 a a", "HTTL h FIELDS 2 a b", "HPTTL none FIELDS 1 a",
         "XGROUP CREATE x g 0 MKSTREAM", "XREADGROUP GROUP g c STREAMS x +", "XDELEX none IDS 1 1",
+        "WAITAOF 2 0 0", "WAITAOF 0 -1 0", "WAITAOF 0 0 -1",
         "COMMAND GETKEYSANDFLAGS SET a b IFEQ c", "COMMAND GETKEYSANDFLAGS DELEX a",
         "COMMAND GETKEYSANDFLAGS DELEX a IFEQ b", "COMMAND GETKEYS MSETEX 2 a 1 b 2 NX");
     dialogue(valkey, "HSETEX h XX FIELDS 1 a 1", "HSETEX h NX PXAT 4000000000000 FIELDS 1 a 1",
@@ -180,6 +184,35 @@ class CurrentCommandsTest {
         }
       }
     }
+  }
+
+  @Test
+  void everyApplicationCommandOfTheReportedVersionIsServed() throws IOException {
+    RespConnection ours = node.connect();
+    String version = ours.call("HELLO").items().get(3).text();
+    assertThat(version).isEqualTo("7.4.0");
+    assertThat(ours.call("INFO", "server").text()).contains("redis_version:" + version);
+    assertThat(ours.call("EVAL", "return redis.REDIS_VERSION .. ' ' .. redis.REDIS_VERSION_NUM", "0").text())
+        .isEqualTo(version + " " + 0x070400);
+    List<String> missing = new ArrayList<>();
+    try (RespConnection theirs = redis.connect()) {
+      for (RespValue name : theirs.call("COMMAND", "LIST").items()) {
+        List<RespValue> docs = theirs.call("COMMAND", "DOCS", name.text()).items().getLast().items();
+        String group = docs.get(docs.indexOf(RespValue.bulk("group")) + 1).text();
+        if (Set.of("server", "cluster", "module").contains(group)
+            || docs.get(docs.indexOf(RespValue.bulk("since")) + 1).text().compareTo(version) > 0) {
+          continue;
+        }
+        if (Stream
+            .concat(Stream.of(Command.values()).map(Command::spec),
+                Stream.of(SubCommand.values()).map(SubCommand::spec))
+            .noneMatch(row -> row.redisName().equals(name.text()) && row.support() != Support.REFUSED)) {
+          missing.add(name.text());
+        }
+      }
+    }
+    // Debugging aids, and moves between databases or servers.
+    assertThat(missing).containsExactlyInAnyOrder("pfdebug", "pfselftest", "script|debug", "move", "migrate");
   }
 
   private static void dialogue(RedisServer oracle, String... lines) throws IOException {

@@ -205,7 +205,7 @@ class LoginTest {
     client.call("SET", "a", "1");
     client.call("AUTH", ServedNode.SHOP_PASSWORD);
     assertThat(client.call("INFO", "everything").text().lines().filter(line -> line.contains(":")))
-        .containsExactly("redis_version:" + InfoReport.REDIS_VERSION, "redis_mode:standalone", "loading:0",
+        .containsExactly("redis_version:7.0.15", "redis_mode:standalone", "loading:0",
             "role:master");
     assertThat(client.call("INFO", "keyspace").text()).isEmpty();
     assertThat(client.call("CLIENT", "SETNAME", "worker")).isEqualTo(RespValue.OK);

@@ -1,7 +1,5 @@
 package io.pika.node.server;
 
-import io.pika.core.model.ClusterConfig;
-import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Table;
 import io.pika.core.settings.Settings;
@@ -148,10 +146,7 @@ final class ServedCluster implements AutoCloseable {
 
   /** Raises the cluster from feature level 1 to the highest level. */
   void finalizeUpgrade() {
-    TopologyChange change = new TopologyChange(nodes.getFirst().topology.version() + 1, 0, false, List.of(),
-        List.of(), List.of(), List.of(), List.of(),
-        new ClusterConfig(FeatureLevel.MAX, List.of()));
-    nodes.forEach(node -> node.topology.apply(change));
+    nodes.forEach(node -> node.topology.apply(ServedNode.finalization(node.topology)));
   }
 
   void drop(int table) {

@@ -236,6 +236,16 @@ class CleanupTest {
     assertThat(contents()).filteredOn(entry -> entry.startsWith("0200000000001000006d")).hasSize(3);
   }
 
+  @Test
+  void manySmallCollectionsAreDeletedWithinTheEffectLimit() {
+    String members = repeat(0, 50, i -> " " + i + "m".repeat(1000));
+    for (int key = 0; key < 120; key++) {
+      run("SADD s" + key + members);
+    }
+    assertThat(run("DEL" + repeat(0, 120, key -> " s" + key))).containsExactly("120");
+    assertThat(contents()).isEmpty();
+  }
+
   private static String repeat(int from, int to, IntFunction<String> words) {
     return IntStream.range(from, to).mapToObj(words).collect(Collectors.joining());
   }

@@ -41,6 +41,8 @@ public enum Flag {
   LONG(""),
   /** Not shown: the same if its request is large. */
   LONG_IF_LARGE(""),
+  /** Not shown: refused below feature level 2, where the node that would run it may not know it. */
+  LEVEL_2(""),
   /** Not shown: could hurt everybody. */
   DANGEROUS("", Category.DANGEROUS),
   /** Not shown: an administrator's command in the ACL sense only. */

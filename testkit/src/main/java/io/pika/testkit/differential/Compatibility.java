@@ -127,7 +127,8 @@ public final class Compatibility {
 
   /** Redis 7.0 refuses what later versions added. {@link CurrentGrammars} compares these forms. */
   private static boolean newerSyntax(Call call, byte[] expected, byte[] actual) {
-    return expected[0] == '-' && !Arrays.equals(expected, actual) && switch (call.name()) {
+    boolean refused = expected[0] == '-' && !Arrays.equals(expected, actual);
+    return (refused || text(expected).equals("+QUEUED\r\n")) && switch (call.name()) {
       case "ZRANK", "ZREVRANK" -> call.arguments().size() > 3;
       case "XREAD", "XREADGROUP" -> has(call, "+");
       default -> false;

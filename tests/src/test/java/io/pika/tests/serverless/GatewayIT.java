@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,6 +91,29 @@ class GatewayIT {
     client.send(format.formatted("0").split(" ", -1));
     client.flush();
     return client;
+  }
+
+  @Test
+  void fieldExpiryAndLargeRemovalsSurviveASuspend() throws IOException {
+    cluster.createTable(table);
+    created = true;
+    try (RespConnection client = cluster.connect(table)) {
+      String pad = "m".repeat(100_000);
+      for (int i = 0; i < 60; i++) {
+        client.call("ZADD", "z", Integer.toString(i), i + pad);
+      }
+      assertThat(client.call("ZREMRANGEBYSCORE z 0 58".split(" ")).number()).isEqualTo(59);
+      client.call("HSETEX h PXAT 4000000000000 FIELDS 1 a 1".split(" "));
+      assertThat(client.call("HSETEX brief EX 2 FIELDS 1 a 1".split(" ")).number()).isEqualTo(1);
+      assertThat(client.call("WAITAOF 1 1 0".split(" ")).items()).extracting(RespValue::number)
+          .containsExactly(1L, 2L);
+      cluster.suspend(table);
+      assertThat(client.call("HPEXPIRETIME h FIELDS 1 a".split(" ")).items().getFirst().number())
+          .isEqualTo(4000000000000L);
+      assertThat(client.call("ZSCORE", "z", 58 + pad).isNull()).isTrue();
+      Awaitility.await().atMost(ServerlessCluster.TIMEOUT)
+          .until(() -> client.call("EVAL", "return redis.call('DBSIZE')", "0").number() == 2);
+    }
   }
 
   @Test
