@@ -152,7 +152,8 @@ final class ImportCommand implements Callable<Integer> {
         ? Following.UNTIL_CAUGHT_UP
         : follow ? Following.UNTIL_STOPPED : Following.SNAPSHOT;
     if (scan && following != Following.SNAPSHOT) {
-      throw usage("a scan does not see later writes; use --follow and --until-caught-up without --scan");
+      surroundings.screen().hint("--scan reads the source once and does not follow later writes");
+      following = Following.SNAPSHOT;
     }
     ServerImport.Reading reading = new ServerImport.Reading(following, scan, rate, stop,
         surroundings.screen()::hint);
