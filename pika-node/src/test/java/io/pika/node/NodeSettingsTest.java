@@ -18,6 +18,8 @@ class NodeSettingsTest {
         .map(row -> (row.name() + ": " + settings.text(row)).strip()).collect(Collectors.joining("\n"));
     assertThat(defaults).isEqualTo("""
         dir: data
+        name:
+        roles: data
         bind: 127.0.0.1
         port: 9221
         tls-port: 0
@@ -26,6 +28,8 @@ class NodeSettingsTest {
         tls-key-file:
         peer-bind: 127.0.0.1
         peer-port: 19221
+        service-port: 29221
+        raft-port: 28221
         admin-bind: 127.0.0.1
         admin-port: 8221
         advertise-host:
@@ -59,6 +63,12 @@ class NodeSettingsTest {
         repl-copy-rate: 64mb
         repl-copy-latency: 5ms
         repl-compare-rate: 8mb
+        object-store:
+        s3-endpoint:
+        s3-region:
+        upload-interval: 10s
+        wal-table-limit: 256mb
+        wake-timeout: 30s
         memory: 1536mb
         notify-keyspace-events:
         lua-time-limit: 5000
