@@ -7,20 +7,16 @@ import static io.pika.tests.cluster.ImportTarget.url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.pika.proxy.rdb.IgnoredValue;
-import io.pika.proxy.rdb.RdbDamage;
-import io.pika.proxy.rdb.RdbEntry;
-import io.pika.proxy.rdb.RdbFile;
 import io.pika.testkit.process.FreePort;
+import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.TestCluster;
+import io.pika.testkit.redis.RdbFuzz;
 import io.pika.testkit.redis.RedisServer;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
+import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,8 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Imports from Redis 8.8 and Valkey 9.1, which {@code ./pika test} installs. */
 @ExtendWith(SharedCluster.class)
 class ImportVersionsIT {
-  private static final int FUZZ_ROUNDS = 5_000;
-
   @TempDir
   @SuppressWarnings("NullAway.Init") // JUnit
   Path directory;
@@ -111,29 +105,9 @@ class ImportVersionsIT {
       fillExpiringFields(source);
       send(source, "SAVE");
     }
-    byte[] file = Files.readAllBytes(directory.resolve("dump.rdb"));
-    readAll(file);
-    Random random = new Random(45);
-    for (int round = 0; round < FUZZ_ROUNDS; round++) {
-      byte[] damaged = file.clone();
-      // After the version, which decides whether there is a checksum.
-      damaged[random.nextInt(9, file.length)] ^= (byte) random.nextInt(1, 256);
-      try {
-        readAll(damaged);
-        // Only an early end marker before eight zero bytes, which mean "no checksum", goes unnoticed.
-        assertThat(HexFormat.of().formatHex(damaged)).contains("ff" + "00".repeat(8));
-      } catch (RdbDamage refused) {
-        assertThat(refused.offset()).isBetween(0L, (long) file.length);
-      }
-    }
-  }
-
-  private static void readAll(byte[] bytes) throws IOException {
-    RdbFile file = new RdbFile(new ByteArrayInputStream(bytes), RdbFile.Position.START, 1 << 20);
-    for (RdbEntry entry = file.next(); entry != null; entry = file.next()) {
-      if (entry instanceof RdbEntry.Key) {
-        file.value(new IgnoredValue());
-      }
+    try (JavaProcess fuzz = JavaProcess.start("fuzz", directory.resolve("fuzz.log"), RdbFuzz.class.getName(),
+        List.of("-Xmx48m", "-XX:+ExitOnOutOfMemoryError"), List.of(directory + "/dump.rdb"))) {
+      assertThat(fuzz.awaitExit(Duration.ofMinutes(2))).as(fuzz::tail).isZero();
     }
   }
 
