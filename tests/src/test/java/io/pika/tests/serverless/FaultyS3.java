@@ -1,0 +1,71 @@
+package io.pika.tests.serverless;
+
+import com.sun.net.httpserver.HttpServer;
+import io.pika.testkit.process.FaultProxy;
+import io.pika.testkit.process.FreePort;
+import io.pika.testkit.process.ServerlessCluster;
+import io.pika.testkit.s3.MinioServer;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/** MinIO behind a proxy that counts traffic, and can drop connections or reply 503 SlowDown instead. */
+final class FaultyS3 implements AutoCloseable {
+  private static final byte[] SLOW_DOWN = "<Error><Code>SlowDown</Code><Message>Too many requests</Message></Error>"
+      .getBytes(StandardCharsets.UTF_8);
+
+  enum Mode {
+    WORKING, DOWN, THROTTLING
+  }
+
+  private final MinioServer minio;
+  private final FaultProxy proxy;
+  private final HttpServer throttle;
+
+  FaultyS3(Path directory) throws IOException {
+    minio = MinioServer.start(directory);
+    proxy = FaultProxy.to(minio.port());
+    throttle = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/",
+        exchange -> {
+          try (exchange) {
+            exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
+            exchange.sendResponseHeaders(503, SLOW_DOWN.length);
+            exchange.getResponseBody().write(SLOW_DOWN);
+          }
+        });
+    throttle.start();
+  }
+
+  void createBucket(String name) {
+    minio.createBucket(name);
+  }
+
+  /** Takes effect when the storage servers next start. */
+  void configure(ServerlessCluster cluster, String bucket) {
+    cluster.useS3("s3://" + bucket + "/pika", URI.create("http://127.0.0.1:" + proxy.port()),
+        minio.environment());
+  }
+
+  void switchTo(Mode mode) {
+    proxy.redirect(switch (mode) {
+      case WORKING -> minio.port();
+      case DOWN -> FreePort.any();
+      case THROTTLING -> throttle.getAddress().getPort();
+    });
+  }
+
+  long requestBytes() {
+    return proxy.bytesToTarget();
+  }
+
+  @Override
+  public void close() {
+    proxy.close();
+    throttle.stop(0);
+    minio.close();
+  }
+}
