@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Base implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Base.class);
+  static final int BLOCK_BYTES = 4 << 10;
   private static final int FILTER_BITS = 10;
   /** Who adds a member or a field asks whether it is there, and mostly it is not: a search in a full memtable takes microseconds. */
   private static final double MEMTABLE_FOR_FILTER = 0.02;
@@ -200,7 +201,7 @@ final class Base implements AutoCloseable {
             CACHE_FOR_INDEXES));
     BlockBasedTableConfig table = new BlockBasedTableConfig().setBlockCache(cache)
         .setFilterPolicy(own(new BloomFilter(FILTER_BITS))).setCacheIndexAndFilterBlocks(true)
-        .setPinL0FilterAndIndexBlocksInCache(true).setBlockSize(4 << 10).setFormatVersion(5)
+        .setPinL0FilterAndIndexBlocksInCache(true).setBlockSize(BLOCK_BYTES).setFormatVersion(5)
         .setIndexShortening(IndexShorteningMode.kNoShortening).setIndexType(IndexType.kTwoLevelIndexSearch)
         .setIndexBlockRestartInterval(INDEX_RESTARTS).setPartitionFilters(true)
         .setPinTopLevelIndexAndFilter(true).setMetadataBlockSize(INDEX_PIECE_BYTES);
@@ -286,6 +287,15 @@ final class Base implements AutoCloseable {
     }
   }
 
+  /** For estimates: 0 if the key is absent or unreadable. */
+  int storedLength(byte[] key) {
+    try {
+      return Math.max(0, db.get(passing, key, Layout.NO_VALUE));
+    } catch (RocksDBException e) {
+      return 0;
+    }
+  }
+
   /** How long it takes lately to look for one key. */
   long usualReadNanos() {
     return isSimulated ? SIMULATED_READ_NANOS : times.usualNanos();
@@ -337,9 +347,13 @@ final class Base implements AutoCloseable {
   /** By RocksDB's own threads, which end with it. Until the next write. */
   private synchronized void compactEarly(boolean early) {
     compactsEarly = early;
+    setOptions(MutableColumnFamilyOptions.builder()
+        .setLevel0FileNumCompactionTrigger(early ? 1 : FILES_BEFORE_COMPACTION).build());
+  }
+
+  void setOptions(MutableColumnFamilyOptions options) {
     try {
-      db.setOptions(MutableColumnFamilyOptions.builder()
-          .setLevel0FileNumCompactionTrigger(early ? 1 : FILES_BEFORE_COMPACTION).build());
+      db.setOptions(options);
     } catch (RocksDBException e) {
       // They hold all the same; nobody reads that file.
       LOG.warn("RocksDB has not written down its options: {}", e.getMessage());
@@ -391,6 +405,10 @@ final class Base implements AutoCloseable {
 
   long fileBytes() {
     return number("rocksdb.total-sst-files-size") + number("rocksdb.total-blob-file-size");
+  }
+
+  long blobBytes() {
+    return number("rocksdb.live-blob-file-size");
   }
 
   /** Of the newest write. */

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -76,6 +77,9 @@ final class Compactor {
   private boolean hasMoreThinned;
   private long restsUntilNanos = System.nanoTime();
   private @Nullable Thread thread;
+  private @Nullable SpaceReclaimer reclaimer;
+  private long reclaimIntervalNanos;
+  private long reclaimedAtNanos = System.nanoTime();
 
   /** @param worthBytes what is dead must be so much, as it lies in files, before anything is compacted */
   Compactor(Base base, long worthBytes) {
@@ -87,6 +91,34 @@ final class Compactor {
   void start(Runnable flush) {
     base.whenMuchWasRead(this::muchWasRead);
     thread = Thread.ofPlatform().name("store-compactor").daemon().start(() -> run(flush));
+  }
+
+  /** Call before {@link #start}. @param interval zero: never */
+  void schedule(SpaceReclaimer periodic, Duration interval) {
+    reclaimer = interval.isZero() ? null : periodic;
+    reclaimIntervalNanos = interval.toNanos();
+  }
+
+  private long nanosUntilReclaim() {
+    return reclaimer == null ? Long.MAX_VALUE : reclaimIntervalNanos - (System.nanoTime() - reclaimedAtNanos);
+  }
+
+  /** On the compactor's thread: removes the deleted ranges that were too small to compact at once, if they add up to the given size. */
+  List<Range> takePending(long minBytes) {
+    List<Range> ranges = pending;
+    if (ranges.stream().mapToLong(base::fileBytes).sum() < minBytes) {
+      return List.of();
+    }
+    pending = new ArrayList<>();
+    return ranges;
+  }
+
+  /** On the compactor's thread. Returns the nanoseconds spent compacting. */
+  long compactNow(List<Range> ranges) throws InterruptedException {
+    awaitOlderSnapshots();
+    long before = System.nanoTime();
+    ranges.forEach(this::compact);
+    return System.nanoTime() - before;
   }
 
   private void muchWasRead() {
@@ -158,6 +190,10 @@ final class Compactor {
         }
         next.forEach(this::compact);
         compactThinned();
+        if (reclaimer != null && nanosUntilReclaim() <= 0 && !stopped) {
+          reclaimedAtNanos = System.nanoTime();
+          reclaimer.run();
+        }
         if (wasMuchRead && !stopped) {
           wasMuchRead = false;
           base.compactIfReadsHavePaid();
@@ -180,8 +216,9 @@ final class Compactor {
     lock.lock();
     try {
       isAsked = false;
-      while (!stopped && !wasMuchRead && offered.isEmpty() && wanted.isEmpty() && nanosUntilThinned() > 0) {
-        work.awaitNanos(nanosUntilThinned());
+      while (!stopped && !wasMuchRead && offered.isEmpty() && wanted.isEmpty() && nanosUntilThinned() > 0
+          && nanosUntilReclaim() > 0) {
+        work.awaitNanos(Math.min(nanosUntilThinned(), nanosUntilReclaim()));
       }
       asked = wanted;
       wanted = new ArrayList<>();
@@ -270,9 +307,12 @@ final class Compactor {
   /** All that is pending with these, if it is worth it together. */
   private List<Range> worthIt(List<Range> deleted) {
     pending.addAll(deleted);
+    // A range within one block has no apparent size, yet it may refer to large blobs.
+    boolean hasBlobs = base.blobBytes() > 0;
     List<Sized> sized = joined(pending.stream().map(range -> new Thinned(range, 0)).toList()).stream()
         .map(Thinned::range).map(range -> new Sized(range, base.fileBytes(range)))
-        .filter(each -> each.bytes() > 0).sorted(Comparator.comparingLong(Sized::bytes).reversed())
+        .filter(each -> each.bytes() > 0 || hasBlobs)
+        .sorted(Comparator.comparingLong(Sized::bytes).reversed())
         .limit(MOST_RANGES).toList();
     List<Range> known = sized.stream().map(Sized::range).toList();
     boolean worth = sized.stream().mapToLong(Sized::bytes).sum() >= worthBytes;

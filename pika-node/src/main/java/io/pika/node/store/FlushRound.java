@@ -27,12 +27,12 @@ record FlushRound(List<Part> parts, long position, long bytes) {
    * @param thinning told of each delete
    * @return where to go on
    */
-  int write(Base base, int from, long enough, Thinning thinning) {
+  int write(Base base, int from, long enough, Thinning thinning, GarbageSampler sampler) {
     int to = from;
     try (WriteBatch batch = new WriteBatch(Math.clamp(bytes(from, from + 1), 0, MOST_RESERVED))) {
       while (to < parts.size() && batch.getDataSize() < enough) {
         if (!parts.get(to).slot().gone) {
-          add(parts.get(to), batch, thinning);
+          add(parts.get(to), batch, thinning, sampler);
         }
         to++;
       }
@@ -59,12 +59,14 @@ record FlushRound(List<Part> parts, long position, long bytes) {
     return parts.subList(from, to).stream().mapToLong(part -> part.layer().toldBytes()).sum();
   }
 
-  private static void add(Part part, WriteBatch batch, Thinning thinning) throws RocksDBException {
+  private static void add(Part part, WriteBatch batch, Thinning thinning, GarbageSampler sampler)
+      throws RocksDBException {
     byte[] prefix = part.slot().prefix;
     for (var range : part.layer().ranges().entrySet()) {
       batch.deleteRange(Layout.key(prefix, range.getKey()), Layout.key(prefix, range.getValue()));
     }
     part.layer().forEach((key, value) -> {
+      sampler.replacing(part.slot(), key, value);
       if (value == Layer.DELETED) {
         batch.delete(Layout.key(prefix, key));
         thinning.deleted(prefix, key);

@@ -48,6 +48,7 @@ final class Flusher {
 
   private final Base base;
   private final Compactor compactor;
+  private final SpaceReclaimer reclaimer;
   private final StripedLocks locks;
   private final StoreOptions options;
   private final DirtySlots dirty = new DirtySlots();
@@ -91,11 +92,13 @@ final class Flusher {
     void finish() throws LogException;
   }
 
-  Flusher(Base base, Compactor compactor, StripedLocks locks, StoreOptions options, long applied,
+  Flusher(Base base, Compactor compactor, SpaceReclaimer reclaimer, StripedLocks locks, StoreOptions options,
+      long applied,
       Prerequisite prerequisite) {
     this.prerequisite = prerequisite;
     this.base = base;
     this.compactor = compactor;
+    this.reclaimer = reclaimer;
     this.locks = locks;
     this.options = options;
     this.room = new TierRoom(options, System::nanoTime);
@@ -407,17 +410,19 @@ final class Flusher {
 
   private void write(FlushRound round, BooleanSupplier canWait) {
     Thinning thinning = new Thinning();
+    GarbageSampler sampler = new GarbageSampler(base);
     int at = 0;
     while (at < round.parts().size()) {
       int from = at;
       at = canWait.getAsBoolean()
-          ? inBackground(() -> round.write(base, from, SMALL_BATCH_BYTES, thinning))
-          : round.write(base, from, BATCH_BYTES, thinning);
+          ? inBackground(() -> round.write(base, from, SMALL_BATCH_BYTES, thinning, sampler))
+          : round.write(base, from, BATCH_BYTES, thinning, sampler);
       room.handedOn(round.bytes(from, at));
     }
     round.end(base);
     compactor.offer(round.deletedRanges());
     compactor.offerThinned(thinning.end());
+    sampler.bytesByTable().forEach(reclaimer::addGarbage);
     release(round);
   }
 

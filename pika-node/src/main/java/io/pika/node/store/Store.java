@@ -65,6 +65,7 @@ public final class Store implements AutoCloseable {
   private final SpareBuffers spares = new SpareBuffers();
   private final StripedLocks locks = new StripedLocks();
   private final Compactor compactor;
+  private final SpaceReclaimer reclaimer;
   private final Flusher flusher;
   private final InstantSource clock;
   private final ConcurrentHashMap<Integer, TableSlots> tables = new ConcurrentHashMap<>();
@@ -90,6 +91,7 @@ public final class Store implements AutoCloseable {
     Store store = open(directory, options, clock, new RealDisk(), null);
     store.log.start();
     store.flusher.start(store.log);
+    store.compactor.schedule(store.reclaimer, options.flushInterval());
     store.compactor.start(store::flush);
     return store;
   }
@@ -144,7 +146,8 @@ public final class Store implements AutoCloseable {
     this.lives = new AtomicLong(clock.millis() << LIFE_SHIFT);
     long from = Replay.applied(base);
     compactor = new Compactor(base, options.deadBytes());
-    flusher = new Flusher(base, compactor, locks, options, from, drops::finish);
+    reclaimer = new SpaceReclaimer(this, base, options);
+    flusher = new Flusher(base, compactor, reclaimer, locks, options, from, drops::finish);
     NodeLog.Opened opened = Replay.recover(this, options.log().acceptDamage(),
         (position, replay) -> NodeLog.open(disk, directory.log(),
             directory.identity().storeId(), options.log(), position, replay));
@@ -270,6 +273,10 @@ public final class Store implements AutoCloseable {
 
   Compactor compactor() {
     return compactor;
+  }
+
+  SpaceReclaimer reclaimer() {
+    return reclaimer;
   }
 
   public HeavyKeys heavyKeys() {

@@ -14,6 +14,9 @@ import org.rocksdb.WriteBatch;
  * range delete: records of the id from before it are never applied again, and those after it start from nothing.
  */
 final class TableDrops {
+  /** Blob files matter to a drop when they exceed one in so many bytes of the store. */
+  private static final int BLOB_SHARE = 10;
+
   private final Store store;
   /** Tables whose drop is in the log, up to that position, and not yet done below. Changed under the lock of rounds. */
   private final Map<Integer, Long> underWay = new ConcurrentHashMap<>();
@@ -70,7 +73,12 @@ final class TableDrops {
   void erase(int table, long position) {
     Compactor.Range range = new Compactor.Range(Layout.tableFrom(table), Layout.tableFrom(table + 1));
     mark(table, range, position);
-    if (store.base().fileBytes(range) > 0) {
+    store.reclaimer().forget(table);
+    long bytes = store.base().fileBytes(range);
+    if (store.base().blobBytes() > store.base().fileBytes() / BLOB_SHARE) {
+      // Only a compaction tells RocksDB which blobs are garbage. Deleting the files would leak them.
+      store.reclaimer().droppedWithBlobs(table, bytes);
+    } else if (bytes > 0) {
       store.base().deleteFiles(range.from(), range.to());
       // A compaction may have moved the mark into one of these, and files at the table's ends stay.
       mark(table, range, position);
