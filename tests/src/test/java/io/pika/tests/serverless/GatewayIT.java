@@ -3,7 +3,6 @@ package io.pika.tests.serverless;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pika.core.model.NodeRole;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
@@ -39,7 +38,6 @@ class GatewayIT {
   @BeforeAll
   static void start() {
     cluster = ServerlessCluster.prepare(ServerlessCluster.layout().nodeSetting("request-timeout", "60s"));
-    cluster.nodes(NodeRole.COMPUTE).forEach(node -> node.set("notify-keyspace-events", "Kh"));
     cluster.startAll();
   }
 
@@ -136,7 +134,8 @@ class GatewayIT {
         .text()).isEqualTo("lib");
     await().atMost(ServerlessCluster.TIMEOUT).untilAsserted(
         () -> assertThat(call(client, "SELECT 0", "INFO").text()).contains("table:" + table, ":keys=3,"));
-    call(client, "INFO KEYSPACE 1", "PUBLISH news client");
+    call(client, "INFO KEYSPACE 1", "CONFIG SET notify-keyspace-events Kh", "CONFIG RESETSTAT",
+        "PUBLISH news client");
     assertThat(subscriber.read().items()).endsWith(RespValue.bulk("client"));
     assertThat(cluster.state(table)).isEqualTo("suspended");
 
@@ -150,6 +149,9 @@ class GatewayIT {
         .doesNotContainAnyElementsOf(firstPage.getLast().items());
     call(client, "HSET h f v");
     assertThat(subscriber.read().items()).endsWith(RespValue.bulk("hset"));
+    call(client, "EXPIRE h 1000", "GET missing");
+    await().atMost(ServerlessCluster.TIMEOUT).untilAsserted(
+        () -> assertThat(call(client, "INFO").text()).contains(":keys=4,expires=1,", "keyspace_misses:1\r"));
     try (RespConnection direct = cluster.compute(table).orElseThrow().connect()) {
       assertThat(direct.call("PING").text()).isEqualTo("PONG");
       assertThat(List.of(direct.call("GET", "a"), direct.call("SUBSCRIBE", "news")))
