@@ -26,6 +26,9 @@ final class EarlyClasses {
   /** One of each part that serves clients: a package of three names, with those below it. */
   private static final List<Class<?>> SAMPLES = List.of(NodeMain.class, Router.class, Bytes.class,
       ByteBuf.class, ReferenceCounted.class);
+  /** These run on no client thread, and would pull Ratis and the AWS SDK into every node. */
+  private static final List<String> SKIPPED = List.of("io/pika/node/wal/", "io/pika/node/storage/",
+      "io/pika/node/objectstore/");
   private static final int PART_NAMES = 3;
   private static final String SUFFIX = ".class";
 
@@ -72,7 +75,8 @@ final class EarlyClasses {
       jar.setUseCaches(false);
       try (JarFile entries = jar.getJarFile()) {
         for (String name : entries.stream().map(entry -> entry.getName())
-            .filter(each -> each.startsWith(part) && each.endsWith(SUFFIX)).toList()) {
+            .filter(each -> each.startsWith(part) && each.endsWith(SUFFIX))
+            .filter(each -> SKIPPED.stream().noneMatch(each::startsWith)).toList()) {
           if (isLoaded(name.substring(0, name.length() - SUFFIX.length()).replace('/', '.'), sample)) {
             loaded++;
           }
