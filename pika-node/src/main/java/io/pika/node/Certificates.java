@@ -5,7 +5,7 @@ import io.pika.core.settings.Settings;
 import io.pika.core.tls.ClusterTls;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.node.control.ManagerClient;
-import io.pika.node.server.ClientTls;
+import io.pika.node.server.connection.ClientTls;
 import io.pika.node.settings.NodeSettings;
 import io.pika.proxy.peer.PeerTls;
 import java.io.IOException;

@@ -8,38 +8,38 @@ import io.pika.core.settings.ProcessArguments.Switch;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.node.compute.ScratchDirectory;
-import io.pika.node.control.Backers;
 import io.pika.node.control.ControlPlane;
 import io.pika.node.control.Ending;
 import io.pika.node.control.HandOver;
-import io.pika.node.control.Lease;
 import io.pika.node.control.ManagerClient;
 import io.pika.node.control.ManagerRefusal;
 import io.pika.node.control.NodeAddress;
-import io.pika.node.control.Promises;
 import io.pika.node.control.TopologyCache;
-import io.pika.node.control.TopologyLeadership;
-import io.pika.node.engine.BigKeySearch;
-import io.pika.node.engine.DiskReaders;
-import io.pika.node.engine.Expirer;
-import io.pika.node.engine.Leadership;
-import io.pika.node.engine.SlotExecutor;
-import io.pika.node.engine.Workers;
+import io.pika.node.control.lease.EpochFences;
+import io.pika.node.control.lease.Lease;
+import io.pika.node.control.lease.PeerLeaseRenewer;
+import io.pika.node.control.lease.TopologyLeadership;
+import io.pika.node.engine.background.BigKeySearch;
+import io.pika.node.engine.background.Expirer;
+import io.pika.node.engine.executor.DiskReaders;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.executor.Workers;
+import io.pika.node.engine.spi.Leadership;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.replica.Replication;
-import io.pika.node.server.ClientTls;
-import io.pika.node.server.NodeAdmin;
 import io.pika.node.server.NodeServer;
-import io.pika.node.server.NodeVersion;
-import io.pika.node.server.ProcessMemory;
+import io.pika.node.server.admin.NodeAdmin;
+import io.pika.node.server.connection.ClientTls;
+import io.pika.node.server.stats.NodeVersion;
+import io.pika.node.server.stats.ProcessMemory;
 import io.pika.node.service.Credentials;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.MemoryLoan;
-import io.pika.node.store.RocksLibrary;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreException;
-import io.pika.node.store.StoreOptions;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.rocksdb.RocksLibrary;
 import io.pika.proxy.peer.ClusterSecret;
 import io.pika.proxy.peer.PeerOptions;
 import io.pika.proxy.peer.PeerPool;
@@ -181,7 +181,7 @@ public final class NodeMain implements AutoCloseable {
     TopologyCache cache = closing(TopologyCache.open(directory.resolve("topology")));
     Topology topology = new Topology();
     Lease lease = new Lease(System::nanoTime);
-    Promises promises = new Promises();
+    EpochFences promises = new EpochFences();
     NodeFacts facts = new NodeFacts(store, directory, topology, manager.join()::heartbeatStream,
         () -> Stream.concat(certificates.troubles(clock.instant()).stream(), roles.problems().stream())
             .toList());
@@ -206,7 +206,7 @@ public final class NodeMain implements AutoCloseable {
   private record Joined(Settings settings, Listeners listeners, Roles roles, Secrets secrets,
       Certificates certificates,
       NodeMemory memory, Path directory, Store store, PeerTransport transport, Topology topology, Lease lease,
-      Promises promises, NodeFacts facts, ControlPlane control, NodeAdmin admin) {}
+      EpochFences promises, NodeFacts facts, ControlPlane control, NodeAdmin admin) {}
 
   private void serve(Joined node, Clock clock, IntConsumer end)
       throws StartException, IOException, InterruptedException {
@@ -247,7 +247,7 @@ public final class NodeMain implements AutoCloseable {
         new MemoryLoan(store, node.memory, new ProcessMemory()));
     server.start();
     replication.start(server::requestTimes);
-    closing(new Backers(self, topology, node.lease, peers, System::nanoTime)).start();
+    closing(new PeerLeaseRenewer(self, topology, node.lease, peers, System::nanoTime)).start();
     server.readCopies(replication::isFresh);
     closing(node.roles)
         .start(new Roles.Node(topology, store, executor, server, peerServer.stats(), newPeerPool, control,

@@ -3,8 +3,8 @@ package io.pika.node;
 import io.pika.node.control.IdentityKeeper;
 import io.pika.node.control.NodeIdentity;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreException;
-import io.pika.node.store.StoreIdentity;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.api.StoreIdentity;
 import java.io.IOException;
 
 /** The node's identity is kept with its data. */

@@ -1,9 +1,9 @@
 package io.pika.node;
 
 import io.pika.node.control.TableData;
-import io.pika.node.store.SlotErasure;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreException;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.transfer.SlotErasure;
 import java.io.IOException;
 import java.util.Set;
 

@@ -1,8 +1,8 @@
 package io.pika.node.compute;
 
-import io.pika.node.engine.Leadership;
-import io.pika.node.engine.Verdict;
-import io.pika.node.store.StripedLocks;
+import io.pika.node.engine.spi.Leadership;
+import io.pika.node.engine.spi.Verdict;
+import io.pika.node.store.slot.StripedLocks;
 import io.pika.node.wal.Wal;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
-import io.pika.node.engine.Expirer;
+import io.pika.node.engine.background.Expirer;
 import io.pika.node.log.LogException;
 import io.pika.node.storage.StorageException;
 import io.pika.node.wal.Wal;

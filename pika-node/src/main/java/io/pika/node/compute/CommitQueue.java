@@ -1,6 +1,6 @@
 package io.pika.node.compute;
 
-import io.pika.node.engine.Followers;
+import io.pika.node.engine.spi.Followers;
 import io.pika.node.wal.Wal;
 import io.pika.proxy.protocol.Reply;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.pika.node.compute;
 
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.topology.Topology;
-import io.pika.node.engine.SlotExecutor;
+import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.storage.TableSource;
 import io.pika.node.store.Store;
 import io.pika.node.wal.Wal;

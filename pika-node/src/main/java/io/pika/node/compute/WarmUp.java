@@ -11,17 +11,17 @@ import io.pika.core.model.TableState;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.StorageProto.LoadReply;
-import io.pika.node.engine.Followers;
-import io.pika.node.engine.SlotExecutor;
-import io.pika.node.engine.StreakExecutor;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.fastpath.FastPathExecutor;
+import io.pika.node.engine.spi.Followers;
 import io.pika.node.service.ServiceChannels;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.client.ReplyDecoder;
 import io.pika.node.storage.format.Checkpoints;
 import io.pika.node.store.SlotImage;
-import io.pika.node.store.SlotSummary;
-import io.pika.node.store.StoreException;
-import io.pika.node.store.TableGoneException;
+import io.pika.node.store.api.SlotSummary;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.api.TableGoneException;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import io.pika.proxy.peer.PeerRequest;
@@ -87,7 +87,7 @@ public final class WarmUp {
   private void useSampleTable() throws StorageException {
     Admission admission = new Admission();
     admission.open(new Wal.Writer(SAMPLE.id(), 0, 0, 1, 0));
-    StreakExecutor commands = new StreakExecutor(1,
+    FastPathExecutor commands = new FastPathExecutor(1,
         new SlotExecutor(parts.store(), admission, Followers.NOT_ASKED, parts.executor().workers(), null));
     execute(commands, "SET", "key", "value");
     reloadWithMoreKeys();
@@ -95,7 +95,7 @@ public final class WarmUp {
     parts.store().dropTable(SAMPLE.id());
   }
 
-  private static void execute(StreakExecutor commands, String... words) {
+  private static void execute(FastPathExecutor commands, String... words) {
     commands.add(SAMPLE, 2, Request.of(words).raw(), Unpooled::buffer, null);
     commands.run();
   }

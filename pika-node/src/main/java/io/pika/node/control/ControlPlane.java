@@ -7,6 +7,9 @@ import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.SlotsAsked;
 import io.pika.core.topology.Topology;
+import io.pika.node.control.lease.EpochFences;
+import io.pika.node.control.lease.Lease;
+import io.pika.node.control.lease.PeerLeaseGrants;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -41,14 +44,14 @@ public final class ControlPlane implements AutoCloseable {
   private final SlotSweeper slotSweeper;
   private final Supplier<NodeReport> report;
   private final IdentityKeeper identity;
-  private final Promises promises;
+  private final EpochFences promises;
   private final TableData data;
-  private final Backing backing;
+  private final PeerLeaseGrants backing;
   private boolean discardsReplicatedTables;
 
   /** @param nanoTime monotonic; {@code lease} counts on the same one */
   public ControlPlane(ManagerClient manager, NodeAddress address, IdentityKeeper identity, Topology topology,
-      TopologyCache cache, TableData data, Positions positions, Promises promises, Lease lease,
+      TopologyCache cache, TableData data, Positions positions, EpochFences promises, Lease lease,
       Supplier<NodeReport> report,
       long startedAtMs,
       LongSupplier nanoTime) {
@@ -59,7 +62,7 @@ public final class ControlPlane implements AutoCloseable {
     this.promises = promises;
     this.data = data;
     // The manager revokes backing at data nodes only. Other nodes get a lease that is never held, so they back nobody.
-    this.backing = new Backing(
+    this.backing = new PeerLeaseGrants(
         address.profile().roles().contains(NodeRole.DATA) ? lease : new Lease(nanoTime), nanoTime);
     this.keeper = new TopologyKeeper(topology, cache);
     this.sweeper = new TableSweeper(topology, data);
@@ -172,7 +175,7 @@ public final class ControlPlane implements AutoCloseable {
   }
 
   /** What other leaders are told that ask this node to back them. */
-  public Backing backing() {
+  public PeerLeaseGrants backing() {
     return backing;
   }
 

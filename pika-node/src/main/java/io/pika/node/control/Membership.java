@@ -10,6 +10,7 @@ import io.pika.core.rpc.RegisterRequest;
 import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.SlotsAsked;
 import io.pika.core.topology.ServerlessCodec;
+import io.pika.node.control.lease.Lease;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

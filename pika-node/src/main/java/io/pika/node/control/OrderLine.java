@@ -14,6 +14,7 @@ import io.pika.core.rpc.TwinsOrder;
 import io.pika.core.rpc.WithdrawAnswer;
 import io.pika.core.rpc.WithdrawOrder;
 import io.pika.core.settings.HostPort;
+import io.pika.node.control.lease.PeerLeaseGrants;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -45,7 +46,7 @@ final class OrderLine implements AutoCloseable {
   private final Membership membership;
   private final IdentityKeeper identity;
   private final Positions positions;
-  private final Backing backing;
+  private final PeerLeaseGrants backing;
   private final long startedAtMs;
   private final ExecutorService handOvers = oneThread("hand-over", MOST_ASIDE);
   private final ExecutorService twinOrders = oneThread("twin-orders", MOST_ASIDE);
@@ -59,7 +60,7 @@ final class OrderLine implements AutoCloseable {
   private @Nullable Thread thread;
 
   OrderLine(ManagerClient manager, Membership membership, IdentityKeeper identity, Positions positions,
-      Backing backing, long startedAtMs) {
+      PeerLeaseGrants backing, long startedAtMs) {
     this.manager = manager;
     this.membership = membership;
     this.identity = identity;

@@ -5,6 +5,7 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
+import io.pika.node.control.lease.EpochFences;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,7 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
   private final Topology topology;
   private final LongSupplier durableVersion;
   private final IntSupplier self;
-  private final Promises promises;
+  private final EpochFences promises;
   private final TableData data;
   private final Semaphore due = new Semaphore(0);
   private final LongAdder deleted = new LongAdder();
@@ -50,7 +51,7 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
    * @param durableVersion of the topology that a restart would find
    * @param self this node's id; asked once the topology is up to date
    */
-  SlotSweeper(Topology topology, LongSupplier durableVersion, IntSupplier self, Promises promises,
+  SlotSweeper(Topology topology, LongSupplier durableVersion, IntSupplier self, EpochFences promises,
       TableData data) {
     this.topology = topology;
     this.durableVersion = durableVersion;

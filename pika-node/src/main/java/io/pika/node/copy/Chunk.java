@@ -1,6 +1,6 @@
 package io.pika.node.copy;
 
-import io.pika.node.store.SlotEntry;
+import io.pika.node.store.api.SlotEntry;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.pika.node.copy;
 
-import io.pika.node.store.SlotEntry;
 import io.pika.node.store.SlotImage;
+import io.pika.node.store.api.SlotEntry;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;

@@ -1,7 +1,7 @@
 package io.pika.node.copy;
 
 import io.pika.node.store.SlotImage;
-import io.pika.node.store.SlotSummary;
+import io.pika.node.store.api.SlotSummary;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.pika.node.copy;
 
-import io.pika.node.store.SlotEntry;
-import io.pika.node.store.SlotRebuild;
-import io.pika.node.store.SlotSummary;
+import io.pika.node.store.api.SlotEntry;
+import io.pika.node.store.api.SlotSummary;
+import io.pika.node.store.transfer.SlotRebuild;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.pika.node.event;
 
-import io.pika.node.engine.KeyHandler;
-import io.pika.node.store.Entry;
-import io.pika.node.store.KeySpace;
+import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.store.SlotStatistics;
 import io.pika.node.store.Store;
-import io.pika.node.store.WrappedKeySpace;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.WrappedKeySpace;
 import io.pika.proxy.protocol.Reply;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

@@ -23,7 +23,7 @@ final class EventNames {
   private static final char ZSET = 'z';
   private static final char STREAM = 't';
 
-  /** An event without its key. @param type see {@link io.pika.node.store.KeyEvent} */
+  /** An event without its key. @param type see {@link io.pika.node.store.api.KeyEvent} */
   record Name(char type, String text) {
     /** Of the one that deletes a collection with its last element. */
     boolean isOfElements() {

@@ -1,11 +1,11 @@
 package io.pika.node.event;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.node.engine.KeyHandler;
+import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.pubsub.PubSub;
 import io.pika.node.settings.EventClasses;
-import io.pika.node.store.KeyEvent;
-import io.pika.node.store.KeySpace;
+import io.pika.node.store.api.KeyEvent;
+import io.pika.node.store.api.KeySpace;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.io.ByteArrayOutputStream;

@@ -1,8 +1,8 @@
 package io.pika.node.event;
 
-import io.pika.node.store.ElementSnapshot;
-import io.pika.node.store.ElementWalk;
-import io.pika.node.store.Elements;
+import io.pika.node.store.api.ElementSnapshot;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

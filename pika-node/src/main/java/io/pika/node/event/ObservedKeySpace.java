@@ -1,10 +1,10 @@
 package io.pika.node.event;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.node.store.Elements;
-import io.pika.node.store.Entry;
-import io.pika.node.store.KeySpace;
-import io.pika.node.store.WrappedKeySpace;
+import io.pika.node.store.api.Elements;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.WrappedKeySpace;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -3,8 +3,8 @@ package io.pika.node.idle;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
-import io.pika.node.engine.OneSlot;
-import io.pika.node.engine.Park;
+import io.pika.node.engine.executor.SingleSlotRunner;
+import io.pika.node.engine.task.Block;
 import io.pika.proxy.activation.IdleWaits;
 import io.pika.proxy.protocol.Request;
 import java.util.HashMap;
@@ -24,10 +24,10 @@ public final class TableActivity {
   private static final int MAX_REQUEST_BYTES = 16 << 10;
 
   private final Topology topology;
-  private final OneSlot slots;
+  private final SingleSlotRunner slots;
   private final Map<Integer, Usage> tables = new ConcurrentHashMap<>();
 
-  private record Blocking(int slot, Park park) {}
+  private record Blocking(int slot, Block park) {}
 
   private static final class Usage {
     final LongAdder commands = new LongAdder();
@@ -62,7 +62,7 @@ public final class TableActivity {
     }
   }
 
-  public TableActivity(Topology topology, OneSlot slots) {
+  public TableActivity(Topology topology, SingleSlotRunner slots) {
     this.topology = topology;
     this.slots = slots;
     topology.listen(_ -> tables.keySet().removeIf(table -> topology.table(table) == null));
@@ -83,7 +83,7 @@ public final class TableActivity {
   }
 
   /** A blocking command has arrived; {@link #unblocked} must follow. */
-  public void blocked(int table, int slot, Park park) {
+  public void blocked(int table, int slot, Block park) {
     Usage usage = usage(table);
     if (usage != null) {
       usage.block(new Blocking(slot, park));
@@ -91,7 +91,7 @@ public final class TableActivity {
   }
 
   /** A blocking command was answered, refused or dropped. */
-  public void unblocked(int table, Park park) {
+  public void unblocked(int table, Block park) {
     Usage usage = tables.get(table);
     if (usage != null) {
       usage.unblock(park.ticket());
@@ -99,7 +99,7 @@ public final class TableActivity {
   }
 
   /** An XREAD has asked what {@code $} stands for. */
-  public void resolved(int table, int slot, Supplier<Park> park) {
+  public void resolved(int table, int slot, Supplier<Block> park) {
     Usage usage = usage(table);
     if (usage != null) {
       usage.remember(new Blocking(slot, park.get()));

@@ -1,5 +1,6 @@
 package io.pika.node.log;
 
+import io.pika.node.log.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

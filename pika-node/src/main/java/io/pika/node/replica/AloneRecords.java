@@ -1,7 +1,7 @@
 package io.pika.node.replica;
 
 import io.pika.core.rpc.TableReplicas;
-import io.pika.node.store.Made;
+import io.pika.node.store.api.WriteTotals;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,15 +21,15 @@ final class AloneRecords {
 
   /** What this node has made of a slot. */
   interface Source {
-    Made made(int table, int slot);
+    WriteTotals made(int table, int slot);
   }
 
   /** Of the slots of a table, by number. */
   private static final class Marks {
     /** At the last report. */
-    Made[] last = new Made[0];
+    WriteTotals[] last = new WriteTotals[0];
     /** At the last report of which another replica has all. */
-    Made[] kept = new Made[0];
+    WriteTotals[] kept = new WriteTotals[0];
     /** Nothing that is at stake is older. */
     long[] keptAtMs = new long[0];
 
@@ -39,8 +39,8 @@ final class AloneRecords {
         last = Arrays.copyOf(last, slots);
         kept = Arrays.copyOf(kept, slots);
         keptAtMs = Arrays.copyOf(keptAtMs, slots);
-        Arrays.fill(last, before, slots, Made.NOTHING);
-        Arrays.fill(kept, before, slots, Made.NOTHING);
+        Arrays.fill(last, before, slots, WriteTotals.NOTHING);
+        Arrays.fill(kept, before, slots, WriteTotals.NOTHING);
         Arrays.fill(keptAtMs, before, slots, sinceMs);
       }
     }
@@ -58,7 +58,7 @@ final class AloneRecords {
     Marks marks = tables.computeIfAbsent(table, id -> new Marks());
     marks.grow(slots, reportedAtMs);
     for (int slot = 0; slot < slots; slot++) {
-      Made made = source.made(table, slot);
+      WriteTotals made = source.made(table, slot);
       if (isKept.test(slot)) {
         marks.kept[slot] = marks.last[slot];
         marks.keptAtMs[slot] = reportedAtMs;
@@ -69,8 +69,8 @@ final class AloneRecords {
     }
   }
 
-  private static void add(Made made, Marks marks, int slot, long now, TableReplicas.Builder report) {
-    Made alone = made.since(marks.kept[slot]);
+  private static void add(WriteTotals made, Marks marks, int slot, long now, TableReplicas.Builder report) {
+    WriteTotals alone = made.since(marks.kept[slot]);
     if (alone.records() == 0) {
       marks.keptAtMs[slot] = now;
       return;

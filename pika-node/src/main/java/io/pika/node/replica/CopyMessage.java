@@ -6,7 +6,7 @@ import io.pika.node.copy.Contents;
 import io.pika.node.history.History;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogSearch.Slot;
-import io.pika.node.store.SlotSummary;
+import io.pika.node.store.api.SlotSummary;
 import io.pika.proxy.peer.PeerStream;
 import java.nio.ByteBuffer;
 

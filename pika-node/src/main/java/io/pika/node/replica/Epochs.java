@@ -4,9 +4,9 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.topology.Topology;
-import io.pika.node.control.TopologyLeadership;
+import io.pika.node.control.lease.TopologyLeadership;
 import io.pika.node.log.LogSearch.Slot;
-import io.pika.node.store.Following;
+import io.pika.node.store.transfer.ReplicaApplier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Who leads which slots at which epoch, as far as this node has been told. Any thread. */
-final class Epochs implements Following.Fence {
+final class Epochs implements ReplicaApplier.Fence {
   private final Topology topology;
   private final TopologyLeadership leadership;
   private final int self;

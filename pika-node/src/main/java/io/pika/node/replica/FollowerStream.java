@@ -8,8 +8,8 @@ import io.pika.node.log.NodeLog;
 import io.pika.node.replica.Message.Reason;
 import io.pika.node.replica.Message.Refusal;
 import io.pika.node.replica.Message.Wish;
-import io.pika.node.store.Following;
-import io.pika.node.store.Following.Outcome;
+import io.pika.node.store.transfer.ReplicaApplier;
+import io.pika.node.store.transfer.ReplicaApplier.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ final class FollowerStream {
   private final int leader;
   private final NodeLog log;
   private final Slots slots;
-  private final Following.Fence fence;
+  private final ReplicaApplier.Fence fence;
   private final Copies copies;
   private final Counting counting;
   private final Consumer<Message> out;
@@ -86,12 +86,12 @@ final class FollowerStream {
    * @param log of this node
    * @param out any thread may call it
    */
-  FollowerStream(int leader, NodeLog log, Slots slots, Following.Fence fence, Copies copies,
+  FollowerStream(int leader, NodeLog log, Slots slots, ReplicaApplier.Fence fence, Copies copies,
       Consumer<Message> out) {
     this(leader, log, slots, fence, copies, Counting.NONE, out);
   }
 
-  FollowerStream(int leader, NodeLog log, Slots slots, Following.Fence fence, Copies copies,
+  FollowerStream(int leader, NodeLog log, Slots slots, ReplicaApplier.Fence fence, Copies copies,
       Counting counting, Consumer<Message> out) {
     this.leader = leader;
     this.log = log;
@@ -230,8 +230,8 @@ final class FollowerStream {
   }
 
   private void take(Message.Records part) throws LogException {
-    List<Following.End> ends = part.ends().stream().filter(this::isFollowed).toList();
-    Following.Result result = slots.take(part.records(), ends, fence);
+    List<ReplicaApplier.End> ends = part.ends().stream().filter(this::isFollowed).toList();
+    ReplicaApplier.Result result = slots.take(part.records(), ends, fence);
     List<Slot> left = new ArrayList<>();
     for (int i = 0; i < ends.size(); i++) {
       Outcome outcome = result.outcomes().get(i);
@@ -254,12 +254,12 @@ final class FollowerStream {
   }
 
   /** What is still on the way of a slot that was let go of meanwhile is nobody's. */
-  private boolean isFollowed(Following.End end) {
+  private boolean isFollowed(ReplicaApplier.End end) {
     Followed known = followed.get(end.slot());
     return known != null && known.isInStream(end.epoch());
   }
 
-  private void notTaken(Following.End end, Outcome outcome) {
+  private void notTaken(ReplicaApplier.End end, Outcome outcome) {
     switch (outcome) {
       case TAKEN -> throw new IllegalArgumentException("it was taken");
       case STALE -> followed.put(end.slot(), new Followed(end.epoch(), State.RETRY));

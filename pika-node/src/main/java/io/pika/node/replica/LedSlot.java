@@ -1,6 +1,6 @@
 package io.pika.node.replica;
 
-import io.pika.node.engine.Followers.Kept;
+import io.pika.node.engine.spi.Followers.Kept;
 import java.util.ArrayDeque;
 
 /** What is known of a slot that is led here at one epoch, and who waits for more. Guarded by who owns it, but for what is volatile. */

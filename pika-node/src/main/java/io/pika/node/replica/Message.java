@@ -4,7 +4,7 @@ import io.pika.node.copy.Contents;
 import io.pika.node.history.History;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogSearch.Slot;
-import io.pika.node.store.Following;
+import io.pika.node.store.transfer.ReplicaApplier;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +74,7 @@ sealed interface Message {
    * @param number one more with each
    * @param records as its log has them, of several slots; what has no end here is to be left out
    */
-  record Records(long number, ByteBuffer records, List<Following.End> ends) implements Message {}
+  record Records(long number, ByteBuffer records, List<ReplicaApplier.End> ends) implements Message {}
 
   /** From the leader, behind the record of that index and before the next one of the slot: what does the follower have now? */
   record Compare(Slot slot, long epoch, long index) implements Message {}

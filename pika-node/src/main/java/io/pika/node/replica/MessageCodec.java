@@ -5,7 +5,7 @@ import io.pika.node.copy.Contents;
 import io.pika.node.history.History;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogSearch.Slot;
-import io.pika.node.store.Following.End;
+import io.pika.node.store.transfer.ReplicaApplier.End;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

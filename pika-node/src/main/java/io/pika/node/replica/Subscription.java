@@ -2,10 +2,10 @@ package io.pika.node.replica;
 
 import io.pika.node.history.Digest;
 import io.pika.node.history.SlotPosition;
-import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.log.LogSearch;
+import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.log.RecordHeader;
-import io.pika.node.store.Following.End;
+import io.pika.node.store.transfer.ReplicaApplier.End;
 
 /** How far a follower was sent the records of one slot. One thread. */
 final class Subscription {

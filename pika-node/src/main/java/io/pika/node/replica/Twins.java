@@ -7,20 +7,20 @@ import io.pika.core.rpc.ReplicaPosition;
 import io.pika.core.rpc.TwinsAnswer;
 import io.pika.core.rpc.TwinsOrder;
 import io.pika.core.topology.Topology;
-import io.pika.node.control.TopologyLeadership;
 import io.pika.node.control.TwinMaker;
+import io.pika.node.control.lease.TopologyLeadership;
 import io.pika.node.copy.CopyRate;
 import io.pika.node.log.LogCursor;
 import io.pika.node.log.LogRecord;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.log.RecordHeader;
-import io.pika.node.store.SlotErasure;
 import io.pika.node.store.SlotImage;
-import io.pika.node.store.SlotSummary;
-import io.pika.node.store.SlotTwin;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreException;
-import io.pika.node.store.TableGoneException;
+import io.pika.node.store.api.SlotSummary;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.api.TableGoneException;
+import io.pika.node.store.transfer.SlotErasure;
+import io.pika.node.store.transfer.SplitChild;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes twins of the replicas here, leader's and followers' alike, as {@link SlotTwin} says: some neighbouring slots of one table at a
+ * Makes twins of the replicas here, leader's and followers' alike, as {@link SplitChild} says: some neighbouring slots of one table at a
  * time, on a thread of its own, for as long as the manager asks for them. Where their origins are led it ends them, too, when the topology
  * says that nobody is served there, and that is on the disk: a node that forgot it in a crash would serve half of the keys twice.
  */
@@ -99,7 +99,7 @@ final class Twins implements TwinMaker, AutoCloseable {
     for (int slot = order.getFrom(); slot <= order.getTo(); slot++) {
       try {
         if (hasOriginOf(order.getTable(), slot)
-            && SlotTwin.hasStraysOfBefore(store, order.getTable(), slot)) {
+            && SplitChild.hasStraysOfBefore(store, order.getTable(), slot)) {
           return "still deletes keys from when the table got more slots before";
         }
       } catch (TableGoneException inCopy) {
@@ -133,7 +133,7 @@ final class Twins implements TwinMaker, AutoCloseable {
   }
 
   /** At the leader of its origin. */
-  private void end(int slot, SlotTwin twin) {
+  private void end(int slot, SplitChild twin) {
     Making known = making;
     Table table = known == null ? null : topology.table(known.table);
     int origin = Table.origin(slot);
@@ -173,7 +173,7 @@ final class Twins implements TwinMaker, AutoCloseable {
     final int from;
     final int to;
     final Thread thread = Thread.ofPlatform().name("make-twins").daemon().unstarted(this);
-    private final Map<Integer, SlotTwin> twins = new TreeMap<>();
+    private final Map<Integer, SplitChild> twins = new TreeMap<>();
     volatile long askedNanos = System.nanoTime();
     private volatile boolean stopped;
     private volatile boolean copied;
@@ -201,10 +201,10 @@ final class Twins implements TwinMaker, AutoCloseable {
     /** An origin has another leader, which did not know how it was closed. */
     boolean isOutdated() {
       return whole && IntStream.rangeClosed(from, to)
-          .anyMatch(slot -> hasOriginOf(table, slot) && SlotTwin.made(store, table, slot) == null);
+          .anyMatch(slot -> hasOriginOf(table, slot) && SplitChild.made(store, table, slot) == null);
     }
 
-    Map<Integer, SlotTwin> twins() {
+    Map<Integer, SplitChild> twins() {
       synchronized (twins) {
         return new TreeMap<>(twins);
       }
@@ -214,7 +214,7 @@ final class Twins implements TwinMaker, AutoCloseable {
     public void run() {
       try {
         make();
-      } catch (SlotTwin.GapException | LogCursor.GoneException e) {
+      } catch (SplitChild.GapException | LogCursor.GoneException e) {
         LOG.info("New slots of table {} are begun anew: {}", table, e.getMessage());
         trouble = "begins anew: " + e.getMessage();
       } catch (TableGoneException | SlotImage.ClosedException | StoreException | IOException e) {
@@ -228,39 +228,39 @@ final class Twins implements TwinMaker, AutoCloseable {
         trouble = "failed, see the node's log";
       } finally {
         store.log().hold(this, Long.MAX_VALUE);
-        twins().values().forEach(SlotTwin::close);
+        twins().values().forEach(SplitChild::close);
       }
     }
 
-    private void make() throws IOException, InterruptedException, SlotTwin.GapException,
+    private void make() throws IOException, InterruptedException, SplitChild.GapException,
         LogCursor.GoneException {
       long start = store.log().endPosition();
       store.log().hold(this, start);
       try (LogCursor log = new LogCursor(store.log(), start)) {
         for (int slot = from; slot <= to; slot++) {
-          if (hasOriginOf(table, slot) && SlotTwin.made(store, table, slot) == null) {
+          if (hasOriginOf(table, slot) && SplitChild.made(store, table, slot) == null) {
             copy(slot);
             follow(log);
           }
         }
-        while (!twins().values().stream().allMatch(SlotTwin::isClosed)) {
+        while (!twins().values().stream().allMatch(SplitChild::isClosed)) {
           copied = true;
           checkWanted();
-          for (SlotTwin twin : twins().values()) {
+          for (SplitChild twin : twins().values()) {
             twin.checkOrigin();
           }
           log.await(IDLE_NANOS);
           follow(log);
         }
       }
-      SlotTwin.finish(store, List.copyOf(twins().values()));
+      SplitChild.finish(store, List.copyOf(twins().values()));
       whole = true;
     }
 
-    private void copy(int slot) throws InterruptedException, SlotTwin.GapException {
-      SlotTwin twin = SlotTwin.begin(store, table, slot, () -> isToCome(slot));
+    private void copy(int slot) throws InterruptedException, SplitChild.GapException {
+      SplitChild twin = SplitChild.begin(store, table, slot, () -> isToCome(slot));
       if (twin == null) {
-        throw new SlotTwin.GapException("slot " + Table.origin(slot)
+        throw new SplitChild.GapException("slot " + Table.origin(slot)
             + " still deletes what went to another one when the table got more slots before");
       }
       synchronized (twins) {
@@ -287,15 +287,15 @@ final class Twins implements TwinMaker, AutoCloseable {
 
     /** Reads to the end of the log, in pieces: each is one write to RocksDB for a twin, which may wait for the flusher. */
     private void follow(LogCursor log)
-        throws IOException, InterruptedException, LogCursor.GoneException, SlotTwin.GapException {
-      Map<Integer, SlotTwin> byOrigin = new HashMap<>();
+        throws IOException, InterruptedException, LogCursor.GoneException, SplitChild.GapException {
+      Map<Integer, SplitChild> byOrigin = new HashMap<>();
       twins().forEach((slot, twin) -> byOrigin.put(Table.origin(slot), twin));
       long before;
       do {
         checkWanted();
         before = log.position();
         Map<Integer, List<LogRecord>> records = readPiece(log, byOrigin.keySet());
-        for (Map.Entry<Integer, SlotTwin> each : byOrigin.entrySet()) {
+        for (Map.Entry<Integer, SplitChild> each : byOrigin.entrySet()) {
           each.getValue().follow(records.getOrDefault(each.getKey(), List.of()));
         }
         followed = log.position();
@@ -339,7 +339,7 @@ final class Twins implements TwinMaker, AutoCloseable {
       TwinsAnswer.Builder answer = TwinsAnswer.newBuilder().setInStep(inStep);
       int missing = 0;
       for (int slot = from; slot <= to; slot++) {
-        SlotSummary made = hasOriginOf(table, slot) ? SlotTwin.made(store, table, slot) : null;
+        SlotSummary made = hasOriginOf(table, slot) ? SplitChild.made(store, table, slot) : null;
         if (made != null) {
           answer.addWhole(ReplicaPosition.newBuilder().setTable(table).setSlot(slot)
               .setEpoch(made.newest().epoch()).setIndex(made.newest().index()).setDigest(made.digest()));

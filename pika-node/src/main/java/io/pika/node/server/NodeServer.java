@@ -13,21 +13,21 @@ import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.acl.Denial;
-import io.pika.node.command.Handlers;
-import io.pika.node.command.Limits;
-import io.pika.node.command.LongReplies;
-import io.pika.node.command.ScriptTable;
-import io.pika.node.command.Scripts;
-import io.pika.node.command.UsersScript;
+import io.pika.node.command.args.Limits;
+import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.command.reply.LongReplies;
+import io.pika.node.command.script.ScriptTable;
+import io.pika.node.command.script.Scripts;
+import io.pika.node.command.script.UserScript;
 import io.pika.node.control.Attachments;
-import io.pika.node.control.Backing;
 import io.pika.node.control.Questions;
+import io.pika.node.control.lease.PeerLeaseGrants;
 import io.pika.node.copy.CopyThrottle;
 import io.pika.node.discovery.ClusterView;
-import io.pika.node.engine.Leadership;
-import io.pika.node.engine.RangeExecutor;
-import io.pika.node.engine.SlotExecutor;
-import io.pika.node.engine.StreakExecutor;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.fastpath.FastPathExecutor;
+import io.pika.node.engine.scan.RangeExecutor;
+import io.pika.node.engine.spi.Leadership;
 import io.pika.node.event.CountedReads;
 import io.pika.node.event.EventSettings;
 import io.pika.node.event.KeyEvents;
@@ -39,11 +39,65 @@ import io.pika.node.pubsub.OtherNodes;
 import io.pika.node.pubsub.PubSub;
 import io.pika.node.script.ScriptCache;
 import io.pika.node.script.ScriptRunner;
+import io.pika.node.server.auth.AclLog;
+import io.pika.node.server.auth.CommandChecks;
+import io.pika.node.server.auth.PasswordChecks;
+import io.pika.node.server.auth.ScriptAuthorizer;
+import io.pika.node.server.auth.TableAccess;
+import io.pika.node.server.auth.TableUsers;
+import io.pika.node.server.connection.BlockingDispatcher;
+import io.pika.node.server.connection.ClientConnection;
+import io.pika.node.server.connection.ClientConnections;
+import io.pika.node.server.connection.ClientServer;
+import io.pika.node.server.connection.ClientTls;
+import io.pika.node.server.connection.Dispatcher;
+import io.pika.node.server.connection.EventLoopBatcher;
+import io.pika.node.server.connection.InputBudget;
+import io.pika.node.server.connection.Observers;
+import io.pika.node.server.connection.OutputBudget;
+import io.pika.node.server.connection.PendingReply;
+import io.pika.node.server.connection.ServerContext;
+import io.pika.node.server.connection.Transactions;
+import io.pika.node.server.connection.UserChanges;
+import io.pika.node.server.handler.AclCommands;
+import io.pika.node.server.handler.ClientCommands;
+import io.pika.node.server.handler.CommandCommands;
+import io.pika.node.server.handler.ConfigCommands;
+import io.pika.node.server.handler.ConnectionCommands;
+import io.pika.node.server.handler.FunctionCommands;
+import io.pika.node.server.handler.InfoReport;
+import io.pika.node.server.handler.InfoSections;
+import io.pika.node.server.handler.KeyCountsByType;
+import io.pika.node.server.handler.LoginCommands;
+import io.pika.node.server.handler.PubSubCommands;
+import io.pika.node.server.handler.ScriptingCommands;
+import io.pika.node.server.handler.SlotHashCommand;
+import io.pika.node.server.handler.SlowLogCommands;
+import io.pika.node.server.handler.WaitAofCommand;
+import io.pika.node.server.local.CommandBatch;
+import io.pika.node.server.local.EventLoopFastPath;
+import io.pika.node.server.local.FollowerReads;
+import io.pika.node.server.local.LocalBlockedRequests;
+import io.pika.node.server.local.LocalWork;
+import io.pika.node.server.local.RangeCommands;
+import io.pika.node.server.local.SlotJobs;
+import io.pika.node.server.local.TableLibraries;
+import io.pika.node.server.local.ThreadPools;
+import io.pika.node.server.peer.PeerRequests;
+import io.pika.node.server.session.ClientPauses;
+import io.pika.node.server.session.Session;
+import io.pika.node.server.stats.KeyCounts;
+import io.pika.node.server.stats.LoadMeter;
+import io.pika.node.server.stats.NodeDiagnostics;
+import io.pika.node.server.stats.RequestTimes;
+import io.pika.node.server.stats.SlowLog;
+import io.pika.node.server.stats.Statistics;
+import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.OutputLimit;
-import io.pika.node.store.Announcement;
-import io.pika.node.store.KeyEvent;
 import io.pika.node.store.Store;
+import io.pika.node.store.api.KeyEvent;
+import io.pika.node.store.api.Notification;
 import io.pika.proxy.activation.Activator;
 import io.pika.proxy.activation.Waker;
 import io.pika.proxy.peer.PeerService;
@@ -110,13 +164,13 @@ public final class NodeServer implements AutoCloseable {
   private static final long HEAP_ALLOWS = Math.max(VALUE_BYTES_ALWAYS, Runtime.getRuntime().maxMemory() / 8);
 
   private final Parts parts;
-  private final Pools pools = new Pools();
+  private final ThreadPools pools = new ThreadPools();
   private final Statistics statistics = new Statistics();
   private final ClientConnections connections;
-  private final Pauses pauses;
+  private final ClientPauses pauses;
   private final TableUsers users;
   private final UserChanges userChanges;
-  private final AccessLog accessLog;
+  private final AclLog accessLog;
   private final ClientCommands clientCommands;
   private final SlowLog slowLog;
   private final LongReplies longReplies;
@@ -126,7 +180,7 @@ public final class NodeServer implements AutoCloseable {
   private final TableActivity activity;
   private final Observers observers;
   private final Router router;
-  private final ThreadLocal<LoopStreaks> streaks;
+  private final ThreadLocal<EventLoopFastPath> streaks;
   private final PubSub pubSub;
   private final EventSettings eventSettings;
   private final KeyEvents keyEvents;
@@ -134,8 +188,8 @@ public final class NodeServer implements AutoCloseable {
   private final KeyCountsByType keyCountsByType;
   private final TableLibraries libraries;
   private final ScriptCache scriptCache = new ScriptCache();
-  private final Scripting scripting;
-  private final CopyReads copyReads;
+  private final ScriptingCommands scripting;
+  private final FollowerReads copyReads;
   private final ServerContext context;
   private final ClientServer clients;
   private final LoadMeter load;
@@ -145,10 +199,10 @@ public final class NodeServer implements AutoCloseable {
     this.parts = parts;
     Settings settings = parts.settings;
     this.connections = new ClientConnections(settings.get(NodeSettings.MAXCLIENTS));
-    this.pauses = new Pauses(parts.nanoTime);
+    this.pauses = new ClientPauses(parts.nanoTime);
     this.users = new TableUsers(parts.topology);
     this.userChanges = new UserChanges(connections, users);
-    this.accessLog = new AccessLog(parts.clock);
+    this.accessLog = new AclLog(parts.clock);
     this.slowLog = new SlowLog(settings.get(NodeSettings.SLOWLOG_LOG_SLOWER_THAN),
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));
     this.pubSub = new PubSub(parts.self, parts.topology, parts.upstream,
@@ -161,17 +215,17 @@ public final class NodeServer implements AutoCloseable {
         parts.nanoTime);
     this.libraries = new TableLibraries(parts.topology, runner.libraries());
     Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
-        new UsersOfScripts(users, accessLog, statistics));
-    this.scripting = new Scripting(new ScriptTable(scriptCache), scriptCache,
+        new ScriptAuthorizer(users, accessLog, statistics));
+    this.scripting = new ScriptingCommands(new ScriptTable(scriptCache), scriptCache,
         new FunctionCommands(libraries, runner.libraries(), parts.attachments, runner.running()),
         runner.running(),
         new OtherNodes(parts.self, parts.topology, parts.upstream), pools.functions);
     this.longReplies = new LongReplies(() -> settings.get(NodeSettings.LONG_REPLY_BYTES), pools.pieces);
-    this.jobs = new SlotJobs(Handlers
+    this.jobs = new SlotJobs(HandlerRegistry
         .create(new Limits(() -> longestValue(settings), RouterOptions.DEFAULTS.maxReplyBytes()),
             parts.random, scripts, longReplies)
         .around(keyEvents::observed).aroundReads(CountedReads.in(parts.store)));
-    this.copyReads = new CopyReads(parts.self, parts.executor, jobs, statistics);
+    this.copyReads = new FollowerReads(parts.self, parts.executor, jobs, statistics);
     this.ranges = new RangeCommands(new RangeExecutor(parts.executor, RouterOptions.DEFAULTS.maxReplyBytes()),
         pools.ranges, pools.counts, parts.random);
     this.activator = new Activator(parts.topology, parts.waker, parts.upstream, parts.timer,
@@ -183,15 +237,15 @@ public final class NodeServer implements AutoCloseable {
         new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
         parts.upstream, parts.timer, parts.random, routerOptions(settings), activator);
     this.streaks = ThreadLocal
-        .withInitial(() -> new LoopStreaks(new StreakExecutor(parts.self, parts.executor),
-            router::streakRouter, new Tally(statistics, parts.nanoTime)));
+        .withInitial(() -> new EventLoopFastPath(new FastPathExecutor(parts.self, parts.executor),
+            router::streakRouter, new StatsBatch(statistics, parts.nanoTime)));
     this.keyCounts = new KeyCounts(this::count, parts.timer);
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock);
     InputBudget budget = new InputBudget(inputLimit(settings), PlatformDependent.maxDirectMemory() / 8 * 5);
     OutputBudget replies = new OutputBudget(connections::holders, () -> outputLimit(settings));
     this.context = new ServerContext(connections, statistics, slowLog, budget, replies,
         pubSub.subscriptions(),
-        dispatcher(), new Turns(parts.executor, streaks::get), limits(settings),
+        dispatcher(), new EventLoopBatcher(parts.executor, streaks::get), limits(settings),
         parts.clock, parts.nanoTime);
     this.clients = new ClientServer(parts.transport.group(), context);
     this.load = new LoadMeter(statistics, parts.nanoTime);
@@ -270,7 +324,7 @@ public final class NodeServer implements AutoCloseable {
     jobs.handlers().onNested(Command.INFO, info::inScript);
     Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec, scripting);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics, this::route,
-        transactions, new WaitingCommands(waits()), pubSub::isBusy, eventSettings::isOn, observers);
+        transactions, new BlockingDispatcher(waits()), pubSub::isBusy, eventSettings::isOn, observers);
     dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
         .on(Command.WATCH, transactions::watch).on(Command.UNWATCH, transactions::unwatch)
         .on(Command.EXEC,
@@ -293,7 +347,7 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.COMMAND, CommandCommands::run).on(Command.INFO, info::run)
         .on(Command.SLOWLOG, new SlowLogCommands(slowLog)::run)
         .on(Command.SCRIPT, scripting::script).on(Command.FUNCTION, scripting::function);
-    return new Subscribing(pubSub).bind(dispatcher);
+    return new PubSubCommands(pubSub).bind(dispatcher);
   }
 
   /** From now on clients that want to may read what this node has of other nodes' slots. */
@@ -315,7 +369,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private Waits waits() {
-    return new Waits(parts.self, parts.topology, new WaitingHere(parts.executor, jobs), pools.late,
+    return new Waits(parts.self, parts.topology, new LocalBlockedRequests(parts.executor, jobs), pools.late,
         parts.upstream, parts.timer, routerOptions(parts.settings), router.stats(), parts.random.nextLong(),
         activator);
   }
@@ -341,11 +395,11 @@ public final class NodeServer implements AutoCloseable {
     }
     Request forwarded = scripting.forwarded(table, request);
     String user = session.user();
-    if (user == null || !UsersScript.isScript(forwarded)) {
+    if (user == null || !UserScript.isScript(forwarded)) {
       router.route(table, forwarded, session.protocol(), connection.batch(), reply);
       return;
     }
-    Request carrier = new UsersScript(user, session.clientInfo(), forwarded).encode();
+    Request carrier = new UserScript(user, session.clientInfo(), forwarded).encode();
     forwarded.release();
     router.routeCarried(table, request, carrier, session.protocol(), connection.batch(), reply);
   }
@@ -407,7 +461,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /** What other nodes ask for. */
-  public PeerService peerService(Backing backing) {
+  public PeerService peerService(PeerLeaseGrants backing) {
     return new PeerRequests(parts.executor, jobs, ranges, parts.leadership, pubSub, scripting, backing,
         streaks::get, eventSettings::isOn, parts.random.nextLong(), activity, observers);
   }
@@ -448,7 +502,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /** Replies that were made in pieces. */
-  long longReplies() {
+  public long longReplies() {
     return longReplies.count();
   }
 
@@ -496,17 +550,17 @@ public final class NodeServer implements AutoCloseable {
 
   /** What people can ask. */
   public Questions questions() {
-    return new NodeQuestions(slowLog, parts.executor);
+    return new NodeDiagnostics(slowLog, parts.executor);
   }
 
-  SlotExecutor executor() {
+  public SlotExecutor executor() {
     return parts.executor;
   }
 
-  private void tell(Announcement announcement) {
+  private void tell(Notification announcement) {
     switch (announcement) {
       case KeyEvent event -> keyEvents.happened(event);
-      case Announcement.Published(int table, int _, boolean toShard, Bytes channel, Bytes content) -> {
+      case Notification.Published(int table, int _, boolean toShard, Bytes channel, Bytes content) -> {
         if (toShard) {
           pubSub.tellShard(table, channel, content.array());
         } else {
@@ -520,15 +574,15 @@ public final class NodeServer implements AutoCloseable {
     return pubSub;
   }
 
-  Dispatcher commands() {
+  public Dispatcher commands() {
     return context.dispatcher();
   }
 
-  Statistics statistics() {
+  public Statistics statistics() {
     return statistics;
   }
 
-  long bufferedRequestBytes() {
+  public long bufferedRequestBytes() {
     return context.inputBudget().used();
   }
 

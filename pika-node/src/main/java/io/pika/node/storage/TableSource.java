@@ -1,8 +1,8 @@
 package io.pika.node.storage;
 
 import io.pika.core.model.Table;
-import io.pika.node.store.SlotEntry;
-import io.pika.node.store.SlotSummary;
+import io.pika.node.store.api.SlotEntry;
+import io.pika.node.store.api.SlotSummary;
 import java.util.List;
 
 /** Where a compute node gets the contents of its table. */

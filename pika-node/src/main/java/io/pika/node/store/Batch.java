@@ -4,6 +4,20 @@ import io.pika.node.history.History;
 import io.pika.node.log.LogException;
 import io.pika.node.log.RecordBuffer;
 import io.pika.node.log.SpareBuffers;
+import io.pika.node.store.api.ChangeListener;
+import io.pika.node.store.api.KeyListener;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.Notification;
+import io.pika.node.store.api.TooManyEffectsException;
+import io.pika.node.store.api.WatchStamp;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.memtable.Memtable;
+import io.pika.node.store.slot.HeavyKeys;
+import io.pika.node.store.slot.SlotState;
+import io.pika.node.store.slot.Snapshots;
+import io.pika.node.store.slot.WatchLog;
+import io.pika.node.store.slot.WorkMeter;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +50,7 @@ public final class Batch {
   private final WorkMeter meter;
   private @Nullable Prefetch prefetch;
   /** What is to be told when all is safe. */
-  private final List<Announcement> announcements = new ArrayList<>();
+  private final List<Notification> announcements = new ArrayList<>();
 
   /** The command that runs. */
   private @Nullable SlotView current;
@@ -58,28 +72,28 @@ public final class Batch {
     void run();
   }
 
-  private record UndoEntry(Layer layer, HashedKey key, byte @Nullable [] before) implements Undo {
+  private record UndoEntry(Memtable layer, HashedKey key, byte @Nullable [] before) implements Undo {
     @Override
     public void run() {
       layer.restore(key, before);
     }
   }
 
-  private record UndoInPlace(Layer layer, Overwritten overwritten) implements Undo {
+  private record UndoInPlace(Memtable layer, Overwritten overwritten) implements Undo {
     @Override
     public void run() {
       overwritten.restore(layer);
     }
   }
 
-  private record UndoRange(Layer layer, Layer.Removed removed) implements Undo {
+  private record UndoRange(Memtable layer, Memtable.Removed removed) implements Undo {
     @Override
     public void run() {
       layer.restore(removed);
     }
   }
 
-  private record UndoAnnouncement(List<Announcement> announcements) implements Undo {
+  private record UndoAnnouncement(List<Notification> announcements) implements Undo {
     @Override
     public void run() {
       announcements.removeLast();
@@ -103,7 +117,7 @@ public final class Batch {
   }
 
   /**
-   * From here on commands get {@link TooMuchWorkException} when they have taken so many steps together, see
+   * From here on commands get {@code TooMuchWorkException} when they have taken so many steps together, see
    * {@link WorkMeter}.
    */
   public void bound(long steps) {
@@ -230,7 +244,7 @@ public final class Batch {
   }
 
   /** The index of the record that has made a collection. */
-  static long madeBy(long collection) {
+  public static long madeBy(long collection) {
     return collection >>> COLLECTION_BITS;
   }
 
@@ -330,31 +344,31 @@ public final class Batch {
     return current;
   }
 
-  /** Deletes keys of the slot of the running command that are due. See {@link DueSlots}. */
+  /** Deletes keys of the slot of the running command that are due. See {@code DueSlots}. */
   public int expireDue(int limit) {
     return running().expireDue(limit, epoch);
   }
 
   void put(SlotState slot, HashedKey key, byte[] value) {
-    Layer layer = recordPut(slot, key, value);
+    Memtable layer = recordPut(slot, key, value);
     undos.add(new UndoEntry(layer, key, layer.put(key, value)));
   }
 
-  /** The same of a key that the slot does not have: see {@link Layer#add}. */
+  /** The same of a key that the slot does not have: see {@link Memtable#add}. */
   void add(SlotState slot, HashedKey key, byte[] value) {
     // The index of expiry may have an entry twice where clocks differ; the expirer takes out what is left of that.
     assert key.bytes()[0] == Layout.EXPIRY || !slot.has(key.bytes(), store.base())
         : "a key is added that is there";
-    Layer layer = recordPut(slot, key, value);
+    Memtable layer = recordPut(slot, key, value);
     undos.add(new UndoEntry(layer, key, layer.add(key, value)));
   }
 
   /** What was kept last is about to be written over in this layer. */
-  void overwrites(Layer layer, Overwritten kept) {
+  void overwrites(Memtable layer, Overwritten kept) {
     undos.add(new UndoInPlace(layer, kept));
   }
 
-  private Layer recordPut(SlotState slot, HashedKey key, byte[] value) {
+  private Memtable recordPut(SlotState slot, HashedKey key, byte[] value) {
     meter.step(value);
     record(slot).put(key.bytes(), value);
     return slot.writable();
@@ -363,15 +377,15 @@ public final class Batch {
   void delete(SlotState slot, byte[] key) {
     meter.step();
     record(slot).delete(key);
-    Layer layer = slot.writable();
+    Memtable layer = slot.writable();
     HashedKey hashed = HashedKey.of(key);
-    undos.add(new UndoEntry(layer, hashed, layer.put(hashed, Layer.DELETED)));
+    undos.add(new UndoEntry(layer, hashed, layer.put(hashed, Memtable.DELETED)));
   }
 
   void deleteRange(SlotState slot, byte[] from, byte[] to) {
     record(slot).deleteRange(from, to);
     slot.isAwaited = true;
-    Layer layer = slot.writable();
+    Memtable layer = slot.writable();
     undos.add(new UndoRange(layer, layer.deleteRange(from, to)));
   }
 
@@ -403,13 +417,13 @@ public final class Batch {
   }
 
   /** Taken back with the effects of the command that announces it. */
-  void announce(Announcement announcement) {
+  void announce(Notification announcement) {
     announcements.add(announcement);
     undos.add(new UndoAnnouncement(announcements));
   }
 
   /** Counts as an effect of the running command. */
-  void publish(Announcement.Published message) {
+  void publish(Notification.Published message) {
     messageBytes += message.channel().size() + message.content().size();
     checkLimit();
     announce(message);
@@ -463,7 +477,7 @@ public final class Batch {
   }
 
   /** What is to be told when the batch is safe. */
-  public List<Announcement> announcements() {
+  public List<Notification> announcements() {
     return announcements.isEmpty() ? List.of() : List.copyOf(announcements);
   }
 

@@ -1,5 +1,15 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.Cleanup;
+import io.pika.node.store.api.CollectionHead;
+import io.pika.node.store.api.Elements;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.collection.CleanupBudget;
+import io.pika.node.store.collection.FieldExpiries;
+import io.pika.node.store.collection.SortedSetLayout;
+import io.pika.node.store.format.ExpiryField;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.SlotState;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,12 @@
 package io.pika.node.store;
 
+import io.pika.node.store.cache.RowCache;
+import io.pika.node.store.cache.RowCacheSegment;
+import io.pika.node.store.cache.SlotRowCache;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.rocksdb.RocksEngine;
+import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Why what is kept then is what RocksDB has: at the first moment no layer of the slot said anything of the key. RocksDB's value of
  * it changes only when the flusher takes a layer away that the slot has got since, and then nothing is kept. A range that
- * was deleted since makes the entry worth nothing, because it goes in with the slot's moment of before; see {@link SlotReads}.
+ * was deleted since makes the entry worth nothing, because it goes in with the slot's moment of before; see {@link SlotRowCache}.
  *
  * <p>Which elements are asked for with a key is known when the key has been read, and says in which collection they are. Of them the layers
  * are asked at the end: they are read along only where nothing was on its way to RocksDB at the first moment, so that the only
@@ -30,7 +37,7 @@ public final class ColdKeys {
   static final int MOST_BYTES = 2 << 20;
   /** A value that fills it is too long for the read tier, which keeps its head at most. */
   private static final ThreadLocal<byte[]> BUFFER = ThreadLocal
-      .withInitial(() -> new byte[ReadSegment.MOST_ENTRY_BYTES]);
+      .withInitial(() -> new byte[RowCacheSegment.MOST_ENTRY_BYTES]);
 
   private final Store store;
   private final List<Key> keys = new ArrayList<>();
@@ -39,7 +46,7 @@ public final class ColdKeys {
    * @param rotations of the slot at that moment
    * @param names of elements to be read along
    */
-  private record Key(SlotState slot, HashedKey key, boolean whole, SlotReads.Moment moment, int rotations,
+  private record Key(SlotState slot, HashedKey key, boolean whole, SlotRowCache.Moment moment, int rotations,
       List<byte[]> names) {
     Key element(long collection, byte[] name) {
       return new Key(slot, HashedKey.of(Layout.element(collection, name)), true, moment, rotations,
@@ -57,7 +64,7 @@ public final class ColdKeys {
   }
 
   /** Whether a single one usually takes that long. */
-  static boolean isSlow(Base base) {
+  static boolean isSlow(RocksEngine base) {
     return base.usualReadNanos() >= LONG_NANOS;
   }
 
@@ -144,7 +151,7 @@ public final class ColdKeys {
 
     private void offer(Key each, byte @Nullable [] value) {
       if (each.slot.rotations == each.rotations && !each.slot.isInLayers(each.key)) {
-        store.reads().offerAhead(each.moment, ReadTier.hash(each.moment.life(), each.key.hash()),
+        store.reads().offerAhead(each.moment, RowCache.hash(each.moment.life(), each.key.hash()),
             each.key.bytes(), value, each.whole);
       }
     }

@@ -1,5 +1,7 @@
 package io.pika.node.store;
 
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.memtable.Memtable;
 import java.util.Arrays;
 
 /**
@@ -32,7 +34,7 @@ public final class Overwritten {
   }
 
   /** Puts the newest one back, and forgets it. */
-  void restore(Layer layer) {
+  void restore(Memtable layer) {
     newest -= 2;
     layer.restore(HashedKey.of(Arrays.copyOfRange(bytes, bounds[newest], bounds[newest + 1])),
         Arrays.copyOfRange(bytes, bounds[newest + 1], bounds[newest + 2]));

@@ -1,5 +1,9 @@
 package io.pika.node.store;
 
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.slot.LookAhead;
+import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +79,7 @@ public final class Prefetch {
     }
     Prefetch elements = elements();
     elements.touch();
-    // Where the disk is fast, their neighbours may be worth reading too, which commands see to; see SlotRanges.
+    // Where the disk is fast, their neighbours may be worth reading too, which commands see to; see SlotRangeCache.
     return store.isDiskSlow() ? elements.coldKeys() : null;
   }
 

@@ -5,6 +5,13 @@ import io.pika.node.log.LogException;
 import io.pika.node.log.LogRecord;
 import io.pika.node.log.NodeLog;
 import io.pika.node.log.RecordConsumer;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.flush.Flusher;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.memtable.Memtable;
+import io.pika.node.store.rocksdb.RocksEngine;
+import io.pika.node.store.slot.SlotState;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +20,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /** Puts the log's records over RocksDB after a restart: those that it does not have yet, each exactly once. */
-final class Replay implements RecordConsumer {
+public final class Replay implements RecordConsumer {
   /** Keys that are not the slot's own are deleted as if they had expired long ago. */
   static final long AT_ONCE = 1;
 
@@ -33,17 +40,17 @@ final class Replay implements RecordConsumer {
   }
 
   /** Where the log is read from: what was before is below. */
-  static long applied(Base base) {
+  static long applied(RocksEngine base) {
     return position(base, Layout.APPLIED);
   }
 
-  private static long position(Base base, byte[] key) {
+  private static long position(RocksEngine base, byte[] key) {
     byte[] stored = base.get(key);
     return stored == null ? 0 : Layout.position(stored);
   }
 
   /** For a batch which says that records up to a position, which is synced, do not count. Under the lock of rounds. */
-  static void name(Base base, WriteBatch batch, long position) throws RocksDBException {
+  public static void name(RocksEngine base, WriteBatch batch, long position) throws RocksDBException {
     batch.put(Layout.NAMED, Layout.position(Math.max(position, position(base, Layout.NAMED))));
   }
 
@@ -74,7 +81,7 @@ final class Replay implements RecordConsumer {
     this.flusher = store.flusher();
     this.before = from;
     this.position = from;
-    try (Base.Iteration drops = store.base().iterate(Layout.DROPPED_FROM, Layout.DROPPED_TO)) {
+    try (RocksEngine.Iteration drops = store.base().iterate(Layout.DROPPED_FROM, Layout.DROPPED_TO)) {
       for (drops.seek(Layout.DROPPED_FROM); drops.valid(); drops.next()) {
         dropped.put(Layout.droppedTable(drops.key()), Layout.position(drops.value()));
       }
@@ -125,8 +132,8 @@ final class Replay implements RecordConsumer {
   }
 
   /** Puts what a record changes into the write tier. Under the slot's lock, or before anybody else has the store. */
-  static void apply(Store store, SlotState slot, LogRecord.Effect effect) {
-    Layer layer = slot.writable();
+  public static void apply(Store store, SlotState slot, LogRecord.Effect effect) {
+    Memtable layer = slot.writable();
     switch (effect) {
       case LogRecord.Put put -> {
         layer.put(HashedKey.of(put.key()), put.value());
@@ -136,7 +143,7 @@ final class Replay implements RecordConsumer {
           store.due(slot, AT_ONCE);
         }
       }
-      case LogRecord.Delete delete -> layer.put(HashedKey.of(delete.key()), Layer.DELETED);
+      case LogRecord.Delete delete -> layer.put(HashedKey.of(delete.key()), Memtable.DELETED);
       case LogRecord.DeleteRange range -> {
         slot.reads.forget(range.from(), range.to());
         layer.deleteRange(range.from(), range.to());

@@ -1,6 +1,8 @@
 package io.pika.node.store;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.store.api.ChangeListener;
+import io.pika.node.store.format.Layout;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

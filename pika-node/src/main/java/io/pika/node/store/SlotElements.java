@@ -1,12 +1,21 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.ElementSnapshot;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.rocksdb.RocksEngine;
+import io.pika.node.store.slot.RandomDraw;
+import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The elements of one collection of a slot, during one batch. */
-final class SlotElements implements Elements {
+public final class SlotElements implements Elements {
   /**
    * A collection with no more keys than this is deleted key by key: RocksDB looks at every deleted range that lies in
    * its memory on every read, so ranges are for what would be many deletes.
@@ -16,14 +25,14 @@ final class SlotElements implements Elements {
   private static final int FEW_BYTES = 64 << 10;
 
   private final Batch batch;
-  private final Base base;
+  private final RocksEngine base;
   private final SlotState slot;
   private final long collection;
   /** Who looks for an element mostly writes it next. */
   private byte @Nullable [] lastName;
   private @Nullable HashedKey lastKey;
 
-  SlotElements(Batch batch, Base base, SlotState slot, long collection) {
+  SlotElements(Batch batch, RocksEngine base, SlotState slot, long collection) {
     this.batch = batch;
     this.base = base;
     this.slot = slot;
@@ -89,7 +98,7 @@ final class SlotElements implements Elements {
   }
 
   /** From before the first key at or after this one. */
-  static ElementWalk upwards(SlotCursor cursor, byte[] from) {
+  public static ElementWalk upwards(SlotCursor cursor, byte[] from) {
     boolean begun = false;
     try {
       cursor.seek(from);
@@ -108,7 +117,7 @@ final class SlotElements implements Elements {
   }
 
   /** From behind the last key before this one. */
-  static ElementWalk downwards(SlotCursor cursor, byte[] to) {
+  public static ElementWalk downwards(SlotCursor cursor, byte[] to) {
     return new Downwards(cursor, to);
   }
 
@@ -154,7 +163,7 @@ final class SlotElements implements Elements {
     return bound(collection, to);
   }
 
-  static byte[] bound(long collection, byte @Nullable [] to) {
+  public static byte[] bound(long collection, byte @Nullable [] to) {
     return to == null ? Layout.elementsTo(collection) : Layout.element(collection, to);
   }
 

@@ -1,5 +1,11 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.SlotSummary;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.rocksdb.RocksEngine;
+import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.SlotState;
+import io.pika.node.store.slot.WorkMeter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +32,10 @@ public final class SlotImage implements AutoCloseable {
   private final SlotImages all;
   private final SlotState part;
   private final SlotSummary summary;
-  private final Base.Snapshot base;
+  private final RocksEngine.Snapshot base;
   private boolean closed;
 
-  SlotImage(SlotImages all, SlotState part, SlotSummary summary, Base.Snapshot base) {
+  SlotImage(SlotImages all, SlotState part, SlotSummary summary, RocksEngine.Snapshot base) {
     this.all = all;
     this.part = part;
     this.summary = summary;

@@ -1,6 +1,9 @@
 package io.pika.node.store;
 
 import io.pika.node.log.LogException;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.SlotState;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;

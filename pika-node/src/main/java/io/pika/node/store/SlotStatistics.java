@@ -1,5 +1,12 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.TableGoneException;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.SlotState;
+import io.pika.node.store.slot.SlotWalk;
+import io.pika.node.store.slot.WorkMeter;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,28 @@ package io.pika.node.store;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.node.history.History;
+import io.pika.node.store.api.Cleanup;
+import io.pika.node.store.api.Elements;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyEvent;
+import io.pika.node.store.api.KeyFilter;
+import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.KeyVisitor;
+import io.pika.node.store.api.Notification;
+import io.pika.node.store.api.ScanPage;
+import io.pika.node.store.api.WatchStamp;
+import io.pika.node.store.collection.CleanupBudget;
+import io.pika.node.store.format.ExpiryField;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.rocksdb.RocksEngine;
+import io.pika.node.store.slot.KeyCursor;
+import io.pika.node.store.slot.OrphanedKeys;
+import io.pika.node.store.slot.RandomDraw;
+import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.SlotState;
+import io.pika.node.store.slot.WatchLog;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -26,7 +48,7 @@ final class SlotView implements KeySpace {
   static final long NOT_ADMITTED = Long.MIN_VALUE;
 
   private final Batch batch;
-  private final Base base;
+  private final RocksEngine base;
   private final SlotState slot;
   /** The slot's, here too: who looks for a view goes no further. */
   private final int table;
@@ -48,7 +70,7 @@ final class SlotView implements KeySpace {
   /** Null unless a client tracks the table. */
   final @Nullable SlotChanges changes;
 
-  SlotView(Batch batch, Base base, SlotState slot) {
+  SlotView(Batch batch, RocksEngine base, SlotState slot) {
     this.batch = batch;
     this.base = base;
     this.slot = slot;
@@ -170,7 +192,7 @@ final class SlotView implements KeySpace {
   @Override
   public void publish(boolean toShard, byte[] channel, byte[] content) {
     batch.publish(
-        new Announcement.Published(slot.table, slot.slot, toShard, Bytes.of(channel), Bytes.of(content)));
+        new Notification.Published(slot.table, slot.slot, toShard, Bytes.of(channel), Bytes.of(content)));
   }
 
   /** An expired key that is found before it is looked for. */
@@ -360,7 +382,7 @@ final class SlotView implements KeySpace {
     if (slot.keys == 0) {
       return new ScanPage(accepted, null, 0);
     }
-    Strays strays = Strays.of(slot, base);
+    OrphanedKeys strays = OrphanedKeys.of(slot, base);
     try (SlotCursor cursor = SlotCursor.ofHeads(batch.meter(), slot, base)) {
       cursor.seek(start);
       for (long bytes = 0; looked < limit && bytes < BYTES_AT_ONCE;) {
@@ -384,7 +406,7 @@ final class SlotView implements KeySpace {
     if (slot.keys == 0) {
       return null;
     }
-    Strays strays = Strays.of(slot, base);
+    OrphanedKeys strays = OrphanedKeys.of(slot, base);
     try (SlotCursor entries = new SlotCursor(batch.meter(), slot, base, Layout.META_FROM, Layout.META_TO)) {
       KeyCursor cursor = new KeyCursor(entries, range);
       for (int looked = 0; cursor.next(); looked++) {
@@ -399,7 +421,7 @@ final class SlotView implements KeySpace {
   }
 
   /** Whether clients see a key. @param strays null: all are the slot's own */
-  private boolean isThere(@Nullable Strays strays, byte[] key, byte[] entry) {
+  private boolean isThere(@Nullable OrphanedKeys strays, byte[] key, byte[] entry) {
     return !Layout.expired(entry, nowMs()) && (strays == null || strays.isOwn(slot.slot, key));
   }
 
@@ -416,7 +438,7 @@ final class SlotView implements KeySpace {
   }
 
   private byte @Nullable [] firstLive(SlotCursor cursor, byte[] from) {
-    Strays strays = Strays.of(slot, base);
+    OrphanedKeys strays = OrphanedKeys.of(slot, base);
     cursor.seek(from);
     for (int i = 0; i < (strays == null ? RANDOM_TRIES : STRAYS_AT_ONCE) && cursor.next(); i++) {
       byte[] key = Layout.userKey(cursor.key());
@@ -491,7 +513,7 @@ final class SlotView implements KeySpace {
         }
       }
     }
-    Strays strays = Strays.of(slot, base);
+    OrphanedKeys strays = OrphanedKeys.of(slot, base);
     long keysBefore = slot.keys;
     for (byte[] listing : due) {
       next = Math.min(next, expire(listing, strays, new CleanupBudget(due.size())));
@@ -513,7 +535,7 @@ final class SlotView implements KeySpace {
    *
    * @return when the key is listed instead, or {@link SlotState#NEVER}
    */
-  private long expire(byte[] listing, @Nullable Strays strays, CleanupBudget budget) {
+  private long expire(byte[] listing, @Nullable OrphanedKeys strays, CleanupBudget budget) {
     byte[] key = Layout.userKeyOfExpiry(listing);
     byte[] entry = strays == null || strays.isOwn(slot.slot, key) ? readHead(key) : null;
     long field = Layout.expiryField(entry, 0);
@@ -538,7 +560,7 @@ final class SlotView implements KeySpace {
   }
 
   /** Some of them. Nobody sees, counts or hears of them. Whether none is left. */
-  private boolean deleteStrays(Strays strays) {
+  private boolean deleteStrays(OrphanedKeys strays) {
     Map<byte[], byte[]> found = new LinkedHashMap<>();
     byte[] from = strays.from();
     boolean ended = false;

@@ -2,16 +2,44 @@ package io.pika.node.store;
 
 import io.pika.core.model.FeatureLevel;
 import io.pika.node.log.DamagedLogException;
-import io.pika.node.log.Disk;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogReport;
 import io.pika.node.log.LogStats;
 import io.pika.node.log.NodeLog;
-import io.pika.node.log.RealDisk;
 import io.pika.node.log.RecordBuffer;
 import io.pika.node.log.SpareBuffers;
-import io.pika.node.store.Layout.SlotHeader;
-import io.pika.node.store.StoreException.Kind;
+import io.pika.node.log.disk.Disk;
+import io.pika.node.log.disk.RealDisk;
+import io.pika.node.store.api.ChangeListener;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.api.StoreException.Kind;
+import io.pika.node.store.api.StoreIdentity;
+import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.api.StoreStats;
+import io.pika.node.store.api.TableGoneException;
+import io.pika.node.store.api.WriteTotals;
+import io.pika.node.store.cache.RangeCache;
+import io.pika.node.store.cache.RowCache;
+import io.pika.node.store.cache.SlotBloomFilter;
+import io.pika.node.store.cache.SlotRangeCache;
+import io.pika.node.store.cache.SlotRowCache;
+import io.pika.node.store.flush.Compactor;
+import io.pika.node.store.flush.Flusher;
+import io.pika.node.store.flush.SpaceReclaimer;
+import io.pika.node.store.flush.WriteStallController;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.format.Layout.SlotHeader;
+import io.pika.node.store.format.StoreDirectory;
+import io.pika.node.store.memory.Slabs;
+import io.pika.node.store.rocksdb.RocksEngine;
+import io.pika.node.store.slot.DueSlots;
+import io.pika.node.store.slot.HeavyKeys;
+import io.pika.node.store.slot.SlotState;
+import io.pika.node.store.slot.SlotWalk;
+import io.pika.node.store.slot.Snapshots;
+import io.pika.node.store.slot.StripedLocks;
+import io.pika.node.store.slot.TableSlots;
+import io.pika.node.store.slot.WatchLogs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -48,7 +76,7 @@ import org.slf4j.LoggerFactory;
  * log, so it is found.
  * </ol>
  * What the log has of a table that was dropped since is never applied again, see {@link TableDrops}; nor of a slot that was copied from another node, see
- * {@link SlotRebuild}.
+ * {@code SlotRebuild}.
  */
 public final class Store implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
@@ -57,10 +85,10 @@ public final class Store implements AutoCloseable {
   private static final int LIFE_SHIFT = 20;
 
   private final StoreDirectory directory;
-  private final Base base;
-  private final ReadTier reads;
+  private final RocksEngine base;
+  private final RowCache reads;
   private final RangeCache ranges;
-  private final StoredKeys.Room storedKeys;
+  private final SlotBloomFilter.Room storedKeys;
   private final Slabs slabs;
   private final SpareBuffers spares = new SpareBuffers();
   private final StripedLocks locks = new StripedLocks();
@@ -99,10 +127,10 @@ public final class Store implements AutoCloseable {
   /** Without threads: nothing is synced or flushed but by {@link #flush} and {@link NodeLog#sync}. */
   static Store open(Path root, StoreOptions options, InstantSource clock, Disk disk, @Nullable Env env) {
     StoreDirectory directory = null;
-    Base base = null;
+    RocksEngine base = null;
     try {
       directory = StoreDirectory.open(root, UUID.randomUUID());
-      base = new Base(directory.base(), options, env);
+      base = new RocksEngine(directory.base(), options, env);
       return new Store(directory, base, options, clock, disk);
     } catch (IOException e) {
       closeQuietly(base, directory);
@@ -119,7 +147,7 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  private static void closeQuietly(@Nullable Base base, @Nullable StoreDirectory directory) {
+  private static void closeQuietly(@Nullable RocksEngine base, @Nullable StoreDirectory directory) {
     if (base != null) {
       base.close();
     }
@@ -132,13 +160,14 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  private Store(StoreDirectory directory, Base base, StoreOptions options, InstantSource clock, Disk disk)
+  private Store(StoreDirectory directory, RocksEngine base, StoreOptions options, InstantSource clock,
+      Disk disk)
       throws IOException, DamagedLogException, LogException {
     this.directory = directory;
     this.base = base;
-    this.reads = new ReadTier(options.readBytes(), options.lentBytes());
+    this.reads = new RowCache(options.readBytes(), options.lentBytes());
     this.ranges = new RangeCache(options.rangeBytes());
-    this.storedKeys = new StoredKeys.Room(options.storedKeysBytes());
+    this.storedKeys = new SlotBloomFilter.Room(options.storedKeysBytes());
     this.slabs = new Slabs(options.slabBytes(), options.tierBytes() / 4);
     this.snapshots = new Snapshots(base, options.tierBytes(), System::nanoTime);
     this.images = new SlotImages(this);
@@ -195,7 +224,7 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  long nowMs() {
+  public long nowMs() {
     return clock.millis();
   }
 
@@ -226,16 +255,16 @@ public final class Store implements AutoCloseable {
     return new Batch(this, clock, spares);
   }
 
-  Slabs slabs() {
+  public Slabs slabs() {
     return slabs;
   }
 
-  ReadTier reads() {
+  RowCache reads() {
     return reads;
   }
 
   /** Room for more effects: whoever writes asks for it, before taking locks. */
-  public TierRoom room() {
+  public WriteStallController room() {
     return flusher.room();
   }
 
@@ -263,7 +292,7 @@ public final class Store implements AutoCloseable {
     return images;
   }
 
-  Flusher flusher() {
+  public Flusher flusher() {
     return flusher;
   }
 
@@ -271,7 +300,7 @@ public final class Store implements AutoCloseable {
     return drops;
   }
 
-  Compactor compactor() {
+  public Compactor compactor() {
     return compactor;
   }
 
@@ -287,7 +316,7 @@ public final class Store implements AutoCloseable {
     return watchLogs;
   }
 
-  Base base() {
+  public RocksEngine base() {
     return base;
   }
 
@@ -301,7 +330,7 @@ public final class Store implements AutoCloseable {
    *
    * @throws TableGoneException nobody may look
    */
-  SlotState state(int table, int slot) {
+  public SlotState state(int table, int slot) {
     SlotState state = anyState(table, slot);
     if (!state.copied.whole()) {
       throw TableGoneException.inCopy(table, slot);
@@ -310,7 +339,7 @@ public final class Store implements AutoCloseable {
   }
 
   /** The same, also of a slot in copy. */
-  SlotState anyState(int table, int slot) {
+  public SlotState anyState(int table, int slot) {
     if (drops.isUnderWay(table)) {
       throw new TableGoneException(table);
     }
@@ -333,20 +362,22 @@ public final class Store implements AutoCloseable {
   }
 
   private SlotState newState(int table, int slot, @Nullable SlotHeader header) {
-    StoredKeys stored = header == null ? StoredKeys.ofEmptySlot(storedKeys) : StoredKeys.unknown(storedKeys);
+    SlotBloomFilter stored = header == null
+        ? SlotBloomFilter.ofEmptySlot(storedKeys)
+        : SlotBloomFilter.unknown(storedKeys);
     return new SlotState(table, slot, Layout.prefix(table, slot), lives.incrementAndGet(),
-        new SlotReads(reads, stored), new SlotRanges(ranges), slabs, header);
+        new SlotRowCache(reads, stored), new SlotRangeCache(ranges), slabs, header);
   }
 
   /** Under the slot's lock and that of rounds: what is in memory of a slot goes, and this is what it is from now on. */
-  SlotState replaceState(SlotState before, SlotHeader header) {
+  public SlotState replaceState(SlotState before, SlotHeader header) {
     flusher.forget(before);
     TableSlots slots = tables.computeIfAbsent(before.table, id -> new TableSlots());
     return slots.make(before.slot, id -> newState(before.table, id, header));
   }
 
   /** Under the slot's lock: whether this is what is known of the slot. */
-  boolean isCurrent(SlotState state) {
+  public boolean isCurrent(SlotState state) {
     TableSlots slots = tables.get(state.table);
     return slots != null && slots.find(state.slot) == state && !drops.isUnderWay(state.table);
   }
@@ -358,7 +389,7 @@ public final class Store implements AutoCloseable {
   }
 
   /** What a slot is, without bringing it into memory. Without its lock, the parts may not fit together. */
-  SlotHeader peek(int table, int slot) {
+  public SlotHeader peek(int table, int slot) {
     SlotState known = loaded(table, slot);
     if (known != null) {
       return known.header();
@@ -368,24 +399,24 @@ public final class Store implements AutoCloseable {
   }
 
   /** Any thread, without the slot's lock. */
-  public Made made(int table, int slot) {
+  public WriteTotals made(int table, int slot) {
     SlotState known = loaded(table, slot);
-    return known == null ? Made.NOTHING : known.made();
+    return known == null ? WriteTotals.NOTHING : known.made();
   }
 
-  void markDirty(SlotState slot) {
+  public void markDirty(SlotState slot) {
     flusher.markDirty(slot, log::endPosition);
   }
 
   /** Under the slot's lock. Returns how much its effects have grown, for {@link #tierGrew}. */
-  long takeGrowth(SlotState slot) {
+  public long takeGrowth(SlotState slot) {
     long grown = slot.takeGrowth();
     flusher.hurryIfLarge(slot);
     return grown;
   }
 
   /** @param end of the log now */
-  void tierGrew(long bytes, long end) {
+  public void tierGrew(long bytes, long end) {
     flusher.grew(bytes, end);
   }
 
@@ -446,7 +477,7 @@ public final class Store implements AutoCloseable {
         found.add(id);
       }
     });
-    try (Base.Iteration all = base.iterate(Layout.NO_VALUE, Layout.tableFrom(Layout.OWN_TABLE))) {
+    try (RocksEngine.Iteration all = base.iterate(Layout.NO_VALUE, Layout.tableFrom(Layout.OWN_TABLE))) {
       all.seek(Layout.NO_VALUE);
       while (all.valid()) {
         int table = Layout.tableOf(all.key());
@@ -517,9 +548,9 @@ public final class Store implements AutoCloseable {
   }
 
   /** What the tier has beyond RocksDB was offered when it was written. */
-  void findDue(int table, int slot) {
+  public void findDue(int table, int slot) {
     byte[] prefix = Layout.prefix(table, slot);
-    try (Base.Iteration index = base.iterate(Layout.key(prefix, Layout.EXPIRY_FROM),
+    try (RocksEngine.Iteration index = base.iterate(Layout.key(prefix, Layout.EXPIRY_FROM),
         Layout.key(prefix, Layout.EXPIRY_TO))) {
       index.seek(Layout.key(prefix, Layout.EXPIRY_FROM));
       if (index.valid()) {
@@ -532,7 +563,7 @@ public final class Store implements AutoCloseable {
   }
 
   /** What the flusher's thread does when there is reason to: a round, and not with all slots. */
-  void flushOldest() throws LogException, IOException {
+  public void flushOldest() throws LogException, IOException {
     flusher.goOn(log);
   }
 
@@ -584,7 +615,7 @@ public final class Store implements AutoCloseable {
     compactor.stop();
     snapshots.closeAll();
     images.closeAll();
-    try (StoreDirectory lock = directory; Base rocks = base; ReadTier cached = reads) {
+    try (StoreDirectory lock = directory; RocksEngine rocks = base; RowCache cached = reads) {
       if (asCrash) {
         log.abandon();
       } else {

@@ -1,5 +1,14 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.format.ExpiryField;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.memory.KeyHash;
+import io.pika.node.store.memtable.Memtable;
+import io.pika.node.store.memtable.MemtableEntries;
+import io.pika.node.store.slot.LookAhead;
+import io.pika.node.store.slot.SlotState;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -15,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #open} to {@link #close}.
  */
 public final class StringsInPlace {
-  private static final int NOT_IN_PLACE = LayerEntries.NONE;
+  private static final int NOT_IN_PLACE = MemtableEntries.NONE;
 
   private final Batch batch;
   private final Store store;
@@ -176,13 +185,13 @@ public final class StringsInPlace {
       return false;
     }
     address = ahead.address(current);
-    int length = LayerEntries.inlineLength(page, ahead.offset(current), bytes, keysFrom[current],
+    int length = MemtableEntries.inlineLength(page, ahead.offset(current), bytes, keysFrom[current],
         keysTo[current]);
     if (length <= 0) {
       return false;
     }
     entry = page;
-    entryFrom = LayerEntries.valueOffset(ahead.offset(current), keysTo[current] - keysFrom[current]);
+    entryFrom = MemtableEntries.valueOffset(ahead.offset(current), keysTo[current] - keysFrom[current]);
     entryTo = entryFrom + length;
     return true;
   }
@@ -239,7 +248,7 @@ public final class StringsInPlace {
       byte[] before = entry == null || address == NOT_IN_PLACE && entry != copy.bytes
           ? entry
           : Arrays.copyOfRange(entry, entryFrom, entryTo);
-      LayerEntries entries = view.state().writable().entries();
+      MemtableEntries entries = view.state().writable().entries();
       int moves = entries.moves;
       view.write(Arrays.copyOfRange(bytes, keysFrom[current] + 1, keysTo[current]), hashedKey(current),
           before,
@@ -250,7 +259,7 @@ public final class StringsInPlace {
 
   private boolean putInPlace(SlotState slot, byte[] value, int from, int to, long expiryField) {
     byte[] page = entry;
-    Layer active = slot.active;
+    Memtable active = slot.active;
     int length = Layout.ENTRY_HEADER_BYTES + to - from;
     int keyFrom = entryFrom - (keysTo[current] - keysFrom[current]);
     if (page == null || active == null || address == NOT_IN_PLACE || slot.isObserved()

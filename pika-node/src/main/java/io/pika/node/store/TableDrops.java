@@ -2,6 +2,9 @@ package io.pika.node.store;
 
 import io.pika.node.log.LogException;
 import io.pika.node.log.RecordBuffer;
+import io.pika.node.store.flush.Compactor;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.rocksdb.RocksEngine;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -93,7 +96,7 @@ final class TableDrops {
       Replay.name(store.base(), batch, position);
       store.base().write(batch);
     } catch (RocksDBException e) {
-      throw Base.trouble("a batch for RocksDB cannot be made", e);
+      throw RocksEngine.trouble("a batch for RocksDB cannot be made", e);
     }
     store.base().flush();
   }

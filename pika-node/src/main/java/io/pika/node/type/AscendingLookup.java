@@ -1,7 +1,7 @@
 package io.pika.node.type;
 
-import io.pika.node.store.ElementWalk;
-import io.pika.node.store.Elements;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * it is walked along, which costs a step a name; otherwise each is looked up, which costs several. One thread; nothing is
  * opened before the first question.
  */
-final class AscendingLookup implements AutoCloseable {
+public final class AscendingLookup implements AutoCloseable {
   /** A name that is looked up costs as much as so many steps, about. */
   private static final int STEPS = 8;
   /** Each walk holds an iterator: one command may be given very many sets. */
@@ -30,7 +30,7 @@ final class AscendingLookup implements AutoCloseable {
   }
 
   /** For each of the collections one, for all of which so many names are asked. */
-  static List<AscendingLookup> in(List<CollectionKey> collections, long names) {
+  public static List<AscendingLookup> in(List<CollectionKey> collections, long names) {
     List<AscendingLookup> lookups = new ArrayList<>();
     for (CollectionKey each : collections) {
       boolean walks = lookups.size() < WALKS_MAX && each.size() / STEPS <= names;
@@ -39,7 +39,7 @@ final class AscendingLookup implements AutoCloseable {
     return lookups;
   }
 
-  boolean has(byte[] name) {
+  public boolean has(byte[] name) {
     if (!walks) {
       return elements.has(name);
     }

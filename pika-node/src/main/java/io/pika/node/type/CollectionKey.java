@@ -1,17 +1,17 @@
 package io.pika.node.type;
 
-import io.pika.node.store.Cleanup;
-import io.pika.node.store.CollectionHead;
-import io.pika.node.store.Elements;
-import io.pika.node.store.Entry;
-import io.pika.node.store.KeySpace;
+import io.pika.node.store.api.Cleanup;
+import io.pika.node.store.api.CollectionHead;
+import io.pika.node.store.api.Elements;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeySpace;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A key whose value is a collection, opened by one command: its head in memory, its elements where they are. Nothing of
  * the head is written before {@link #save}; elements are written at once. One open CollectionKey a key.
  */
-final class CollectionKey {
+public final class CollectionKey {
   private static final byte[] NOTHING = {};
 
   private final KeySpace keys;
@@ -37,7 +37,7 @@ final class CollectionKey {
   }
 
   /** The collection of a live key; null: there is no such key. A key of another type is refused. */
-  static @Nullable CollectionKey find(KeySpace keys, byte[] key, byte type) {
+  public static @Nullable CollectionKey find(KeySpace keys, byte[] key, byte type) {
     Entry entry = keys.find(key);
     if (entry == null) {
       return null;
@@ -49,53 +49,52 @@ final class CollectionKey {
   }
 
   /** The collection of a live key, or an empty one that becomes a key when it is saved with elements. */
-  static CollectionKey findOrMake(KeySpace keys, byte[] key, byte type) {
+  public static CollectionKey findOrMake(KeySpace keys, byte[] key, byte type) {
     CollectionKey found = find(keys, key, type);
     return found == null ? make(keys, key, type) : found;
   }
 
   /** An empty collection that takes the place of whatever the key has when it is saved. */
-  static CollectionKey make(KeySpace keys, byte[] key, byte type) {
+  public static CollectionKey make(KeySpace keys, byte[] key, byte type) {
     return new CollectionKey(keys, key, type, 0, new CollectionHead(keys.newCollection(), 0, NOTHING));
   }
 
   /** Count of elements as the client counts them. */
-  long size() {
+  public long size() {
     return size;
   }
 
-  void grow(long by) {
+  public void grow(long by) {
     size += by;
   }
 
-  Elements elements() {
+  public Elements elements() {
     return elements;
   }
 
   /** What the type keeps in the head; empty in a new collection. */
-  byte[] own() {
+  public byte[] own() {
     return own;
   }
 
-  void own(byte[] bytes) {
+  public void own(byte[] bytes) {
     own = bytes;
   }
 
-  @Nullable
-  Cleanup cleanup() {
+  public @Nullable Cleanup cleanup() {
     return cleanup;
   }
 
-  void cleanup(@Nullable Cleanup owed) {
+  public void cleanup(@Nullable Cleanup owed) {
     cleanup = owed;
   }
 
-  KeySpace keys() {
+  public KeySpace keys() {
     return keys;
   }
 
   /** Writes the head. A collection without elements is no key: it goes, and its elements must have gone already. */
-  void save() {
+  public void save() {
     if (size == 0 && cleanup != null) {
       keys.delete(key);
     } else if (size == 0) {
@@ -106,7 +105,7 @@ final class CollectionKey {
   }
 
   /** Writes the head, also of a collection without elements, such as a stream may be. */
-  void saveEvenEmpty() {
+  public void saveEvenEmpty() {
     keys.put(key, Entry.collection(type, new CollectionHead(id, size, own, cleanup), expireAtMs));
   }
 }

@@ -1,7 +1,7 @@
 package io.pika.node.type;
 
-import io.pika.node.store.ElementWalk;
-import io.pika.node.store.Elements;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +21,11 @@ public record ElementRun(Elements elements, byte[] from, byte @Nullable [] to, D
   public static final long UNKNOWN = -1;
 
   /** Upwards over the whole range. */
-  static ElementRun all(Elements elements, byte[] from, byte @Nullable [] to, long count) {
+  public static ElementRun all(Elements elements, byte[] from, byte @Nullable [] to, long count) {
     return new ElementRun(elements, from, to, Direction.UP, 0, Long.MAX_VALUE, count, () -> count);
   }
 
-  static ElementRun none(Elements elements) {
+  public static ElementRun none(Elements elements) {
     return new ElementRun(elements, Elements.FROM_START, Elements.FROM_START, Direction.UP, 0, 0, 0, () -> 0);
   }
 

@@ -12,7 +12,7 @@ import java.util.Arrays;
  *
  * <p>Decision: collections have numbers.
  */
-final class MemberHash {
+public final class MemberHash {
   static final int BYTES = 4;
 
   private MemberHash() {}
@@ -23,22 +23,22 @@ final class MemberHash {
   }
 
   /** The name of a member's element. */
-  static byte[] name(byte[] member) {
+  public static byte[] name(byte[] member) {
     return ByteBuffer.allocate(BYTES + member.length).putInt(of(member)).put(member).array();
   }
 
   /** The member in the name of its element. */
-  static byte[] member(byte[] name) {
+  public static byte[] member(byte[] name) {
     return Arrays.copyOfRange(name, BYTES, name.length);
   }
 
   /** The hash in the name of an element, from 0 to 2^32 - 1. */
-  static long hash(byte[] name) {
+  public static long hash(byte[] name) {
     return ByteBuffer.wrap(name).getInt() & 0xffff_ffffL;
   }
 
   /** Where the names of a hash begin. @param hash from 0 to 2^32 - 1 */
-  static byte[] from(long hash) {
+  public static byte[] from(long hash) {
     return ByteBuffer.allocate(BYTES).putInt((int) hash).array();
   }
 }

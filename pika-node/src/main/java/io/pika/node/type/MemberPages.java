@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An operand in this slot, read in pages, so that no iterator is open between them: there may be very many operands. */
-final class MemberPages implements Operand {
+public final class MemberPages implements Operand {
   /** Of all operands of a command together. */
   private static final int AT_ONCE = 16_384;
   private static final int PAGE_MAX = 1_024;
@@ -21,14 +21,14 @@ final class MemberPages implements Operand {
   private boolean ended;
 
   /** @param members null: there are none */
-  MemberPages(@Nullable OrderedMembers members, int pageSize, PageMemory memory) {
+  public MemberPages(@Nullable OrderedMembers members, int pageSize, PageMemory memory) {
     this.memory = memory;
     this.members = members;
     this.pageSize = pageSize;
   }
 
   /** How many members of each operand are read at a time. */
-  static int size(int operands) {
+  public static int size(int operands) {
     return Math.clamp(AT_ONCE / Math.max(operands, 1), PAGE_MIN, PAGE_MAX);
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The members of a set or sorted set, in the order of their hash. */
-interface OrderedMembers {
+public interface OrderedMembers {
   int ENOUGH_BYTES = 1 << 20;
 
   long size();

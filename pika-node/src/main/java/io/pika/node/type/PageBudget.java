@@ -20,14 +20,14 @@ public final class PageBudget {
   }
 
   /** For a scan that begins or goes on in a collection of so many elements. */
-  PageBudget in(long size) {
+  public PageBudget in(long size) {
     return size <= SMALL ? new PageBudget(SMALL) : this;
   }
 
-  void take(int elementBytes) {
+  public void take(int elementBytes) {
     elements++;
     bytes += elementBytes;
   }
 
-  boolean isSpent() { return elements >= count || bytes >= BYTES_MAX; }
+  public boolean isSpent() { return elements >= count || bytes >= BYTES_MAX; }
 }

@@ -1,8 +1,8 @@
 package io.pika.node.type;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.node.store.ElementWalk;
-import io.pika.node.store.Elements;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
  * evens out the gaps between names; where so many are wanted that one walk over all costs less, it is one walk, and
  * exactly even. What is drawn is handed on as name and value, and may be refused there by an exception.
  */
-final class RandomElements {
+public final class RandomElements {
   /** Of no more elements one is drawn by counting them. */
   private static final int FEW = 128;
   /** Among so many behind a random place one is drawn. */
@@ -35,7 +35,7 @@ final class RandomElements {
    * @param places gives a random place in the order of names
    * @param placeSteps what a place costs: as much as walking over so many elements, about
    */
-  RandomElements(Elements elements, long size, RandomGenerator random,
+  public RandomElements(Elements elements, long size, RandomGenerator random,
       Function<RandomGenerator, byte[]> places, int placeSteps) {
     this.elements = elements;
     this.size = size;
@@ -45,7 +45,7 @@ final class RandomElements {
   }
 
   /** One element. */
-  void one(BiConsumer<byte[], byte[]> sink) {
+  public void one(BiConsumer<byte[], byte[]> sink) {
     boolean few = size <= FEW;
     byte[] place = few ? Elements.FROM_START : places.apply(random);
     int left = walkOn(place, 1 + random.nextInt(few ? (int) size : NEAR), sink);
@@ -69,7 +69,7 @@ final class RandomElements {
   }
 
   /** So many different elements, all of them if there are not more. */
-  void different(long count, BiConsumer<byte[], byte[]> sink) {
+  public void different(long count, BiConsumer<byte[], byte[]> sink) {
     Set<Bytes> drawn = new HashSet<>();
     if (count < size / drawSteps) {
       for (long i = count * DRAWS_MAX; i > 0 && drawn.size() < count; i--) {
@@ -105,7 +105,7 @@ final class RandomElements {
   }
 
   /** So many elements, each drawn from all. They may come in the order of their names. @param count what an array holds */
-  void any(int count, BiConsumer<byte[], byte[]> sink) {
+  public void any(int count, BiConsumer<byte[], byte[]> sink) {
     if (count < size / drawSteps) {
       for (int i = 0; i < count; i++) {
         one(sink);

@@ -9,5 +9,5 @@ package io.pika.node.type;
 public record Slice(long offset, long count) {
   public static final Slice WHOLE = new Slice(0, -1);
 
-  boolean isEmpty() { return offset < 0 || count == 0; }
+  public boolean isEmpty() { return offset < 0 || count == 0; }
 }

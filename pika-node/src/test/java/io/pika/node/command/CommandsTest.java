@@ -2,10 +2,13 @@ package io.pika.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.node.store.CollectionHead;
-import io.pika.node.store.Entry;
-import io.pika.node.type.AnyKey;
+import io.pika.node.command.args.Limits;
+import io.pika.node.command.args.ScanOptions;
+import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.store.api.CollectionHead;
+import io.pika.node.store.api.Entry;
 import io.pika.node.type.InMemoryKeySpace;
+import io.pika.node.type.generic.AnyKey;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
@@ -23,7 +26,7 @@ class CommandsTest {
 
   private final InMemoryKeySpace keys = new InMemoryKeySpace(NOW);
   private final HandlersTarget handlers = new HandlersTarget(
-      Handlers.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
+      HandlerRegistry.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
 
   @Test
   void pkSetExAtSetsTheInstantInSeconds() {

@@ -3,8 +3,12 @@ package io.pika.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pika.node.command.args.Limits;
+import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.command.reply.LongReplies;
+import io.pika.node.command.script.Scripts;
 import io.pika.node.store.StoreBench;
-import io.pika.node.store.StoreOptions;
+import io.pika.node.store.api.StoreOptions;
 import io.pika.proxy.rdb.Model;
 import io.pika.testkit.differential.BitmapGrammar;
 import io.pika.testkit.differential.Call;
@@ -51,12 +55,12 @@ class DifferentialTest {
   @TempDir private static Path directory;
   private static RedisServer redis;
 
-  private final Handlers handlers = Handlers.create(new Limits(() -> VALUE_BYTES_MAX, 64 << 20),
+  private final HandlerRegistry handlers = HandlerRegistry.create(new Limits(() -> VALUE_BYTES_MAX, 64 << 20),
       new Random(1));
 
   /** Replies are long from the first element on, or from one of the next. */
   private final Random lengths = new Random(SEED);
-  private final Handlers inPieces = Handlers.create(new Limits(() -> VALUE_BYTES_MAX, 64 << 20),
+  private final HandlerRegistry inPieces = HandlerRegistry.create(new Limits(() -> VALUE_BYTES_MAX, 64 << 20),
       new Random(1), Scripts.ofDefaults(),
       new LongReplies(() -> 1 + lengths.nextInt(300), Runnable::run));
 

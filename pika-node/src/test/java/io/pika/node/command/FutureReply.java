@@ -1,7 +1,7 @@
 package io.pika.node.command;
 
-import io.pika.node.engine.TaskReply;
-import io.pika.node.engine.Verdict;
+import io.pika.node.engine.spi.TaskReply;
+import io.pika.node.engine.spi.Verdict;
 import io.pika.proxy.protocol.Reply;
 import java.util.concurrent.CompletableFuture;
 

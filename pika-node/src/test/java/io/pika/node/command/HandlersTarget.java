@@ -3,8 +3,10 @@ package io.pika.node.command;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.pika.node.engine.KeyHandler;
-import io.pika.node.store.KeySpace;
+import io.pika.node.command.args.ScanOptions;
+import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.engine.task.KeyHandler;
+import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.InMemoryKeySpace;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
@@ -22,10 +24,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The handlers by themselves on one slot in memory, with just the checks before a handler that cannot be left out. */
-final class HandlersTarget implements Target {
+public final class HandlersTarget implements Target {
   private final Function<Request, @Nullable KeyHandler> handlers;
 
-  HandlersTarget(Handlers handlers) {
+  public HandlersTarget(HandlerRegistry handlers) {
     this(handlers::find);
   }
 
@@ -34,7 +36,7 @@ final class HandlersTarget implements Target {
   }
 
   /** Commands that stand alone: long replies come in pieces. */
-  static HandlersTarget alone(Handlers handlers) {
+  static HandlersTarget alone(HandlerRegistry handlers) {
     return new HandlersTarget(handlers::findAlone);
   }
 
@@ -50,7 +52,7 @@ final class HandlersTarget implements Target {
     return replies;
   }
 
-  Reply answer(Call call, KeySpace keys) {
+  public Reply answer(Call call, KeySpace keys) {
     Request request = Request.of(call.array());
     try {
       return answer(request, keys);

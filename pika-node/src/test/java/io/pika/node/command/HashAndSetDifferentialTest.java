@@ -4,6 +4,8 @@ import static io.pika.testkit.differential.Grammar.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pika.node.command.args.Limits;
+import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.testkit.differential.Compatibility;
 import io.pika.testkit.differential.Differential;
 import io.pika.testkit.differential.Differential.Difference;
@@ -32,7 +34,8 @@ class HashAndSetDifferentialTest {
   @TempDir private static Path directory;
   private static RedisServer redis;
 
-  private final Handlers handlers = Handlers.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1));
+  private final HandlerRegistry handlers = HandlerRegistry.create(new Limits(() -> 1 << 20, 64 << 20),
+      new Random(1));
   private final Vocabulary words = Vocabulary.scattered();
 
   @BeforeAll

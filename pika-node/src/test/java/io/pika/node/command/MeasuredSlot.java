@@ -1,11 +1,13 @@
 package io.pika.node.command;
 
-import io.pika.node.engine.Leadership;
-import io.pika.node.engine.SlotExecutor;
-import io.pika.node.engine.SlotTask;
-import io.pika.node.engine.Verdict;
+import io.pika.node.command.args.Limits;
+import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.spi.Leadership;
+import io.pika.node.engine.spi.Verdict;
+import io.pika.node.engine.task.SlotTask;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreOptions;
+import io.pika.node.store.api.StoreOptions;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.io.IOException;
@@ -29,13 +31,13 @@ final class MeasuredSlot implements AutoCloseable, Leadership {
   record Batches(int commands, int flushed) {}
 
   private final Batches batches;
-  private final Handlers handlers;
+  private final HandlerRegistry handlers;
   private final Store store;
   private final SlotExecutor executor;
 
   MeasuredSlot(Batches batches, RandomGenerator random) throws IOException {
     this.batches = batches;
-    handlers = Handlers.create(new Limits(() -> 512 << 20, 64 << 20), random);
+    handlers = HandlerRegistry.create(new Limits(() -> 512 << 20, 64 << 20), random);
     store = Store.open(Files.createTempDirectory("measure"), StoreOptions.DEFAULT, InstantSource.system());
     executor = new SlotExecutor(store, this);
   }

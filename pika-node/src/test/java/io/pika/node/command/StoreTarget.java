@@ -1,15 +1,17 @@
 package io.pika.node.command;
 
 import io.pika.core.model.FeatureLevel;
-import io.pika.node.engine.KeyHandler;
-import io.pika.node.engine.Leadership;
-import io.pika.node.engine.RangeExecutor;
-import io.pika.node.engine.RangeTask;
-import io.pika.node.engine.SlotExecutor;
-import io.pika.node.engine.SlotTask;
-import io.pika.node.engine.Verdict;
+import io.pika.node.command.args.ScanOptions;
+import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.scan.RangeExecutor;
+import io.pika.node.engine.spi.Leadership;
+import io.pika.node.engine.spi.Verdict;
+import io.pika.node.engine.task.KeyHandler;
+import io.pika.node.engine.task.RangeTask;
+import io.pika.node.engine.task.SlotTask;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreOptions;
+import io.pika.node.store.api.StoreOptions;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -33,7 +35,7 @@ final class StoreTarget implements Target {
   /** Calls after which replies that are long are fetched: those before have changed what they were read from. */
   private static final int FETCHED = 20;
 
-  private final Handlers handlers;
+  private final HandlerRegistry handlers;
   private final Store store;
   private final SlotExecutor executor;
   private final RangeExecutor ranges;
@@ -66,11 +68,11 @@ final class StoreTarget implements Target {
     }
   };
 
-  StoreTarget(Handlers handlers, Path directory) {
+  StoreTarget(HandlerRegistry handlers, Path directory) {
     this(handlers, directory, StoreOptions.DEFAULT);
   }
 
-  StoreTarget(Handlers handlers, Path directory, StoreOptions options) {
+  StoreTarget(HandlerRegistry handlers, Path directory, StoreOptions options) {
     this.handlers = handlers;
     this.store = Store.open(directory, options, InstantSource.system());
     store.followFeatureLevel(() -> FeatureLevel.MAX);

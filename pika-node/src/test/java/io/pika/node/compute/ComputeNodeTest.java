@@ -14,17 +14,17 @@ import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
-import io.pika.node.engine.KeyHandler;
-import io.pika.node.engine.SlotExecutor;
-import io.pika.node.engine.SlotTask;
-import io.pika.node.engine.Streak;
-import io.pika.node.engine.StreakExecutor;
-import io.pika.node.engine.TaskReply;
-import io.pika.node.engine.Verdict;
-import io.pika.node.engine.Workers;
-import io.pika.node.store.Entry;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.executor.Workers;
+import io.pika.node.engine.fastpath.FastPathExecutor;
+import io.pika.node.engine.spi.TaskReply;
+import io.pika.node.engine.spi.Verdict;
+import io.pika.node.engine.task.FastPathBatch;
+import io.pika.node.engine.task.KeyHandler;
+import io.pika.node.engine.task.SlotTask;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreOptions;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.StoreOptions;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import io.pika.proxy.protocol.Reply;
@@ -113,8 +113,8 @@ class ComputeNodeTest {
   void theFastPathWaitsForTheCommitToo() {
     enter(Serverless.Phase.WAKING);
     reported(ComputeEvent.COMPUTE_SERVING);
-    StreakExecutor fast = new StreakExecutor(1, executor);
-    Streak batch = Objects.requireNonNull(fast.add(Objects.requireNonNull(topology.table(TABLE)), 2,
+    FastPathExecutor fast = new FastPathExecutor(1, executor);
+    FastPathBatch batch = Objects.requireNonNull(fast.add(Objects.requireNonNull(topology.table(TABLE)), 2,
         Request.of("SET", "k", "v").raw(), Unpooled::buffer, null));
     fast.run();
     assertThat(batch.size()).isOne();

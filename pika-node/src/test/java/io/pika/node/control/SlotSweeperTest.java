@@ -8,6 +8,7 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
+import io.pika.node.control.lease.EpochFences;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +25,7 @@ class SlotSweeperTest {
   private static final long EPOCH = 5;
 
   private final Topology topology = new Topology();
-  private final Promises promises = new Promises();
+  private final EpochFences promises = new EpochFences();
   private final Slots slots = new Slots();
   private volatile long durableVersion;
   private final SlotSweeper sweeper = new SlotSweeper(topology, () -> durableVersion, () -> SELF, promises,

@@ -1,9 +1,20 @@
 package io.pika.node.engine;
 
-import io.pika.node.store.Announcement;
-import io.pika.node.store.Entry;
-import io.pika.node.store.KeyFilter;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.executor.Workers;
+import io.pika.node.engine.scan.RangeExecutor;
+import io.pika.node.engine.scan.ScanQuery;
+import io.pika.node.engine.spi.Followers;
+import io.pika.node.engine.spi.Leadership;
+import io.pika.node.engine.spi.TaskReply;
+import io.pika.node.engine.spi.Verdict;
+import io.pika.node.engine.task.KeyHandler;
+import io.pika.node.engine.task.RangeTask;
+import io.pika.node.engine.task.SlotTask;
 import io.pika.node.store.StoreBench;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyFilter;
+import io.pika.node.store.api.Notification;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.nio.charset.StandardCharsets;
@@ -14,16 +25,16 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** An executor over a store in memory, with small commands of its own. */
-final class EngineBench implements AutoCloseable, Leadership {
-  static final KeyHandler SET = (args, keys) -> {
+public final class EngineBench implements AutoCloseable, Leadership {
+  public static final KeyHandler SET = (args, keys) -> {
     keys.put(args.takeBytes(), Entry.string(args.takeBytes(), 0));
     return Reply.OK;
   };
-  static final KeyHandler GET = (args, keys) -> {
+  public static final KeyHandler GET = (args, keys) -> {
     Entry found = keys.find(args.takeBytes());
     return Reply.bulkOrNil(found == null ? null : found.value());
   };
-  static final KeyHandler SETNX = (args, keys) -> {
+  public static final KeyHandler SETNX = (args, keys) -> {
     byte[] key = args.takeBytes();
     if (keys.find(key) != null) {
       return Reply.of(0);
@@ -32,26 +43,26 @@ final class EngineBench implements AutoCloseable, Leadership {
     return Reply.of(1);
   };
 
-  final StoreBench bench;
-  final List<Announcement> announced = new ArrayList<>();
-  long epoch = 1;
-  Verdict verdict = Verdict.LEADS;
+  public final StoreBench bench;
+  public final List<Notification> announced = new ArrayList<>();
+  public long epoch = 1;
+  public Verdict verdict = Verdict.LEADS;
   /** One that is led by another node at a later epoch. */
-  int movedSlot = -1;
-  boolean replicated;
-  Followers followers = Followers.NOT_ASKED;
+  public int movedSlot = -1;
+  public boolean replicated;
+  public Followers followers = Followers.NOT_ASKED;
   /** Of the lease that is held, or was. */
-  long lease = 1;
+  public long lease = 1;
 
-  EngineBench(Path directory) {
+  public EngineBench(Path directory) {
     this(new StoreBench(directory));
   }
 
-  EngineBench(StoreBench bench) {
+  public EngineBench(StoreBench bench) {
     this.bench = bench;
   }
 
-  SlotExecutor executor() {
+  public SlotExecutor executor() {
     SlotExecutor executor = new SlotExecutor(bench.store(), this, followers,
         new Workers("long-commands", 2, 256), null);
     executor.listen(announced::add);
@@ -84,11 +95,11 @@ final class EngineBench implements AutoCloseable, Leadership {
   }
 
   /** What came of a task: its place, and the reply or the refusal as text. */
-  static final class Told implements TaskReply {
+  public static final class Told implements TaskReply {
     private final int number;
     private final BiConsumer<Integer, String> heard;
 
-    Told(int number, BiConsumer<Integer, String> heard) {
+    public Told(int number, BiConsumer<Integer, String> heard) {
       this.number = number;
       this.heard = heard;
     }
@@ -116,12 +127,12 @@ final class EngineBench implements AutoCloseable, Leadership {
     };
   }
 
-  SlotTask task(int slot, KeyHandler handler, TaskReply reply, String... words) {
+  public SlotTask task(int slot, KeyHandler handler, TaskReply reply, String... words) {
     return new SlotTask(1, slot, epoch, Request.of(words), handler, reply);
   }
 
   /** Runs in one batch and returns what has been told when it returns, in the order of the telling. */
-  List<String> run(SlotTaskMaker... makers) {
+  public List<String> run(SlotTaskMaker... makers) {
     List<String> told = new ArrayList<>();
     List<SlotTask> tasks = new ArrayList<>();
     for (int i = 0; i < makers.length; i++) {
@@ -131,23 +142,23 @@ final class EngineBench implements AutoCloseable, Leadership {
     return told;
   }
 
-  interface SlotTaskMaker {
+  public interface SlotTaskMaker {
     SlotTask make(TaskReply reply);
   }
 
-  SlotTaskMaker set(int slot, String key, String value) {
+  public SlotTaskMaker set(int slot, String key, String value) {
     return reply -> task(slot, SET, reply, "SET", key, value);
   }
 
-  SlotTaskMaker get(int slot, String key) {
+  public SlotTaskMaker get(int slot, String key) {
     return reply -> task(slot, GET, reply, "GET", key);
   }
 
-  RangeTask range(int from, int to, TaskReply reply) {
+  public RangeTask range(int from, int to, TaskReply reply) {
     return new RangeTask(1, from, to, epoch, reply);
   }
 
-  String scan(RangeExecutor ranges, int from, int to, long cursor, long count) {
+  public String scan(RangeExecutor ranges, int from, int to, long cursor, long count) {
     String[] told = new String[]{""};
     ranges.scan(range(from, to, new Told(0, (number, text) -> told[0] = text)),
         new ScanQuery(cursor, count, KeyFilter.ALL));

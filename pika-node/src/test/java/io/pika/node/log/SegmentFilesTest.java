@@ -2,6 +2,7 @@ package io.pika.node.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.node.log.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
-import io.pika.node.engine.Followers;
+import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.protocol.Reply;

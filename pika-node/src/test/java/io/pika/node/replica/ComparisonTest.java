@@ -6,9 +6,9 @@ import io.netty.buffer.ByteBuf;
 import io.pika.node.history.History;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogSearch.Slot;
-import io.pika.node.store.Following;
 import io.pika.node.store.Store;
 import io.pika.node.store.StoreBench;
+import io.pika.node.store.transfer.ReplicaApplier;
 import io.pika.proxy.peer.PeerStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +44,8 @@ class ComparisonTest {
   void oneThatWasNeverAnsweredDoesNotBarTheNext() throws Exception {
     List<Message> said = new ArrayList<>();
     try (StoreBench bench = new StoreBench(directory);
-        LeaderStream stream = new LeaderStream(bench.store().log(), Slots.of(new Following(bench.store())),
+        LeaderStream stream = new LeaderStream(bench.store().log(),
+            Slots.of(new ReplicaApplier(bench.store())),
             (_, _) -> true, LeaderStream.Limits.DEFAULT, said::add)) {
       stream.receive(
           new Message.Subscribe(List.of(new Message.Wish(SLOT, 1, Position.NONE, 0, History.NONE))));
@@ -63,7 +64,7 @@ class ComparisonTest {
   void oneThatAShipmentHasNotSeenEndsWithIt() throws Exception {
     try (StoreBench bench = new StoreBench(directory)) {
       CountDownLatch ended = new CountDownLatch(1);
-      Shipment shipment = new Shipment(2, bench.store().log(), Slots.of(new Following(bench.store())),
+      Shipment shipment = new Shipment(2, bench.store().log(), Slots.of(new ReplicaApplier(bench.store())),
           (_, _) -> true, new Silent(), () -> {}, _ -> ended.countDown());
       Comparison asked = comparison(bench.store());
       shipment.compare(asked);

@@ -6,7 +6,7 @@ import io.pika.node.history.Digest;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.replica.SimNode.Led;
-import io.pika.node.store.Following.End;
+import io.pika.node.store.transfer.ReplicaApplier.End;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.pika.core.rpc.ReplicaLag;
 import io.pika.core.rpc.ReplicaState;
 import io.pika.core.rpc.TableReplicas;
 import io.pika.node.log.LogSearch.Slot;
-import io.pika.node.store.Made;
+import io.pika.node.store.api.WriteTotals;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ class StepReportTest {
     public boolean has(int node, Slot slot, long position) {
       return slot.slot() != notIn && acknowledged.getOrDefault(node, -1L) >= position;
     }
-  }, new AloneRecords((table, slot) -> new Made(written, written * 100), () -> nowMs));
+  }, new AloneRecords((table, slot) -> new WriteTotals(written, written * 100), () -> nowMs));
 
   private String next(Acks acks, SlotRange... ranges) {
     List<TableReplicas> tables = report.next(List.of(new Table(7, "shop", 4, TableState.READY, false, "",

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.node.log.FsyncMode;
-import io.pika.node.type.Xxh3;
+import io.pika.node.type.string.Xxh3;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.CommandDocs;
 import io.pika.proxy.protocol.SubCommand;

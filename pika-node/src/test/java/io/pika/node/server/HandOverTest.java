@@ -16,7 +16,7 @@ import io.pika.node.control.TwinMaker;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.replica.Replication;
-import io.pika.node.store.Following;
+import io.pika.node.store.transfer.ReplicaApplier;
 import io.pika.proxy.routing.SlotHash;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
@@ -519,7 +519,7 @@ class HandOverTest {
 
   private Position newest(int node, String key) {
     Slot slot = new Slot(0, SlotHash.slot(key.getBytes(StandardCharsets.US_ASCII), SLOTS));
-    return new Following(cluster.store(node)).position(slot).newest();
+    return new ReplicaApplier(cluster.store(node)).position(slot).newest();
   }
 
   @Test

@@ -3,10 +3,10 @@ package io.pika.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pika.node.engine.KeyHandler;
-import io.pika.node.engine.SlotTask;
-import io.pika.node.engine.TaskReply;
-import io.pika.node.engine.Verdict;
+import io.pika.node.engine.spi.TaskReply;
+import io.pika.node.engine.spi.Verdict;
+import io.pika.node.engine.task.KeyHandler;
+import io.pika.node.engine.task.SlotTask;
 import io.pika.node.log.FsyncMode;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;

@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** In the place of a manager: decides alone, and tells the topologies of the test's nodes. */
-final class LocalAttachments implements Attachments {
+public final class LocalAttachments implements Attachments {
   private final Supplier<List<Topology>> topologies;
   /** What every change comes to; null: it is made. */
   volatile @Nullable Outcome instead;
 
   /** @param topologies of all nodes, at least one */
-  LocalAttachments(Supplier<List<Topology>> topologies) {
+  public LocalAttachments(Supplier<List<Topology>> topologies) {
     this.topologies = topologies;
   }
 

@@ -11,20 +11,20 @@ import java.util.Deque;
 import java.util.List;
 
 /** A RESP3 client that keeps pushes apart from replies. */
-final class PushClient {
-  static final String FLUSH = "(flush)";
+public final class PushClient {
+  public static final String FLUSH = "(flush)";
 
-  final RespConnection connection;
+  public final RespConnection connection;
   private final Deque<RespValue> pushes = new ArrayDeque<>();
 
-  PushClient(RespConnection connection, String... commands) throws IOException {
+  public PushClient(RespConnection connection, String... commands) throws IOException {
     this.connection = connection;
     run("HELLO 3");
     run(commands);
   }
 
   /** Runs commands that must succeed, and returns the last reply. */
-  RespValue run(String... commands) throws IOException {
+  public RespValue run(String... commands) throws IOException {
     RespValue reply = RespValue.OK;
     for (String command : commands) {
       for (reply = connection.call(command.split(" ", -1)); isPush(reply); reply = connection.read()) {
@@ -35,12 +35,12 @@ final class PushClient {
     return reply;
   }
 
-  static boolean isPush(RespValue value) {
+  public static boolean isPush(RespValue value) {
     return value instanceof RespValue.Aggregate aggregate && aggregate.type() == '>';
   }
 
   /** Waits for the invalidation of a key, or for {@link #FLUSH}, and returns the ones before it. */
-  List<String> invalidatedBefore(String last) throws IOException {
+  public List<String> invalidatedBefore(String last) throws IOException {
     List<String> keys = new ArrayList<>();
     while (!keys.remove(last)) {
       List<RespValue> push = (pushes.isEmpty() ? connection.read() : pushes.remove()).items();

@@ -11,7 +11,7 @@ import io.pika.core.rpc.ComparisonResult;
 import io.pika.node.history.SlotPosition;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.store.BrokenDisk;
-import io.pika.node.store.Following;
+import io.pika.node.store.transfer.ReplicaApplier;
 import io.pika.proxy.routing.SlotHash;
 import io.pika.testkit.wire.RespConnection;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +53,7 @@ class ReplicationTest {
   }
 
   private List<SlotPosition> positions(int node) {
-    Following slots = new Following(cluster.store(node));
+    ReplicaApplier slots = new ReplicaApplier(cluster.store(node));
     return IntStream.range(0, SLOTS)
         .mapToObj(slot -> slots.position(new Slot(0, slot)))
         .map(at -> new SlotPosition(at.newest(), at.digest(), at.history(), 0, 0)).toList();

@@ -1,13 +1,10 @@
 package io.pika.node.server;
 
-import io.pika.node.engine.Workers;
-import static org.awaitility.Awaitility.await;
-import io.pika.node.log.FsyncMode;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.node.engine.executor.Workers;
+import io.pika.node.log.FsyncMode;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Scripts and functions on three nodes, of which the first two lead slots. */
 @Timeout(60)

@@ -5,20 +5,20 @@ import io.pika.core.model.Table;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
-import io.pika.node.control.Backing;
-import io.pika.node.control.Lease;
-import io.pika.node.control.Promises;
-import io.pika.node.control.TopologyLeadership;
 import io.pika.node.control.TwinMaker;
-import io.pika.node.engine.Expirer;
-import io.pika.node.engine.SlotExecutor;
-import io.pika.node.engine.Workers;
+import io.pika.node.control.lease.EpochFences;
+import io.pika.node.control.lease.Lease;
+import io.pika.node.control.lease.PeerLeaseGrants;
+import io.pika.node.control.lease.TopologyLeadership;
+import io.pika.node.engine.background.Expirer;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.executor.Workers;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.replica.Replication;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreOptions;
+import io.pika.node.store.api.StoreOptions;
 import io.pika.proxy.peer.ClusterSecret;
 import io.pika.proxy.peer.PeerOptions;
 import io.pika.proxy.peer.PeerPool;
@@ -44,7 +44,7 @@ import org.awaitility.Awaitility;
  * Nodes in this process, connected by the real protocol, with a topology that the test makes. Node 1 leads all slots
  * of both tables.
  */
-final class ServedCluster implements AutoCloseable {
+public final class ServedCluster implements AutoCloseable {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final ClusterSecret SECRET = new ClusterSecret(
       "secret-of-this-cluster".getBytes(StandardCharsets.UTF_8));
@@ -78,7 +78,7 @@ final class ServedCluster implements AutoCloseable {
       Lease lease = new Lease(System::nanoTime);
       lease.registeredAt(0);
       lease.extend(System.nanoTime(), LEASE_MS, LEASE_MS);
-      TopologyLeadership leadership = new TopologyLeadership(topology, lease, new Promises(), id);
+      TopologyLeadership leadership = new TopologyLeadership(topology, lease, new EpochFences(), id);
       pool = new PeerPool(id, topology, SECRET, PeerOptions.DEFAULTS, transport, timer, RANDOM);
       Settings settings = Settings.of(NodeSettings.SPEC, assignments);
       replication = new Replication(id, topology, leadership, store,
@@ -94,7 +94,7 @@ final class ServedCluster implements AutoCloseable {
               store, executor, transport, pool, timer, Clock.systemUTC(),
               System::nanoTime, RANDOM, attachments));
       peers = new PeerServer(id, SECRET, PeerOptions.DEFAULTS, transport, timer, RANDOM,
-          server.peerService(new Backing(lease, System::nanoTime)), replication);
+          server.peerService(new PeerLeaseGrants(lease, System::nanoTime)), replication);
       places.add(new NodeInfo(id, "127.0.0.1", 0, peers.start(ANY_PORT).getPort(), 0, ""));
       clients = server.listen(ANY_PORT);
       server.start();
@@ -116,7 +116,8 @@ final class ServedCluster implements AutoCloseable {
   private final LocalAttachments attachments = new LocalAttachments(
       () -> nodes.stream().map(node -> node.topology).toList());
 
-  ServedCluster(Path directory, int size, String... assignments) throws IOException, InterruptedException {
+  public ServedCluster(Path directory, int size, String... assignments)
+      throws IOException, InterruptedException {
     for (int id = 1; id <= size; id++) {
       nodes.add(new Node(id, directory.resolve("node" + id), assignments));
     }
@@ -133,29 +134,29 @@ final class ServedCluster implements AutoCloseable {
   }
 
   /** One more node in everybody's topology, at a port where anything may be. */
-  void addPlace(int port) {
+  public void addPlace(int port) {
     places.add(new NodeInfo(places.size() + 1, "127.0.0.1", 0, port, 0, ""));
     publishTopology();
   }
 
-  void put(Table table) {
+  public void put(Table table) {
     long version = nodes.getFirst().topology.version() + 1;
     nodes.forEach(node -> node.topology
         .apply(new TopologyChange(version, false, List.of(), List.of(table), List.of(), List.of())));
   }
 
   /** Raises the cluster from feature level 1 to the highest level. */
-  void finalizeUpgrade() {
+  public void finalizeUpgrade() {
     nodes.forEach(node -> node.topology.apply(ServedNode.finalization(node.topology)));
   }
 
-  void drop(int table) {
+  public void drop(int table) {
     long version = nodes.getFirst().topology.version() + 1;
     nodes.forEach(node -> node.topology
         .apply(new TopologyChange(version, false, List.of(), List.of(), List.of(), List.of(table))));
   }
 
-  NodeServer server(int node) {
+  public NodeServer server(int node) {
     return nodes.get(node - 1).server;
   }
 
@@ -174,12 +175,12 @@ final class ServedCluster implements AutoCloseable {
     return nodes.get(node - 1).twins;
   }
 
-  Store store(int node) {
+  public Store store(int node) {
     return nodes.get(node - 1).store;
   }
 
   /** A client of one node, from 1. */
-  RespConnection connect(int node) throws IOException {
+  public RespConnection connect(int node) throws IOException {
     RespConnection connection = RespConnection.open("127.0.0.1", nodes.get(node - 1).clients.getPort(),
         Duration.ofSeconds(20));
     connections.add(connection);
@@ -187,12 +188,12 @@ final class ServedCluster implements AutoCloseable {
   }
 
   /** Its clients and peers are disconnected; it stays in the topology. */
-  void stop(int node) throws InterruptedException {
+  public void stop(int node) throws InterruptedException {
     nodes.get(node - 1).stop();
   }
 
   /** A client of one node that has sent a command of subscribing and read its replies. */
-  RespConnection subscriber(int node, String... command) throws IOException {
+  public RespConnection subscriber(int node, String... command) throws IOException {
     RespConnection connection = connect(node);
     connection.send(command);
     connection.flush();
@@ -206,7 +207,7 @@ final class ServedCluster implements AutoCloseable {
   }
 
   /** Closes all clients; returns when the nodes have taken note. */
-  void disconnect() throws IOException {
+  public void disconnect() throws IOException {
     for (RespConnection each : connections) {
       each.close();
     }

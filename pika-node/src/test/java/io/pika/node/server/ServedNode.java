@@ -18,19 +18,20 @@ import io.pika.core.model.TableState;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
-import io.pika.node.control.Backing;
-import io.pika.node.control.Lease;
-import io.pika.node.control.Promises;
-import io.pika.node.control.TopologyLeadership;
-import io.pika.node.engine.DiskReaders;
-import io.pika.node.engine.Followers;
-import io.pika.node.engine.SlotExecutor;
-import io.pika.node.engine.Workers;
+import io.pika.node.control.lease.EpochFences;
+import io.pika.node.control.lease.Lease;
+import io.pika.node.control.lease.PeerLeaseGrants;
+import io.pika.node.control.lease.TopologyLeadership;
+import io.pika.node.engine.executor.DiskReaders;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.executor.Workers;
+import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
+import io.pika.node.server.local.ForwardedBatches;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreOptions;
+import io.pika.node.store.api.StoreOptions;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
@@ -58,10 +59,10 @@ import org.jspecify.annotations.Nullable;
  * A node in this process with a topology that the test makes: node 1 is real, and node 2 is a peer that leaves streaks undone
  * and answers every forwarded command with {@code "from node 2"}, after a while.
  */
-final class ServedNode implements AutoCloseable {
-  static final int SHOP = 5;
-  static final String SHOP_PASSWORD = "shop-secret";
-  static final String FROM_PEER = "from node 2";
+public final class ServedNode implements AutoCloseable {
+  public static final int SHOP = 5;
+  public static final String SHOP_PASSWORD = "shop-secret";
+  public static final String FROM_PEER = "from node 2";
   private static final SecureRandom RANDOM = new SecureRandom();
   /** A password is checked in a millisecond, not in a quarter of a second. */
   private static final int CHEAP = 1_000;
@@ -69,8 +70,8 @@ final class ServedNode implements AutoCloseable {
 
   final Topology topology = new Topology();
   final Settings settings;
-  final NodeServer server;
-  volatile long peerDelayMs = 20;
+  public final NodeServer server;
+  public volatile long peerDelayMs = 20;
   private final Store store;
   private final SlotExecutor executor;
   private final DiskReaders readers = new DiskReaders();
@@ -81,12 +82,12 @@ final class ServedNode implements AutoCloseable {
   private final List<RespConnection> connections = new ArrayList<>();
   final LocalAttachments attachments = new LocalAttachments(() -> List.of(topology));
 
-  ServedNode(Path directory, FsyncMode fsync, String... assignments) throws IOException {
+  public ServedNode(Path directory, FsyncMode fsync, String... assignments) throws IOException {
     this(directory, fsync, 1, null, assignments);
   }
 
   /** A node 2 that forwards what node 1 leads to it, by the shortest way. */
-  static ServedNode neighbour(Path directory, ServedNode leader) throws IOException {
+  public static ServedNode neighbour(Path directory, ServedNode leader) throws IOException {
     return new ServedNode(directory, FsyncMode.NO, 2, new Direct(leader, leader.loops.next()));
   }
 
@@ -97,7 +98,7 @@ final class ServedNode implements AutoCloseable {
         Clock.systemUTC());
     put(table(0, "default", 16, ""), shop(SHOP_HASH, false, TableState.READY));
     TopologyLeadership leadership = new TopologyLeadership(topology, new Lease(System::nanoTime),
-        new Promises(),
+        new EpochFences(),
         self);
     PeerTransport transport = new PeerTransport(loops, NioSocketChannel.class, NioServerSocketChannel.class,
         ByteBufAllocator.DEFAULT);
@@ -113,24 +114,24 @@ final class ServedNode implements AutoCloseable {
   }
 
   /** All slots led here. */
-  static Table table(int id, String name, int slots, String passwordHash) {
+  public static Table table(int id, String name, int slots, String passwordHash) {
     return new Table(id, name, slots, TableState.READY, false, passwordHash,
         List.of(new SlotRange(0, slots - 1, 1, 1, List.of(1))));
   }
 
-  static Table shop(String hash, boolean blocked, TableState state) {
+  public static Table shop(String hash, boolean blocked, TableState state) {
     return new Table(SHOP, "shop", 16, state, blocked, hash, List.of(new SlotRange(0, 15, 1, 1, List.of(1))));
   }
 
-  static Table shop(boolean blocked, TableState state) {
+  public static Table shop(boolean blocked, TableState state) {
     return shop(SHOP_HASH, blocked, state);
   }
 
-  static String hash(String password) {
+  public static String hash(String password) {
     return PasswordHash.hash(password, RANDOM, CHEAP);
   }
 
-  void put(Table... tables) {
+  public void put(Table... tables) {
     topology.apply(
         new TopologyChange(topology.version() + 1, false, List.of(new NodeInfo(1, "127.0.0.1", 1, 2, 3, ""),
             new NodeInfo(2, "127.0.0.1", 4, 5, 6, "")), List.of(tables), List.of(), List.of()));
@@ -147,17 +148,17 @@ final class ServedNode implements AutoCloseable {
         List.of(), new ClusterConfig(FeatureLevel.MAX, List.of()));
   }
 
-  void drop(int table) {
+  public void drop(int table) {
     topology.apply(
         new TopologyChange(topology.version() + 1, false, List.of(), List.of(), List.of(), List.of(table)));
   }
 
   /** All that was written goes to RocksDB's files. */
-  void flush() {
+  public void flush() {
     store.flush();
   }
 
-  long logEnd() {
+  public long logEnd() {
     return store.log().stats().endPosition();
   }
 
@@ -166,22 +167,22 @@ final class ServedNode implements AutoCloseable {
   }
 
   /** Requests that wait in slots that this node leads. */
-  int waiting() {
+  public int waiting() {
     return executor.waiting();
   }
 
-  int port() {
+  public int port() {
     return address.getPort();
   }
 
-  RespConnection connect() throws IOException {
+  public RespConnection connect() throws IOException {
     RespConnection connection = RespConnection.open("127.0.0.1", address.getPort(), Duration.ofSeconds(20));
     connections.add(connection);
     return connection;
   }
 
   /** On table shop. */
-  RespConnection shopper() throws IOException {
+  public RespConnection shopper() throws IOException {
     RespConnection connection = connect();
     connection.call("AUTH", "shop", SHOP_PASSWORD);
     return connection;
@@ -206,7 +207,8 @@ final class ServedNode implements AutoCloseable {
 
     Direct(ServedNode leader, EventLoop loop) {
       this.loop = loop;
-      this.session = leader.server.peerService(new Backing(new Lease(System::nanoTime), System::nanoTime))
+      this.session = leader.server
+          .peerService(new PeerLeaseGrants(new Lease(System::nanoTime), System::nanoTime))
           .connected(2, loop, () -> true);
     }
 
@@ -248,7 +250,7 @@ final class ServedNode implements AutoCloseable {
       boolean isStreak = StreakFrame.is(request.command());
       request.command().release();
       if (isStreak) {
-        timer.after(0, () -> callback.done(new PeerOutcome.Answered(ForwardedStreaks.nothing())));
+        timer.after(0, () -> callback.done(new PeerOutcome.Answered(ForwardedBatches.nothing())));
         return;
       }
       timer.after(peerDelayMs, () -> {

@@ -1,5 +1,7 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.format.Layout;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 

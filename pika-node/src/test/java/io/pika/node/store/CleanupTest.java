@@ -6,10 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.pika.core.model.FeatureLevel;
-import io.pika.node.command.Handlers;
-import io.pika.node.command.Limits;
+import io.pika.node.command.args.Limits;
+import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.log.LogException;
-import io.pika.node.type.Hashes;
+import io.pika.node.store.api.Cleanup;
+import io.pika.node.store.api.ElementSnapshot;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
+import io.pika.node.store.api.KeyEvent;
+import io.pika.node.store.api.KeyFilter;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.api.WatchStamp;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.type.hash.Hashes;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.ReplyEncoder;
@@ -42,7 +53,8 @@ class CleanupTest {
 
   @TempDir private Path directory;
   private final AtomicLong now = new AtomicLong(START_MS);
-  private final Handlers handlers = Handlers.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1));
+  private final HandlerRegistry handlers = HandlerRegistry.create(new Limits(() -> 1 << 20, 64 << 20),
+      new Random(1));
   private final List<String> events = new ArrayList<>();
   private Store store;
 

@@ -4,6 +4,14 @@ import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.node.log.LogException;
+import io.pika.node.store.api.CollectionHead;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.RowCacheStats;
+import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.slot.SlotState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -89,14 +97,14 @@ class ColdKeysTest {
     try (StoreBench bench = new StoreBench(directory)) {
       storedElement(bench);
       SlotState slot = bench.store().state(1, 7);
-      ReadTierStats before = bench.store().stats().reads();
+      RowCacheStats before = bench.store().stats().reads();
       ColdKeys cold = new ColdKeys(bench.store());
       cold.add(slot, HashedKey.of(Layout.meta(KEY)), true, List.of());
       cold.read().keep();
       for (int i = 0; i < 3; i++) {
         assertThat(slot.reads.get(HashedKey.of(Layout.meta(KEY)), Integer.MAX_VALUE)).isNotNull();
       }
-      ReadTierStats after = bench.store().stats().reads();
+      RowCacheStats after = bench.store().stats().reads();
       assertThat(after.misses() - before.misses()).isEqualTo(1);
       assertThat(after.hits() - before.hits()).isEqualTo(2);
     }

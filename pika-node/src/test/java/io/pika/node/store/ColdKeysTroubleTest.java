@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.pika.node.log.LogException;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

@@ -4,6 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pika.node.log.LogException;
+import io.pika.node.store.api.CollectionHead;
+import io.pika.node.store.api.ElementSnapshot;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.SlotState;
+import io.pika.node.store.slot.WorkMeter;
 import io.pika.node.type.InMemoryKeySpace;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

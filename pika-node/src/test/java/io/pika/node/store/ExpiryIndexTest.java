@@ -4,6 +4,12 @@ import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.node.log.LogException;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.format.ExpiryField;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.WorkMeter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

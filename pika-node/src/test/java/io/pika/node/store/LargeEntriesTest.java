@@ -7,6 +7,17 @@ import com.sun.management.ThreadMXBean;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogRecord;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyFilter;
+import io.pika.node.store.api.ScanPage;
+import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.cache.SlotRangeCache;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.memory.Slabs;
+import io.pika.node.store.memtable.Memtable;
+import io.pika.node.store.slot.OrphanedKeys;
+import io.pika.node.store.slot.SlotState;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +68,7 @@ class LargeEntriesTest {
   }
 
   /** Few tries are taken while neighbours have not been worth reading. */
-  private void readNeighbours(byte[] key, SlotRanges.Region region) {
+  private void readNeighbours(byte[] key, SlotRangeCache.Region region) {
     while (!slot().ranges.read(key, region, slot(), bench.store().base())) {
       assertThat(slot().flushing).isNull();
     }
@@ -66,12 +77,12 @@ class LargeEntriesTest {
   @Test
   void straysAreDeletedSomeMegabytesAtATime() throws LogException {
     storeStrings(8, LARGE);
-    Strays begun = Strays.begun(1, new Position(1, COUNT));
+    OrphanedKeys begun = OrphanedKeys.begun(1, new Position(1, COUNT));
     Replay.apply(bench.store(), slot(), new LogRecord.Put(Layout.STRAYS_KEY, begun.encode()));
 
     bench.run(1, 0, keys -> ((SlotView) keys).expireDue(10, 1));
 
-    assertThat(Strays.of(slot(), bench.store().base())).isNotNull()
+    assertThat(OrphanedKeys.of(slot(), bench.store().base())).isNotNull()
         .satisfies(left -> assertThat(left.from()).isNotEqualTo(begun.from()));
   }
 
@@ -91,7 +102,7 @@ class LargeEntriesTest {
     storeStrings(8, LARGE);
     long before = allocatedBytes();
 
-    readNeighbours(Layout.meta(name(COUNT / 2, 8)), SlotRanges.Region.HEADS);
+    readNeighbours(Layout.meta(name(COUNT / 2, 8)), SlotRangeCache.Region.HEADS);
 
     assertThat(allocatedBytes() - before).isLessThan(4 * LARGE);
     assertThat(slot().ranges.knows(Layout.meta(name(COUNT / 2 - 2, 8)))).isFalse();
@@ -102,7 +113,7 @@ class LargeEntriesTest {
   void aLongKeyIsNotKeptAsTheEndOfARange() throws LogException {
     storeStrings(LARGE / 4, 1);
 
-    readNeighbours(Layout.META_FROM, SlotRanges.Region.HEADS);
+    readNeighbours(Layout.META_FROM, SlotRangeCache.Region.HEADS);
 
     assertThat(slot().ranges.knows(Layout.META_FROM)).isFalse();
   }
@@ -116,9 +127,9 @@ class LargeEntriesTest {
     });
     bench.store().flush();
     byte[] first = Layout.element(list[0], name(0, 8));
-    readNeighbours(first, SlotRanges.Region.elements(list[0]));
+    readNeighbours(first, SlotRangeCache.Region.elements(list[0]));
     assertThat(slot().ranges.knows(first)).isTrue();
-    Layer layer = new Layer(Slabs.NONE);
+    Memtable layer = new Memtable(Slabs.NONE);
     for (int i = 1; i < COUNT; i++) {
       layer.put(HashedKey.of(Layout.element(list[0], name(i, 8))), new byte[LARGE]);
     }

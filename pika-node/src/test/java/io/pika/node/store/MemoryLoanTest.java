@@ -8,6 +8,10 @@ import io.pika.core.settings.NodeMemory;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogOptions;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.cache.SlotBloomFilter;
+import io.pika.node.store.cache.SlotRowCache;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,7 +29,7 @@ class MemoryLoanTest implements MemoryLoan.Lender {
   @TempDir Path directory;
   private Store store;
   private MemoryLoan loan;
-  private SlotReads slot;
+  private SlotRowCache slot;
   private long direct;
   private long heap;
   private int shrinkings;
@@ -54,7 +58,7 @@ class MemoryLoanTest implements MemoryLoan.Lender {
             64, Duration.ofHours(1), Duration.ofSeconds(30), 64 * MIB),
         Clock.systemUTC());
     loan = new MemoryLoan(store, SHARES, this);
-    slot = new SlotReads(store.reads(), StoredKeys.unknown(new StoredKeys.Room(0)));
+    slot = new SlotRowCache(store.reads(), SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
   }
 
   @AfterEach

@@ -1,24 +1,24 @@
 package io.pika.node.store;
 
-import io.pika.node.type.NewStreamId;
-import io.pika.node.type.StreamId;
-import io.pika.node.type.OpenStream;
-import io.pika.node.type.OpenGroup;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.pika.node.log.LogException;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.node.type.Direction;
 import io.pika.node.type.ElementRun;
-import io.pika.node.type.MemberRange.ByRank;
-import io.pika.node.type.MemberRange.ByScore;
-import io.pika.node.type.MemberRange.ScoreBound;
 import io.pika.node.type.Presence;
-import io.pika.node.type.ScoreChange;
-import io.pika.node.type.ScoreChange.Form;
-import io.pika.node.type.ScoreChange.Growth;
-import io.pika.node.type.ScoredMember;
 import io.pika.node.type.Slice;
-import io.pika.node.type.SortedSets;
+import io.pika.node.type.stream.NewStreamId;
+import io.pika.node.type.stream.OpenGroup;
+import io.pika.node.type.stream.OpenStream;
+import io.pika.node.type.stream.StreamId;
+import io.pika.node.type.zset.MemberRange.ByRank;
+import io.pika.node.type.zset.MemberRange.ByScore;
+import io.pika.node.type.zset.MemberRange.ScoreBound;
+import io.pika.node.type.zset.ScoreChange;
+import io.pika.node.type.zset.ScoreChange.Form;
+import io.pika.node.type.zset.ScoreChange.Growth;
+import io.pika.node.type.zset.ScoredMember;
+import io.pika.node.type.zset.SortedSets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** What a sorted set's ends and a stream's groups cost does not grow with what was taken from there: nothing that was deleted is stepped over. */
 class QueueStepsTest {

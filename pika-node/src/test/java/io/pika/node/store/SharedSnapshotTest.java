@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.node.store.api.ElementSnapshot;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
+import io.pika.node.store.api.StoreOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

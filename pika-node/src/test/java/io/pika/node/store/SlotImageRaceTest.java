@@ -4,6 +4,10 @@ import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.node.log.LogException;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.format.Layout;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;

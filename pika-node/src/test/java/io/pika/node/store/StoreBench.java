@@ -4,6 +4,9 @@ import io.pika.node.log.CrashDisk;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogOptions;
+import io.pika.node.store.api.KeyFilter;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.StoreOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +43,7 @@ public final class StoreBench implements AutoCloseable {
   }
 
   /** RocksDB's files are real ones. */
-  static StoreBench onFiles(Path directory, StoreOptions options) {
+  public static StoreBench onFiles(Path directory, StoreOptions options) {
     return new StoreBench(directory, options, null);
   }
 

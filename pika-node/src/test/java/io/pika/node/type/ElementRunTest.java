@@ -3,8 +3,8 @@ package io.pika.node.type;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pika.node.store.ElementWalk;
-import io.pika.node.store.Elements;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.pika.node.type;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.node.store.ElementSnapshot;
-import io.pika.node.store.ElementWalk;
-import io.pika.node.store.Elements;
+import io.pika.node.store.api.ElementSnapshot;
+import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +13,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** One collection in memory. A walk sees what was there when it began, so that types which change what lies ahead fail. */
-final class InMemoryElements implements Elements {
+public final class InMemoryElements implements Elements {
   private final NavigableMap<Bytes, byte[]> elements;
 
-  InMemoryElements(NavigableMap<Bytes, byte[]> elements) {
+  public InMemoryElements(NavigableMap<Bytes, byte[]> elements) {
     this.elements = elements;
   }
 

@@ -4,7 +4,7 @@ import io.pika.core.rpc.StorageProto.LoadReply;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableSource;
 import io.pika.node.storage.format.Checkpoints;
-import io.pika.node.store.SlotEntry;
+import io.pika.node.store.api.SlotEntry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.history.History;
 import io.pika.node.history.Position;
-import io.pika.node.store.SlotSummary;
+import io.pika.node.store.api.SlotSummary;
 import java.nio.ByteBuffer;
 
 /** Converts slot summaries to and from their stored form. */

@@ -8,7 +8,7 @@ import io.pika.node.log.RecordHeader;
 import io.pika.node.log.RecordView;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.Checkpoints;
-import io.pika.node.store.SlotSummary;
+import io.pika.node.store.api.SlotSummary;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.pika.tests.bench.piece;
 
 import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
-import io.pika.node.store.Entry;
-import io.pika.node.store.KeySpace;
 import io.pika.node.store.Store;
-import io.pika.node.store.StoreOptions;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.StoreOptions;
 import io.pika.tests.bench.server.Workplace;
 import java.io.IOException;
 import java.nio.file.Path;

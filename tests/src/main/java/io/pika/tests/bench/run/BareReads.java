@@ -29,7 +29,7 @@ import org.rocksdb.RocksDBException;
  * most of its data is not in memory. Opened for reading while the node has nothing to write, and again when that has compacted its files.
  */
 final class BareReads implements AutoCloseable {
-  /** As io.pika.node.store.Layout has them: table, slot, the mark of a key's entry. */
+  /** As io.pika.node.store.format.Layout has them: table, slot, the mark of a key's entry. */
   private static final int PREFIX_BYTES = Integer.BYTES + Short.BYTES + 1;
   private static final byte ENTRY = 1;
   private static final int DIGITS = 8;

@@ -1,7 +1,7 @@
 package io.pika.tests.bench.run;
 
 import io.pika.core.settings.NodeMemory;
-import io.pika.node.engine.DiskReaders;
+import io.pika.node.engine.executor.DiskReaders;
 import io.pika.testkit.process.AdminApi;
 import io.pika.tests.bench.load.Distribution;
 import io.pika.tests.bench.load.Extent;

@@ -1,6 +1,6 @@
 package io.pika.tests.bench.run;
 
-import io.pika.node.log.FileHints;
+import io.pika.node.log.disk.FileHints;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,0 +1,3 @@
+/** Set commands. */
+@org.jspecify.annotations.NullMarked
+package io.pika.node.command.set;

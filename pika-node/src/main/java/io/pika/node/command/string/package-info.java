@@ -1,0 +1,3 @@
+/** String, bitmap and HyperLogLog commands. */
+@org.jspecify.annotations.NullMarked
+package io.pika.node.command.string;

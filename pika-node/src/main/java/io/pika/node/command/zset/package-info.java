@@ -1,0 +1,3 @@
+/** Sorted set and geospatial commands that do not block. */
+@org.jspecify.annotations.NullMarked
+package io.pika.node.command.zset;

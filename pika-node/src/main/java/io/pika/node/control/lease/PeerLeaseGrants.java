@@ -1,0 +1,65 @@
+package io.pika.node.control.lease;
+
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Request;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this node says to leaders that the manager does not answer: go on for a moment. Until the manager asks it to withdraw that;
+ * see docs/decisions/2026-12-19-nodes-back-leaders.md. Thread-safe.
+ *
+ * <p>The question is, like other nodes' words to each other, a request that no client can send:
+ *
+ * <pre>
+ * WAIT BACK "" "" |
+ * </pre>
+ */
+public final class PeerLeaseGrants {
+  static final String BACK = "BACK";
+  private static final byte[] NOTHING = {};
+
+  private final Lease lease;
+  private final LongSupplier nanoTime;
+  private final Map<Integer, Long> lastNanos = new HashMap<>();
+  private final Map<Integer, Long> withdrawnUntilNanos = new HashMap<>();
+
+  /** @param lease of this node, counted on the same clock */
+  public PeerLeaseGrants(Lease lease, LongSupplier nanoTime) {
+    this.lease = lease;
+    this.nanoTime = nanoTime;
+  }
+
+  static Request question() {
+    return Request.of(Command.WAIT.redisName().getBytes(StandardCharsets.US_ASCII),
+        BACK.getBytes(StandardCharsets.US_ASCII), NOTHING, NOTHING);
+  }
+
+  /** Whether a request from another node asks to be backed. */
+  public static boolean isAbout(Request request) {
+    return request.command() == Command.WAIT && request.size() > 3 && request.argIs(1, BACK);
+  }
+
+  /** Whether that node may lead for a moment longer, as far as this one is asked. */
+  public synchronized boolean backs(int node) {
+    Long until = withdrawnUntilNanos.get(node);
+    if (!lease.mayBackOthers() || until != null && until - nanoTime.getAsLong() > 0) {
+      return false;
+    }
+    withdrawnUntilNanos.remove(node);
+    lastNanos.put(node, nanoTime.getAsLong());
+    return true;
+  }
+
+  /** Backs a node no more for so long; how many milliseconds ago it did last, null: never. */
+  public synchronized @Nullable Long withdraw(int node, long forMs) {
+    long now = nanoTime.getAsLong();
+    withdrawnUntilNanos.put(node, now + TimeUnit.MILLISECONDS.toNanos(forMs));
+    Long last = lastNanos.get(node);
+    return last == null ? null : TimeUnit.NANOSECONDS.toMillis(now - last);
+  }
+}

@@ -1,0 +1,209 @@
+package io.pika.node.engine.executor;
+
+import io.pika.node.engine.spi.Followers;
+import io.pika.node.engine.spi.Leadership;
+import io.pika.node.engine.spi.NotLeaderException;
+import io.pika.node.engine.spi.Verdict;
+import io.pika.node.engine.task.Block;
+import io.pika.node.engine.task.BlockingCommand;
+import io.pika.node.engine.task.KeyHandler;
+import io.pika.node.log.LogException;
+import io.pika.node.store.Batch;
+import io.pika.node.store.Store;
+import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.api.TableGoneException;
+import io.pika.node.store.api.TooMuchWorkException;
+import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.RefusalException;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.Request;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Runs something in one slot as a batch of its own: parts of commands over whole tables, and reads of copies. Any thread. */
+public final class SingleSlotRunner {
+  private final Store store;
+  private final Leadership leadership;
+  private final StripeGates gates;
+  private final Followers followers;
+  private final DelayedReplies answers;
+
+  /** What runs in the slot. */
+  public interface SlotWork<T> {
+    T run(Batch batch, KeySpace keys);
+  }
+
+  SingleSlotRunner(Store store, Leadership leadership, StripeGates gates, Followers followers,
+      DelayedReplies answers) {
+    this.store = store;
+    this.leadership = leadership;
+    this.gates = gates;
+    this.followers = followers;
+    this.answers = answers;
+  }
+
+  /**
+   * Runs something under the slot's lock, which it waits for, and logs what it changed.
+   *
+   * @throws NotLeaderException this node does not lead the slot at that epoch
+   * @throws RefusalException what it changed was refused and taken back
+   */
+  public <T> T run(int table, int slot, long epoch, SlotWork<T> work) {
+    int[] stripes = {store.locks().stripe(table, slot)};
+    store.locks().lock(stripes);
+    try {
+      Batch batch = store.batch();
+      requireLed(batch, table, slot, epoch);
+      return runAndCommit(table, slot, batch, batch.begin(table, slot, epoch), work);
+    } finally {
+      store.locks().unlock(stripes);
+    }
+  }
+
+  /** Whether replies from this slot may need {@link #confirmInherited}. It takes two changes of leader to get there. */
+  public boolean mayNeedConfirmation(int table, int slot, long epoch) {
+    return epoch > 2 && followers.areAsked() && !followers.isSharedLog()
+        && followers.mustHave(table, slot, Long.MAX_VALUE);
+  }
+
+  public boolean isUnconfirmed(Batch batch, int table, int slot, long epoch) {
+    return mayNeedConfirmation(table, slot, epoch) && batch.mayHaveRivals(table, slot, epoch);
+  }
+
+  /** Logs a record of this epoch if an election could still discard the slot's records, as {@link Execution} does for commands with keys. */
+  public void confirmInherited(int table, int slot, long epoch) {
+    if (!mayNeedConfirmation(table, slot, epoch)) {
+      return;
+    }
+    int stripe = store.locks().stripe(table, slot);
+    Batch batch = store.batch();
+    store.locks().lock(stripe);
+    try {
+      requireLed(batch, table, slot, epoch);
+      if (batch.mayHaveRivals(table, slot, epoch)) {
+        batch.confirm(table, slot, epoch);
+        batch.commit();
+      }
+    } catch (LogException e) {
+      batch.undo();
+      throw new RefusalException(SlotExecutor.misconf(e));
+    } finally {
+      store.locks().unlock(stripe);
+    }
+  }
+
+  private void requireLed(Batch batch, int table, int slot, long epoch) {
+    Verdict verdict = leadership.check(table, slot, epoch);
+    verdict = verdict == Verdict.LEADS ? Execution.enter(batch, table, slot, epoch) : verdict;
+    if (verdict != Verdict.LEADS) {
+      throw new NotLeaderException(verdict);
+    }
+  }
+
+  /**
+   * Reads a copy of a slot that another node leads, and changes nothing.
+   *
+   * @param read a short one
+   * @return null: that is not possible here now
+   */
+  public @Nullable Reply readCopy(int table, int slot, Request request, KeyHandler read) {
+    try {
+      return readNow(table, slot, batch -> batch.epoch(table, slot),
+          (batch, keys) -> read.run(new Args(request, 1), keys));
+    } catch (RefusalException refused) {
+      return refused.reply();
+    } catch (TableGoneException | StoreException notHere) {
+      return null;
+    }
+  }
+
+  /**
+   * Reads in a slot that is led here, and changes nothing. For threads that others wait for.
+   *
+   * @param read a short one
+   * @return null: that is not possible now without waiting
+   * @throws NotLeaderException this node does not lead the slot at that epoch
+   */
+  public <T> @Nullable T readNow(int table, int slot, long epoch, SlotWork<T> read) {
+    return readNow(table, slot, batch -> {
+      requireLed(batch, table, slot, epoch);
+      return epoch;
+    }, read);
+  }
+
+  private <T> @Nullable T readNow(int table, int slot, ToLongFunction<Batch> epoch, SlotWork<T> read) {
+    int[] stripes = {store.locks().stripe(table, slot)};
+    if (gates.lock(stripes) != StripeGates.OPEN) {
+      return null;
+    }
+    try {
+      Batch batch = store.batch();
+      batch.bound(SlotExecutor.STEPS_AT_ONCE);
+      KeySpace keys = batch.begin(table, slot, epoch.applyAsLong(batch));
+      try {
+        return read.run(batch, keys);
+      } finally {
+        batch.drop();
+      }
+    } catch (TooMuchWorkException tooLong) {
+      return null;
+    } finally {
+      store.locks().unlock(stripes);
+    }
+  }
+
+  /**
+   * Tries a blocking command without effects, whether or not the slot is still served. Waits for the slot's lock.
+   *
+   * @return the command with explicit stream ids if it finds nothing until the next write; otherwise null
+   */
+  public @Nullable Request ifBlocked(int table, int slot, Block park) {
+    int stripe = store.locks().stripe(table, slot);
+    store.locks().lock(stripe);
+    Batch batch = store.batch();
+    try {
+      batch.bound(SlotExecutor.STEPS_AT_ONCE);
+      KeySpace keys = batch.begin(table, slot, batch.epoch(table, slot));
+      BlockingCommand waiting = park.parse(keys);
+      Reply found = waiting.attempt(keys, waiting.keys());
+      if (found != null) {
+        found.release();
+        return null;
+      }
+      // A stream that expires loses its groups and its last id without a write.
+      boolean expires = waiting.keys().stream().map(keys::find)
+          .anyMatch(entry -> entry != null && entry.expireAtMs() != 0);
+      return expires ? null : waiting.exact(park.request());
+    } catch (RefusalException | TooMuchWorkException | TableGoneException | StoreException unknown) {
+      return null;
+    } finally {
+      try {
+        batch.undo();
+      } finally {
+        store.locks().unlock(stripe);
+      }
+    }
+  }
+
+  private <T> T runAndCommit(int table, int slot, Batch batch, KeySpace keys, SlotWork<T> work) {
+    boolean done = false;
+    try {
+      T result = work.run(batch, keys);
+      Reply.Err tooFew = batch.end() ? followers.tooFew(table, slot) : null;
+      if (tooFew != null) {
+        throw new RefusalException(tooFew);
+      }
+      long position = batch.commit();
+      done = true;
+      answers.announce(table, slot, batch.announcements(), position);
+      return result;
+    } catch (LogException e) {
+      throw new RefusalException(SlotExecutor.misconf(e));
+    } finally {
+      if (!done) {
+        batch.undo();
+      }
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.pika.node.engine.task;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.ReplyEncoder;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Commands on strings that one client has sent in a row, and what has come of them: see {@code FastPathExecutor}. */
+public final class FastPathBatch {
+  private static final int[] NO_NUMBERS = {};
+  private static final Command[] NO_COMMANDS = {};
+
+  private final int table;
+  public final int protocol;
+  public ByteBuf replies;
+  /** Its rows among those of all streaks that run together. The end moves up to the first request that does not run. */
+  public final int from;
+  public int to;
+  private final int read;
+  /** Null: it does not wait for the disk. */
+  public final @Nullable Waiter waiter;
+  public boolean waits;
+
+  public int[] slots = NO_NUMBERS;
+  public Command[] commands = NO_COMMANDS;
+  public int[] replyEnds = NO_NUMBERS;
+  public int requestBytes;
+  /** Of the log: what the replies wait for. */
+  public long position;
+  public long lease;
+  public boolean isSafe;
+
+  /** Whose streak it is; runs what it is given on the event loop, later. */
+  public interface Waiter extends Executor {
+    /** On that loop: the streak that {@linkplain FastPathBatch#waits waits} is to be added again. */
+    void keysRead();
+  }
+
+  public FastPathBatch(int table, int protocol, ByteBuf replies, int from, int to, @Nullable Waiter waiter) {
+    this.table = table;
+    this.protocol = protocol;
+    this.replies = replies;
+    this.from = from;
+    this.to = to;
+    this.read = to - from;
+    this.waiter = waiter;
+  }
+
+  public int table() {
+    return table;
+  }
+
+  /** How many of the first commands have run. The others have done nothing, and go the general way. */
+  public int size() {
+    return commands.length;
+  }
+
+  /** Whether none has run because keys are being read from the disk. */
+  public boolean waits() {
+    return waits;
+  }
+
+  /** Whether its replies may be sent as they are, without {@code FastPathExecutor.whenSafe}. */
+  public boolean isSafe() {
+    return isSafe;
+  }
+
+  /** Whether all have run that were read for it. */
+  public boolean isWhole() { return to - from == read; }
+
+  /** Those that have run. */
+  public Command[] commands() {
+    return commands;
+  }
+
+  /** Of the requests that have run. */
+  public int requestBytes() {
+    return requestBytes;
+  }
+
+  /** Encoded, if any command has run; the caller's then. Not to be sent before they are safe. */
+  public ByteBuf replies() {
+    return replies;
+  }
+
+  /** Where each of them ends. */
+  public int[] replyEnds() {
+    return replyEnds;
+  }
+
+  /** Every command is answered so instead. On the heap: there may be no other memory. */
+  public void fail(Reply.Err error) {
+    replies.release();
+    replies = Unpooled.buffer();
+    for (int i = 0; i < replyEnds.length; i++) {
+      ReplyEncoder.write(error, protocol, replies);
+      replyEnds[i] = replies.writerIndex();
+    }
+  }
+}

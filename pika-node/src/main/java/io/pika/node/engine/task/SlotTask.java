@@ -1,0 +1,21 @@
+package io.pika.node.engine.task;
+
+import io.pika.node.engine.spi.TaskReply;
+import io.pika.proxy.protocol.Request;
+
+/**
+ * One command, or one transaction, for one slot. The request stays the caller's: it must live until the reply, and the caller releases it.
+ *
+ * @param epoch what the caller believes; the task is refused if it is not the slot's
+ * @param waits for the disk if it must, whatever runs it: what it asks for has been read ahead, or nobody else waits for this thread
+ */
+public record SlotTask(int table, int slot, long epoch, Request request, SlotJob job, TaskReply reply,
+    boolean waits) {
+  public SlotTask(int table, int slot, long epoch, Request request, SlotJob job, TaskReply reply) {
+    this(table, slot, epoch, request, job, reply, false);
+  }
+
+  public SlotTask waiting() {
+    return new SlotTask(table, slot, epoch, request, job, reply, true);
+  }
+}

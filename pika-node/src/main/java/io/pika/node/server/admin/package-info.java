@@ -1,0 +1,3 @@
+/** The node's HTTP endpoints for metrics, health and readiness. */
+@org.jspecify.annotations.NullMarked
+package io.pika.node.server.admin;

@@ -1,0 +1,73 @@
+package io.pika.node.server.connection;
+
+import io.pika.core.model.Table;
+import io.pika.node.command.args.BlockTimeout;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Flag;
+import io.pika.proxy.protocol.Request;
+import io.pika.proxy.routing.RouteErrors;
+import io.pika.proxy.routing.Waits;
+
+/**
+ * Commands that may wait, at the session's node: it keeps the time and ends the waiting, the slot's leader keeps the
+ * place in the line. On the connection's event loop.
+ */
+public final class BlockingDispatcher {
+  private final Waits waits;
+
+  public BlockingDispatcher(Waits waits) {
+    this.waits = waits;
+  }
+
+  /** Whether a request asks to wait. One whose time makes no sense does not: its command says so. */
+  static boolean mayWait(Request request) {
+    Command command = request.command();
+    return command != null && command.has(Flag.BLOCKING) && timeoutMs(request) != BlockTimeout.NONE;
+  }
+
+  /** 0: for ever; {@link BlockTimeout#NONE}: not at all. */
+  private static long timeoutMs(Request request) {
+    Command command = request.command();
+    return switch (command) {
+      case Command.BLPOP, Command.BRPOP, Command.BZPOPMIN, Command.BZPOPMAX ->
+        BlockTimeout.ofSeconds(request.arg(request.size() - 1));
+      case Command.BLMPOP, Command.BZMPOP -> BlockTimeout.ofSeconds(request.arg(1));
+      case Command.BRPOPLPUSH -> BlockTimeout.ofSeconds(request.arg(3));
+      case Command.BLMOVE -> BlockTimeout.ofSeconds(request.arg(5));
+      case Command.XREAD, Command.XREADGROUP -> ofStreams(request);
+      case null, default -> BlockTimeout.NONE;
+    };
+  }
+
+  /** BLOCK among the options before STREAMS; names that follow GROUP are none. */
+  private static long ofStreams(Request request) {
+    long found = BlockTimeout.NONE;
+    for (int i = 1; i + 1 < request.size() && !request.argIs(i, "STREAMS"); i++) {
+      if (request.argIs(i, "GROUP")) {
+        i += 2;
+      } else if (request.argIs(i, "COUNT")) {
+        i++;
+      } else if (request.argIs(i, "BLOCK")) {
+        i++;
+        found = BlockTimeout.ofMillis(request.arg(i));
+      }
+    }
+    return found;
+  }
+
+  void run(ClientConnection connection, Request request, PendingReply reply) {
+    Table table = connection.table();
+    if (table == null) {
+      reply.complete(RouteErrors.DROPPED);
+      return;
+    }
+    reply.markBlocking();
+    BlockedClient client = new BlockedClient(connection, reply);
+    connection.waiting(client);
+    client.begin(waits.begin(table, request, connection.session().protocol(), client),
+        timeoutMs(request));
+    if (connection.hasHungUp()) {
+      client.end(BlockedClient.End.AS_TIMEOUT);
+    }
+  }
+}

@@ -1,0 +1,469 @@
+package io.pika.node.server.peer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.pika.core.bytes.Bytes;
+import io.pika.node.control.lease.PeerLeaseGrants;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.spi.Leadership;
+import io.pika.node.engine.spi.TaskReply;
+import io.pika.node.engine.spi.Verdict;
+import io.pika.node.engine.task.Block;
+import io.pika.node.engine.task.RangeTask;
+import io.pika.node.engine.task.SlotJob;
+import io.pika.node.engine.task.SlotTask;
+import io.pika.node.engine.task.Unblock;
+import io.pika.node.feed.Feed;
+import io.pika.node.gateway.KeyCountProbe;
+import io.pika.node.idle.TableActivity;
+import io.pika.node.pubsub.PubSub;
+import io.pika.node.server.connection.Observers;
+import io.pika.node.server.handler.ScriptingCommands;
+import io.pika.node.server.local.CommandBatch;
+import io.pika.node.server.local.EventLoopFastPath;
+import io.pika.node.server.local.ForwardedBatches;
+import io.pika.node.server.local.RangeCommands;
+import io.pika.node.server.local.SlotJobs;
+import io.pika.proxy.peer.PeerRequest;
+import io.pika.proxy.peer.PeerService;
+import io.pika.proxy.peer.PeerStatus;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.PieceSource;
+import io.pika.proxy.protocol.ProtocolException;
+import io.pika.proxy.protocol.RefusalException;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.ReplyEncoder;
+import io.pika.proxy.protocol.ReplySize;
+import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.RequestLimits;
+import io.pika.proxy.protocol.RequestParser;
+import io.pika.proxy.protocol.Scope;
+import io.pika.proxy.protocol.StreakFrame;
+import io.pika.proxy.routing.Waits;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Requests that other nodes forward because this node leads their slots: run as clients' are, in batches. And messages
+ * that were published at other nodes, and scripts that were loaded there.
+ */
+public final class PeerRequests implements PeerService {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerRequests.class);
+
+  /** A node that took a request from a client has held it against the limits; a transaction is longer than one. */
+  private static final RequestLimits LIMITS = RequestLimits.of(1 << 30);
+
+  /** Of one connection: far fewer than the requests that it may have under way at all. */
+  private static final int MAX_PARKED = 4_096;
+  private static final TaskReply IGNORED = new TaskReply() {
+    @Override
+    public void done(Reply reply) {
+      reply.release();
+    }
+
+    @Override
+    public void refused(Verdict why) {
+      LOG.debug("Nobody waits any more where the slot is not led: {}", why);
+    }
+  };
+
+  private final SlotExecutor executor;
+  private final SlotJobs jobs;
+  private final RangeCommands ranges;
+  private final Leadership leadership;
+  private final PubSub pubSub;
+  private final ScriptingCommands scripting;
+  private final PeerLeaseGrants backing;
+  private final TableActivity activity;
+  private final Observers observers;
+  private final Supplier<EventLoopFastPath> streaks;
+  private final IntPredicate observed;
+  private final AtomicLong lastNumber;
+
+  /**
+   * @param streaks those of the thread that asks
+   * @param observed whether a table's commands must take the general path
+   * @param firstNumber of long replies: any that earlier processes of this node did not have
+   */
+  public PeerRequests(SlotExecutor executor, SlotJobs jobs, RangeCommands ranges, Leadership leadership,
+      PubSub pubSub, ScriptingCommands scripting, PeerLeaseGrants backing,
+      Supplier<EventLoopFastPath> streaks,
+      IntPredicate observed,
+      long firstNumber, TableActivity activity, Observers observers) {
+    this.observers = observers;
+    this.activity = activity;
+    this.streaks = streaks;
+    this.observed = observed;
+    this.executor = executor;
+    this.jobs = jobs;
+    this.ranges = ranges;
+    this.leadership = leadership;
+    this.pubSub = pubSub;
+    this.scripting = scripting;
+    this.backing = backing;
+    this.lastNumber = new AtomicLong(firstNumber);
+  }
+
+  @Override
+  public PeerService.Session connected(int node, Executor loop, BooleanSupplier room) {
+    return new Connection(node, loop, room);
+  }
+
+  private record Forwarded(PeerRequest request, PeerService.Answer answer) {
+    void decline() {
+      request.command().release();
+      answer.reply(ForwardedBatches.nothing());
+    }
+  }
+
+  private final class Connection implements PeerService.Session {
+    private final int node;
+    private final PeerTasks tasks;
+    private final BooleanSupplier room;
+    private final Deque<Forwarded> streakFrames = new ArrayDeque<>();
+    private RequestParser parser = new RequestParser(LIMITS);
+    private List<SlotTask> batch = new ArrayList<>();
+    /** Requests that wait here for the peer's clients. */
+    private final Map<Bytes, SlotTask> parked = new ConcurrentHashMap<>();
+    private final PeerLongReplies longReplies = new PeerLongReplies(lastNumber);
+
+    Connection(int node, Executor loop, BooleanSupplier room) {
+      this.node = node;
+      this.room = room;
+      this.tasks = new PeerTasks(executor, loop, room, this::drop);
+    }
+
+    @Override
+    public void request(PeerRequest forwarded, Answer answer) {
+      if (StreakFrame.is(forwarded.command())) {
+        activity.touch(forwarded.table());
+        runBatch();
+        streakFrames.add(new Forwarded(forwarded, answer));
+        return;
+      }
+      runStreaks();
+      Request request = parse(forwarded.command());
+      Command command = request == null ? null : request.command();
+      if (request == null || command == null) {
+        LOG.error("node {} forwarded something that is no command", node);
+        if (request != null) {
+          request.release();
+        }
+        answer.refuse(PeerStatus.TROUBLE, 0);
+        return;
+      }
+      if (PeerLongReplies.isAbout(request)) {
+        activity.touch(forwarded.table());
+        longReplies.goOn(request, forwarded.protocol(), answer);
+        return;
+      }
+      if (PeerLeaseGrants.isAbout(request)) {
+        request.release();
+        back(answer);
+        return;
+      }
+      TaskReply reply = new PeerReply(forwarded, request, answer, longReplies);
+      Feed feed = observers.feedOf(request);
+      if (feed != null) {
+        feed.answer(node, forwarded.table(), request, reply::done);
+        return;
+      }
+      if (command.scope() == Scope.TABLE || RangeCommands.isWait(request) || command == Command.WAITAOF) {
+        if (!KeyCountProbe.is(request)) {
+          activity.touch(forwarded.table());
+        }
+        ranges
+            .run(new RangeTask(forwarded.table(), forwarded.slotFrom(), forwarded.slotTo(), forwarded.epoch(),
+                reply), request);
+        return;
+      }
+      SlotJob job = jobs.find(request);
+      if (job instanceof Block park) {
+        park(forwarded, park, request, answer);
+        return;
+      }
+      if (job == null && command.scope() == Scope.SESSION) {
+        reply.done(onSession(forwarded.table(), request));
+        return;
+      }
+      if (job == null) {
+        reply.done(CommandBatch.NOT_BOUND);
+        return;
+      }
+      recordActivity(forwarded, request);
+      batch.add(new SlotTask(forwarded.table(), forwarded.slotFrom(), forwarded.epoch(), request, job,
+          inOrder(forwarded, reply)));
+    }
+
+    /** Resolving or cancelling a blocking command does not keep a table awake. */
+    private void recordActivity(PeerRequest forwarded, Request request) {
+      if (request.command() != Command.WAIT) {
+        activity.touch(forwarded.table());
+      } else if (request.argIs(1, Waits.RESOLVE)) {
+        activity.resolved(forwarded.table(), forwarded.slotFrom(), () -> jobs.park(request));
+      }
+    }
+
+    private void back(Answer answer) {
+      if (backing.backs(node)) {
+        answer.reply(Unpooled.EMPTY_BUFFER);
+      } else {
+        answer.refuse(PeerStatus.NOT_LEADER, 0);
+      }
+    }
+
+    /** What is refused takes along what came behind it. */
+    private TaskReply inOrder(PeerRequest forwarded, TaskReply reply) {
+      return new TaskReply() {
+        private long counted;
+
+        @Override
+        public void waits(Reply made) {
+          counted = tasks.waits(forwarded.table(), made);
+        }
+
+        @Override
+        public void done(Reply answered) {
+          try {
+            reply.done(answered);
+          } finally {
+            tasks.answered(forwarded.table(), counted);
+          }
+        }
+
+        @Override
+        public void refused(Verdict why) {
+          reply.refused(why);
+          tasks.refused(forwarded.table(), forwarded.slotFrom(), why);
+        }
+      };
+    }
+
+    /** At once: messages of one publisher stay in order. */
+    private Reply onSession(int table, Request request) {
+      if (request.command() == Command.SCRIPT || request.command() == Command.FUNCTION) {
+        return scripting.answer(table, request);
+      }
+      try {
+        return pubSub.answer(table, request);
+      } catch (RefusalException refused) {
+        return refused.reply();
+      }
+    }
+
+    /** One table has half of the places of a connection. */
+    private boolean mayPark(int table) {
+      if (parked.size() < MAX_PARKED / 2) {
+        return true;
+      }
+      return parked.size() < MAX_PARKED
+          && parked.values().stream().filter(task -> task.table() == table).count() < MAX_PARKED / 2;
+    }
+
+    /** It may stay for long: it lets the connection's buffer go, and is remembered to end with the connection. */
+    private void park(PeerRequest forwarded, Block park, Request request, Answer answer) {
+      if (!mayPark(forwarded.table())) {
+        request.release();
+        answer.refuse(PeerStatus.OVERLOADED, 0);
+        return;
+      }
+      Request copy = Block.onHeap(request);
+      request.release();
+      PeerReply reply = new PeerReply(forwarded, copy, answer, longReplies);
+      SlotTask task = new SlotTask(forwarded.table(), forwarded.slotFrom(), forwarded.epoch(), copy, park,
+          new TaskReply() {
+            @Override
+            public void done(Reply answered) {
+              activity.unblocked(forwarded.table(), park);
+              if (!Reply.NULL_ARRAY.equals(answered)) {
+                activity.touch(forwarded.table());
+              }
+              parked.remove(park.ticket());
+              reply.done(answered);
+            }
+
+            @Override
+            public void refused(Verdict why) {
+              activity.unblocked(forwarded.table(), park);
+              parked.remove(park.ticket());
+              reply.refused(why);
+            }
+          });
+      parked.put(park.ticket(), task);
+      activity.blocked(task.table(), task.slot(), park);
+      batch.add(task);
+    }
+
+    /** Who would be answered is gone. */
+    private void unparkAll() {
+      List<SlotTask> ends = new ArrayList<>();
+      parked.forEach((ticket, task) -> ends.add(new SlotTask(task.table(), task.slot(), task.epoch(),
+          task.request(), new Unblock(ticket), IGNORED)));
+      tasks.run(ends);
+    }
+
+    private @Nullable Request parse(ByteBuf bytes) {
+      try {
+        return parser.next(bytes);
+      } catch (ProtocolException broken) {
+        LOG.error("node {} forwarded a malformed request: {}", node, broken.getMessage());
+        return null;
+      } finally {
+        if (bytes.isReadable()) {
+          // It was not just one request, and the next frame is not its rest.
+          parser = new RequestParser(LIMITS);
+        }
+        bytes.release();
+      }
+    }
+
+    @Override
+    public void batchEnd() {
+      runStreaks();
+      runBatch();
+    }
+
+    /** In the order of arrival with all else: a client that has been told of a timeout sends more, while its write may still be here. */
+    private void runStreaks() {
+      while (!streakFrames.isEmpty()) {
+        EventLoopFastPath loop = room.getAsBoolean() && tasks.isIdle() ? streaks.get() : null;
+        if (loop == null) {
+          leaveStreaks();
+        } else {
+          runSome(loop);
+        }
+      }
+    }
+
+    private void runBatch() {
+      if (!batch.isEmpty()) {
+        List<SlotTask> read = batch;
+        batch = new ArrayList<>();
+        tasks.run(read);
+      }
+    }
+
+    private void runSome(EventLoopFastPath loop) {
+      try {
+        while (!streakFrames.isEmpty() && loop.executor().hasRoom()) {
+          Forwarded next = streakFrames.remove();
+          if (observed.test(next.request.table())) {
+            next.decline();
+          } else {
+            loop.forwarded().add(next.request.table(), next.request.protocol(), next.request.command(),
+                next.answer::reply);
+          }
+        }
+      } finally {
+        loop.run();
+      }
+    }
+
+    /** Their commands come again, one by one. */
+    private void leaveStreaks() {
+      for (Forwarded next = streakFrames.poll(); next != null; next = streakFrames.poll()) {
+        next.decline();
+      }
+    }
+
+    @Override
+    public void room() {
+      tasks.goOn();
+    }
+
+    @Override
+    public void closed() {
+      leaveStreaks();
+      batch.forEach(this::drop);
+      batch = new ArrayList<>();
+      tasks.discard();
+      longReplies.close();
+      unparkAll();
+    }
+
+    private void drop(SlotTask task) {
+      if (task.job() instanceof Block park) {
+        activity.unblocked(task.table(), park);
+      }
+      parked.values().remove(task);
+      task.request().release();
+    }
+  }
+
+  private final class PeerReply implements TaskReply {
+    private final PeerRequest forwarded;
+    private final Request request;
+    private final PeerService.Answer answer;
+    private final PeerLongReplies longReplies;
+
+    PeerReply(PeerRequest forwarded, Request request, PeerService.Answer answer,
+        PeerLongReplies longReplies) {
+      this.forwarded = forwarded;
+      this.request = request;
+      this.answer = answer;
+      this.longReplies = longReplies;
+    }
+
+    @Override
+    public void done(Reply reply) {
+      request.release();
+      if (ReplySize.isShort(reply)) {
+        answer.reply(reply, forwarded.protocol());
+        return;
+      }
+      if (reply instanceof Reply.InPieces(PieceSource source)) {
+        longReplies.begin(source, forwarded.protocol(), answer);
+        return;
+      }
+      ByteBuf bytes = encoded(reply);
+      if (bytes == null) {
+        answer.refuse(PeerStatus.TROUBLE, 0);
+      } else {
+        answer.reply(bytes);
+      }
+    }
+
+    /** Null: there is no memory for it. */
+    private @Nullable ByteBuf encoded(Reply reply) {
+      ByteBuf bytes = null;
+      try {
+        bytes = ByteBufAllocator.DEFAULT.buffer((int) Math.min(ReplySize.of(reply), Integer.MAX_VALUE - 8));
+        ReplyEncoder.write(reply, forwarded.protocol(), bytes);
+        return bytes;
+      } catch (OutOfMemoryError full) {
+        // Netty's own bound of memory outside the heap, not the machine's.
+        LOG.warn("no memory for the reply to another node's request: {}", full.getMessage());
+        if (bytes == null) {
+          reply.release();
+        } else {
+          bytes.release();
+        }
+        return null;
+      }
+    }
+
+    @Override
+    public void refused(Verdict why) {
+      request.release();
+      answer.refuse(switch (why) {
+        case WRONG_EPOCH -> PeerStatus.WRONG_EPOCH;
+        case NOT_LEADER -> PeerStatus.NOT_LEADER;
+        case UNKNOWN_TABLE -> PeerStatus.UNKNOWN_TABLE;
+        case LEADS -> PeerStatus.TROUBLE;
+      }, leadership.epoch(forwarded.table(), forwarded.slotFrom()));
+    }
+  }
+}

@@ -1,0 +1,319 @@
+package io.pika.node.server.session;
+
+import io.pika.core.model.AttachmentSet;
+import io.pika.node.acl.User;
+import io.pika.node.pubsub.OwnChannels;
+import io.pika.node.server.connection.TrackedConnection;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a connection has said about itself: its table, how it proved that it may use it, its protocol and name. Read
+ * and changed on the connection's event loop; what CLIENT LIST shows of it is volatile.
+ */
+public final class Session {
+  /** The table that a new connection is on. */
+  public static final int FIRST_TABLE = 0;
+
+  /** What CLIENT LIST shows of a session outside MULTI. */
+  private static final int NOT_QUEUEING = -1;
+
+  /** What happens to the replies of coming commands (CLIENT REPLY). */
+  public enum Replies {
+    ON, OFF,
+    /** Off for one command. */
+    SKIP_ONE
+  }
+
+  private final boolean loopback;
+  private volatile int table = FIRST_TABLE;
+  private volatile int protocol = 2;
+  private volatile String name = "";
+  /** The table's password hash that this session's password fitted; a change of the table's ends it. */
+  private @Nullable String provenHash;
+  /** The table's user that it is; null: it came with the table's own password, or without any. */
+  private volatile @Nullable String user;
+  /** What its user may do, as of a set of users; see {@code TableUsers.of}. */
+  private @Nullable User judge;
+  private @Nullable AttachmentSet judgedBy;
+  /** Whose password is kept; null: a table's own. */
+  private @Nullable String keptUser;
+  private Supplier<String> clientInfo = () -> "";
+  /** The password of the last AUTH, for the next SELECT. */
+  private byte @Nullable [] keptPassword;
+  /** An AUTH that did not fit: only login and handshake commands run until one fits. */
+  private boolean unproven;
+  private Replies replies = Replies.ON;
+  private boolean readsCopies;
+  /** The table that SELECT 0 means: the serverless table that the login named, or else the first table. */
+  private int databaseZero = FIRST_TABLE;
+  /** So many slots had the table by which the requests under way were routed. */
+  private int routedSlots;
+  private final OwnChannels channels = new OwnChannels();
+  /** Null: not between MULTI and EXEC. */
+  private @Nullable TransactionQueue queue;
+  private @Nullable WatchedKeys watched;
+  private volatile int queued = NOT_QUEUEING;
+  /** Null: CLIENT TRACKING is off. */
+  private volatile @Nullable TrackedConnection tracking;
+  /** Ends MONITOR mode; null outside it. */
+  private volatile @Nullable Runnable monitor;
+  /** Set by CLIENT SETINFO and CLIENT NO-TOUCH, and only shown by CLIENT LIST. */
+  public volatile String libraryName = "";
+  public volatile String libraryVersion = "";
+  public volatile boolean noTouch;
+
+  /** @param loopback the client is on this machine: it may use tables without a password */
+  public Session(boolean loopback) {
+    this.loopback = loopback;
+  }
+
+  /** As when the connection was made; its name goes too. Its channels are left before, see {@code PubSubCommands}. */
+  public void reset() {
+    databaseZero = FIRST_TABLE;
+    table = FIRST_TABLE;
+    protocol = 2;
+    name = "";
+    provenHash = null;
+    user = null;
+    keptPassword = null;
+    keptUser = null;
+    unproven = false;
+    replies = Replies.ON;
+    readsCopies = false;
+    noTouch = false;
+    stopTracking();
+    endTransaction();
+  }
+
+  public @Nullable TrackedConnection tracking() {
+    return tracking;
+  }
+
+  public void tracking(@Nullable TrackedConnection tracked) {
+    tracking = tracked;
+  }
+
+  public void stopTracking() {
+    TrackedConnection tracked = tracking;
+    if (tracked != null) {
+      tracked.stop();
+    }
+  }
+
+  public void monitor(Runnable stop) {
+    monitor = stop;
+  }
+
+  public void stopMonitor() {
+    Runnable stop = monitor;
+    if (stop != null) {
+      monitor = null;
+      stop.run();
+    }
+  }
+
+  public boolean isMonitor() { return monitor != null; }
+
+  /** Whether it is sent data of its table without asking. */
+  public boolean listens() {
+    return isSubscriber() || isMonitor() || tracking != null;
+  }
+
+  /** Whether it is content with what there was a moment ago (READONLY). */
+  public boolean readsCopies() {
+    // A follower may still have the old value after its invalidation was sent.
+    return readsCopies && tracking == null;
+  }
+
+  public void readsCopies(boolean content) {
+    readsCopies = content;
+  }
+
+  public int databaseZero() {
+    return databaseZero;
+  }
+
+  public void databaseZero(int id) {
+    databaseZero = id;
+  }
+
+  public int routedSlots() {
+    return routedSlots;
+  }
+
+  public void routesBy(int slots) {
+    routedSlots = slots;
+  }
+
+  public @Nullable TransactionQueue queue() {
+    return queue;
+  }
+
+  public void queue(TransactionQueue begun) {
+    queue = begun;
+    queueChanged();
+  }
+
+  public void queueChanged() {
+    queued = queue == null ? NOT_QUEUEING : queue.size();
+  }
+
+  /** Commands that wait for EXEC; -1: not in a transaction. */
+  public int queued() {
+    return queued;
+  }
+
+  public @Nullable WatchedKeys watched() {
+    return watched;
+  }
+
+  /** @param keys null: none are watched any more */
+  public void watched(@Nullable WatchedKeys keys) {
+    watched = keys;
+  }
+
+  /** No commands wait for EXEC, and nothing is watched. */
+  public void endTransaction() {
+    queue = null;
+    watched = null;
+    queueChanged();
+  }
+
+  /** Bytes of commands that wait for EXEC and of watched keys. */
+  public long transactionBytes() {
+    return (queue == null ? 0 : queue.bytes()) + (watched == null ? 0 : watched.bytes());
+  }
+
+  /** The session is on a table whose password fitted. */
+  public void enter(int newTable, @Nullable String passwordHash) {
+    table = newTable;
+    provenHash = passwordHash;
+    user = null;
+    unproven = false;
+  }
+
+  /** The session is a user of a table. */
+  public void enterAs(int newTable, String newUser) {
+    table = newTable;
+    provenHash = null;
+    user = newUser;
+    unproven = false;
+    judge(null, null);
+  }
+
+  /**
+   * A password that fitted, or may fit the table of the next SELECT.
+   *
+   * @param ofUser null: it is a table's own
+   */
+  public void keep(byte[] password, @Nullable String ofUser) {
+    keptPassword = password;
+    keptUser = ofUser;
+  }
+
+  public @Nullable String keptUser() {
+    return keptUser;
+  }
+
+  public @Nullable String user() {
+    return user;
+  }
+
+  public void judge(@Nullable AttachmentSet by, @Nullable User now) {
+    judgedBy = by;
+    judge = now;
+  }
+
+  public @Nullable AttachmentSet judgedBy() {
+    return judgedBy;
+  }
+
+  public @Nullable User judge() {
+    return judge;
+  }
+
+  /** @param line what CLIENT INFO says of the connection */
+  public void describedBy(Supplier<String> line) {
+    clientInfo = line;
+  }
+
+  public String clientInfo() {
+    return clientInfo.get();
+  }
+
+  /** The kept password did not fit the table that the session is on. */
+  public void lock() {
+    provenHash = null;
+    user = null;
+    unproven = true;
+  }
+
+  public boolean isUnproven() { return unproven; }
+
+  public boolean isLoopback() { return loopback; }
+
+  public byte @Nullable [] keptPassword() {
+    return keptPassword;
+  }
+
+  public @Nullable String provenHash() {
+    return provenHash;
+  }
+
+  /** What it is subscribed to, in its table. */
+  public OwnChannels channels() {
+    return channels;
+  }
+
+  public boolean isSubscriber() { return !channels.isEmpty(); }
+
+  /** In RESP2 a message looks like a reply, so a subscriber sends hardly any commands. */
+  public boolean isInSubscriberMode() {
+    return protocol == 2 && isSubscriber();
+  }
+
+  public int table() {
+    return table;
+  }
+
+  public int protocol() {
+    return protocol;
+  }
+
+  public void protocol(int version) {
+    protocol = version;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public void name(String newName) {
+    name = newName;
+  }
+
+  public void replies(Replies next) {
+    replies = next;
+  }
+
+  public boolean sendsReplies() {
+    return replies == Replies.ON;
+  }
+
+  /** As in Redis, nothing changes while replies are off. */
+  public void skipNextReply() {
+    if (replies == Replies.ON) {
+      replies = Replies.SKIP_ONE;
+    }
+  }
+
+  /** Whether the reply of the command that is read now is sent; counts a SKIP as used. */
+  public boolean takesReply() {
+    if (replies == Replies.SKIP_ONE) {
+      replies = Replies.ON;
+      return false;
+    }
+    return replies == Replies.ON;
+  }
+}

@@ -1,0 +1,132 @@
+package io.pika.node.store.api;
+
+import io.pika.node.log.LogOptions;
+import java.time.Duration;
+
+/**
+ * @param tierBytes bound of the effects in memory that are not in RocksDB yet; flushing begins when three quarters are in use
+ * @param readBytes bound of what is kept of what RocksDB has, for look-ups; zero: nothing is kept
+ * @param lentBytes so much more for the same, as long as its owner has no use for it; see {@code MemoryLoan}
+ * @param blockCacheBytes RocksDB's cache of blocks, indexes and filters
+ * @param memtableBytes one RocksDB memtable; there are up to three
+ * @param openFiles bound of RocksDB's open files
+ * @param flushInterval deleted ranges are in RocksDB's hands after about this time at the latest, other effects after ten times as long;
+ *     zero: only by size
+ * @param stallDeadline how long RocksDB may take nothing before writers who need room in the tier are refused
+ * @param logRetainBytes about as much recovery has to read at most: effects go to RocksDB, and RocksDB is flushed, each when the
+ *     log has gone on by half of it
+ */
+public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long lentBytes,
+    long blockCacheBytes, long memtableBytes, int openFiles, Duration flushInterval, Duration stallDeadline,
+    long logRetainBytes) {
+  public static final int MEMTABLES = 3;
+  /**
+   * With less log, data that fits into the write tier goes to RocksDB before the tier is full, and each key more often. A crash at full load is
+   * recovered in some five seconds for each gigabyte.
+   */
+  private static final int LOG_PER_TIER = 4;
+
+  private static final long LEAST_TIER_IN_SLABS = 64L << 20;
+  private static final long MAX_MEMTABLE_BYTES = 256L << 20;
+  private static final int LEAST_FILES = 16;
+  /**
+   * Of memory for data. A file holds up to 64 MB, so all stay open of data that is some hundred times as large; one that is open takes some kilobytes. To open one for a
+   * look-up takes many times as long as the look-up.
+   */
+  private static final long BYTES_FOR_A_FILE = 64 << 10;
+
+  public static final StoreOptions DEFAULT = new StoreOptions(LogOptions.DEFAULT, 128L << 20, 224L << 20, 0,
+      64L << 20,
+      32L << 20, 512, Duration.ofSeconds(30), Duration.ofSeconds(30), 1024L << 20);
+
+  public StoreOptions {
+    if (tierBytes < 4 || readBytes < 0 || lentBytes < 0 || blockCacheBytes < 0 || memtableBytes < 1
+        || openFiles < LEAST_FILES
+        || logRetainBytes < 1) {
+      throw new IllegalArgumentException("a bound of the store is too small");
+    }
+    if (flushInterval.isNegative() || stallDeadline.isNegative()) {
+      throw new IllegalArgumentException("a duration of the store is negative");
+    }
+  }
+
+  /**
+   * Shares a node's memory for data out: of twelve parts four to the read tier, which mostly has a loan too, three to RocksDB's memtables, five to its
+   * block cache. There the indexes and filters of data several times as large find room: where they do not, a look-up takes twice as long. What memtables would
+   * have no use for goes to the read tier.
+   *
+   * @param bytes outside of the heap
+   * @param heapBytes of which the write tier may take three tenths
+   * @param lentBytes for the read tier, on loan
+   * @param processFiles that may be open at once; RocksDB gets a quarter at most
+   */
+  public StoreOptions withMemory(long bytes, long heapBytes, long lentBytes, long processFiles) {
+    long memtable = Math.min(bytes / 12, MAX_MEMTABLE_BYTES);
+    long blockCache = bytes / 12 * 5;
+    long tier = heapBytes / 10 * 3;
+    int files = Math.clamp(Math.min(bytes / BYTES_FOR_A_FILE, processFiles / 4), LEAST_FILES,
+        Integer.MAX_VALUE);
+    return new StoreOptions(log, tier, bytes - MEMTABLES * memtable - blockCache, lentBytes, blockCache,
+        memtable, files, flushInterval, stallDeadline, Math.max(logRetainBytes, LOG_PER_TIER * tier));
+  }
+
+  public StoreOptions withLog(LogOptions newLog) {
+    return new StoreOptions(newLog, tierBytes, readBytes, lentBytes, blockCacheBytes, memtableBytes,
+        openFiles,
+        flushInterval,
+        stallDeadline, logRetainBytes);
+  }
+
+  /** Flushing begins when this much waits. What is left is for writers while it goes on. */
+  public long flushBytes() {
+    return tierBytes - tierBytes / 4;
+  }
+
+  /** Who would write when this much is there waits: a round may be there twice, in memory and in RocksDB. */
+  public long writersBytes() {
+    return tierBytes - roundBytes();
+  }
+
+  /** The last of {@link #writersBytes}, which they get slowly. */
+  public long reserveBytes() {
+    return roundBytes() / 4;
+  }
+
+  /** What goes to RocksDB in a round, and that of one slot more. */
+  public long roundBytes() {
+    return tierBytes / 8;
+  }
+
+  /** A slot with this much is flushed, however full the tier is: it goes in one piece. */
+  public long largeSlotBytes() {
+    return tierBytes / 4;
+  }
+
+  /**
+   * Of the heap, for the {@code Slabs} of the tier. Large values lie beside them: when those take the place of small ones, both are there for a while, for
+   * which a small heap has no room.
+   */
+  public long slabBytes() {
+    return tierBytes < LEAST_TIER_IN_SLABS ? tierBytes / 4 : writersBytes();
+  }
+
+  /** Of the heap, for neighbouring keys of RocksDB: a third of what effects may take. */
+  public long rangeBytes() {
+    return tierBytes / 3;
+  }
+
+  /** Of the heap, for filters of what RocksDB may have: two bytes a key. */
+  public long storedKeysBytes() {
+    return tierBytes / 8;
+  }
+
+  /** So far the log goes on before effects must be in RocksDB, and so far again before RocksDB is flushed. */
+  public long logLagBytes() {
+    return Math.max(1, logRetainBytes / 2);
+  }
+
+  /** Deleted ranges are compacted when they take this much together. */
+  public long deadBytes() {
+    return 2 * memtableBytes;
+  }
+}

@@ -1,0 +1,140 @@
+package io.pika.node.store.cache;
+
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.rocksdb.RocksEngine;
+import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.SlotState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A position among the keys that RocksDB has of one slot, slot-relative: in a {@link CachedRange} where one is known or worth
+ * reading, else in RocksDB. Under the slot's lock.
+ */
+public final class CachingIterator implements RocksEngine.Iteration {
+  /** A long walk is not to fill the cache with what it passes. */
+  private static final int MOST_READ = 2;
+
+  private final SlotState slot;
+  private final RocksEngine base;
+  private final SlotCursor.Bounds bounds;
+  private final SlotRangeCache.Region region;
+  private int read;
+  /** Where the position is; null: in RocksDB. */
+  private CachedRange.@Nullable Reader range;
+  private int place;
+  /** Places of the range within the bounds. */
+  private int first;
+  private int end;
+  private RocksEngine.@Nullable Iteration rocks;
+
+  public CachingIterator(SlotState slot, RocksEngine base, SlotCursor.Bounds bounds,
+      SlotRangeCache.Region region) {
+    this.slot = slot;
+    this.base = base;
+    this.bounds = bounds;
+    this.region = region;
+  }
+
+  @Override
+  public void seek(byte[] key) {
+    byte[] at = key;
+    do {
+      CachedRange.Reader found = slot.ranges.with(at);
+      if (found == null && readAround(at)) {
+        found = slot.ranges.with(at);
+      }
+      enter(found);
+      if (found == null) {
+        rocks().seek(at);
+        return;
+      }
+      place = Math.max(first, found.ceiling(at));
+      at = found.range().to();
+    } while (place == end && Layout.ORDER.compare(at, bounds.to()) < 0);
+  }
+
+  @Override
+  public void seekBefore(byte[] key) {
+    byte[] at = key;
+    do {
+      CachedRange.Reader found = slot.ranges.before(at);
+      if (found == null && readAround(at)) {
+        found = slot.ranges.before(at);
+      }
+      enter(found);
+      if (found == null) {
+        rocks().seekBefore(at);
+        return;
+      }
+      place = Math.min(end, found.ceiling(at)) - 1;
+      at = found.range().from();
+    } while (place < first && Layout.ORDER.compare(at, bounds.from()) > 0);
+  }
+
+  private void enter(CachedRange.@Nullable Reader found) {
+    range = found;
+    if (found != null) {
+      boolean beginsBefore = Layout.ORDER.compare(found.range().from(), bounds.from()) < 0;
+      boolean endsBehind = Layout.ORDER.compare(found.range().to(), bounds.to()) > 0;
+      first = beginsBefore ? found.ceiling(bounds.from()) : 0;
+      end = endsBehind ? found.ceiling(bounds.to()) : found.range().size();
+    }
+  }
+
+  private boolean readAround(byte[] key) {
+    boolean done = read < MOST_READ && slot.ranges.read(key, region, slot, base);
+    read += done ? 1 : 0;
+    return done;
+  }
+
+  private RocksEngine.Iteration rocks() {
+    RocksEngine.Iteration known = rocks;
+    if (known == null) {
+      known = base.iterate(slot.prefix, bounds.from(), bounds.to());
+      rocks = known;
+    }
+    return known;
+  }
+
+  @Override
+  public void next() {
+    CachedRange.Reader here = range;
+    if (here == null) {
+      rocks().next();
+    } else if (++place == end && Layout.ORDER.compare(here.range().to(), bounds.to()) < 0) {
+      seek(here.range().to());
+    }
+  }
+
+  @Override
+  public void previous() {
+    CachedRange.Reader here = range;
+    if (here == null) {
+      rocks().previous();
+    } else if (--place < first && Layout.ORDER.compare(here.range().from(), bounds.from()) > 0) {
+      seekBefore(here.range().from());
+    }
+  }
+
+  @Override
+  public boolean valid() {
+    return range == null ? rocks().valid() : first <= place && place < end;
+  }
+
+  @Override
+  public byte[] key() {
+    return range == null ? rocks().key() : range.key(place);
+  }
+
+  @Override
+  public byte[] value() {
+    return range == null ? rocks().value() : range.value(place);
+  }
+
+  @Override
+  public void close() {
+    if (rocks != null) {
+      rocks.close();
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.pika.node.store.cache;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Which {@link CachedRange}s of all slots may stay in memory: of all together so many bytes of the heap. The oldest makes room, unless
+ * somebody has used it since it was last looked at. Any thread.
+ */
+public final class RangeCache {
+  /** Ranges that a single new one leaves where they are. */
+  private static final int MOST_SPARED = 16;
+  /** See {@link SlotRangeCache}: what a node spends on finding out, some tenths of a second, and what it keeps for later. */
+  private static final int FIRST_CREDIT = 1 << 17;
+  private static final int MOST_CREDIT = 1 << 20;
+
+  private final long mostBytes;
+  private final ArrayDeque<CachedRange> ranges = new ArrayDeque<>();
+  private long bytes;
+  private int removed;
+  private final LongAdder read = new LongAdder();
+  private final AtomicInteger credit = new AtomicInteger(FIRST_CREDIT);
+
+  /** @param mostBytes of heap; zero: nothing is kept */
+  public RangeCache(long mostBytes) {
+    this.mostBytes = mostBytes;
+  }
+
+  synchronized void add(CachedRange range) {
+    ranges.add(range);
+    bytes += range.bytes();
+    int spared = 0;
+    while (bytes > mostBytes) {
+      CachedRange oldest = ranges.remove();
+      if (oldest.isEvicted()) {
+        removed--;
+      } else if (spared < MOST_SPARED && oldest.takeUsed()) {
+        ranges.add(oldest);
+        spared++;
+      } else {
+        oldest.evict();
+        bytes -= oldest.bytes();
+      }
+    }
+  }
+
+  /** Nobody uses it any more. */
+  synchronized void remove(CachedRange range) {
+    if (range.isEvicted()) {
+      return;
+    }
+    range.evict();
+    bytes -= range.bytes();
+    removed++;
+    if (removed > ranges.size() / 2) {
+      ranges.removeIf(CachedRange::isEvicted);
+      removed = 0;
+    }
+  }
+
+  /** Returns all of it, or nothing. */
+  int borrow(int lot) {
+    return credit.getAndUpdate(had -> had >= lot ? had - lot : had) >= lot ? lot : 0;
+  }
+
+  void saved(int lot) {
+    if (credit.get() < MOST_CREDIT) {
+      credit.addAndGet(lot);
+    }
+  }
+
+  /** A range was read from RocksDB. */
+  void countRead() {
+    read.increment();
+  }
+
+  public long read() {
+    return read.sum();
+  }
+
+  public synchronized long bytes() {
+    return bytes;
+  }
+}

@@ -1,0 +1,353 @@
+package io.pika.node.store.slot;
+
+import io.pika.node.history.Digest;
+import io.pika.node.history.History;
+import io.pika.node.store.Batch;
+import io.pika.node.store.api.KeyListener;
+import io.pika.node.store.api.WriteTotals;
+import io.pika.node.store.cache.CachedRange;
+import io.pika.node.store.cache.RowCache;
+import io.pika.node.store.cache.SlotRangeCache;
+import io.pika.node.store.cache.SlotRowCache;
+import io.pika.node.store.format.FullSyncState;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.format.Layout.SlotHeader;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.memory.Slabs;
+import io.pika.node.store.memtable.Memtable;
+import io.pika.node.store.rocksdb.RocksEngine;
+import java.lang.ref.WeakReference;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** What is in memory of a slot that was touched. Everything but the final fields is guarded by the slot's lock, unless it says otherwise. */
+public final class SlotState {
+  public static final long NEVER = Long.MAX_VALUE;
+  /** More than the entry of a collection has. */
+  private static final int SHORT_ENTRY_BYTES = 256;
+
+  public final int table;
+  public final int slot;
+  public final byte[] prefix;
+  /** No other state of this slot has or had it, in this process or before. */
+  public final long life;
+  public final FullSyncState copied;
+  private final Slabs slabs;
+
+  /** Of the newest record, with what a batch has made and not yet appended. */
+  public long epoch;
+  public long index;
+  public long keys;
+  public long digest;
+  public History history;
+  /** Of all records that were made here, not followed, since this object is there; the same of those in the log is read without the lock. */
+  public long madeBytes;
+  private long loggedBytes;
+  private volatile long loggedRecords;
+  /** End of the newest frame in the log with a record of this slot; what a read of the slot waits for. */
+  public long position;
+  /** No key expires before; may be too early, never too late. {@link #NEVER}: nothing is known to be due. */
+  public long nextDueMs = NEVER;
+  /**
+   * The index of expiry has no entry before this one, but the marks of all that were deleted, to step over one by one until RocksDB has compacted them. Holds
+   * for the epoch at which the leader has looked: what a follower is sent does not move it.
+   */
+  private byte[] firstExpiry = Layout.EXPIRY_FROM;
+  private long firstExpiryEpoch;
+
+  /** What the read tier has of what RocksDB has. */
+  public final SlotRowCache reads;
+  /** The same in order, of places where neighbours were read. */
+  public final SlotRangeCache ranges;
+
+  /** Effects since the last rotation; null: none. */
+  public @Nullable Memtable active;
+  /** Effects that are on their way to RocksDB, older than the active ones; null: none. */
+  public @Nullable Memtable flushing;
+  /** RocksDB may have keys of the slot. Until then nobody needs to look there: a seek in a slot without keys ends at the
+   * neighbours', whose values may be huge. */
+  public boolean stored;
+  /** How often the flusher has taken its layer. */
+  public int rotations;
+  /** Index of the newest record that RocksDB has effects of, as far as they are not in memory too. */
+  public long storedIndex;
+  /** It is in the flusher's queue, or about to be rotated. */
+  public boolean dirty;
+  /** The flusher has been told that the slot alone has much. */
+  public boolean hurried;
+  /** Its active layer should go to RocksDB soon: it has a deleted range, which frees space, or is in the way of an image or of walks. Read without the lock. */
+  public volatile boolean isAwaited;
+  /** See {@code SlotStatistics}. */
+  public long hits;
+  public long misses;
+  public long expiredKeys;
+  /** What {@code DirtySlots} knows of it, under its guard. */
+  public long dirtyFrom;
+  public long dirtySinceNanos;
+  /** The table was dropped: nothing of it goes to RocksDB any more. */
+  public boolean gone;
+  /** Held by {@link WatchLogs}; null: nobody watched the slot. */
+  private @Nullable WeakReference<WatchLog> watchLog;
+
+  /** @param stored what RocksDB has of the slot; null: nothing */
+  public SlotState(int table, int slot, byte[] prefix, long life, SlotRowCache reads, SlotRangeCache ranges,
+      Slabs slabs,
+      @Nullable SlotHeader stored) {
+    SlotHeader header = stored == null ? SlotHeader.NONE : stored;
+    this.stored = stored != null;
+    this.table = table;
+    this.slot = slot;
+    this.prefix = prefix;
+    this.life = life;
+    this.reads = reads;
+    this.ranges = ranges;
+    this.slabs = slabs;
+    this.epoch = header.epoch();
+    this.index = header.index();
+    this.storedIndex = header.index();
+    this.keys = header.keys();
+    this.digest = header.digest();
+    this.history = header.history();
+    this.copied = header.copied();
+  }
+
+  /** One more record. Also one without effects leaves a layer, with which the header is flushed. */
+  public void advance(long recordEpoch, int checksum) {
+    writable();
+    index++;
+    digest = Digest.after(digest, checksum);
+    if (epoch != recordEpoch) {
+      epoch = recordEpoch;
+      history = history.with(recordEpoch, index);
+    }
+  }
+
+  /**
+   * What was made here is in the log.
+   *
+   * @param end of the log behind it
+   */
+  public void logged(int records, long end) {
+    position = end;
+    loggedBytes = madeBytes;
+    loggedRecords += records;
+  }
+
+  /** What {@link #logged} was told so far. Any thread. */
+  public WriteTotals made() {
+    long records = loggedRecords;
+    return records == 0 ? WriteTotals.NOTHING : new WriteTotals(records, loggedBytes);
+  }
+
+  /** Null: nobody watched the slot lately. */
+  public @Nullable WatchLog watchLog() {
+    if (watchLog == null) {
+      return null;
+    }
+    WatchLog log = watchLog.get();
+    if (log == null) {
+      watchLog = null;
+    }
+    return log;
+  }
+
+  WatchLog beginWatchLog() {
+    WatchLog log = new WatchLog(index);
+    watchLog = new WeakReference<>(log);
+    return log;
+  }
+
+  /** Null: nobody. */
+  public @Nullable KeyListener listener;
+
+  /** Whether anybody has to be told which keys are {@linkplain #touch written}. */
+  public boolean isObserved() {
+    return listener != null || watchLog() != null;
+  }
+
+  /** The record that is being made writes a key. */
+  public void touch(byte[] key) {
+    if (listener != null) {
+      listener.written(key);
+    }
+    WatchLog log = watchLog();
+    if (log != null) {
+      log.touched(WatchLog.hash(key), index + 1);
+    }
+  }
+
+  /** The same for elements of a collection. */
+  public void touch(long collection) {
+    WatchLog log = watchLog();
+    if (log != null) {
+      log.touched(WatchLog.hash(collection), index + 1);
+    }
+  }
+
+  public byte[] firstExpiry(long atEpoch) {
+    return atEpoch == firstExpiryEpoch ? firstExpiry : Layout.EXPIRY_FROM;
+  }
+
+  public void foundFirstExpiry(byte[] entry, long atEpoch) {
+    firstExpiry = entry;
+    firstExpiryEpoch = atEpoch;
+  }
+
+  public void addedExpiry(byte[] entry) {
+    if (Layout.ORDER.compare(entry, firstExpiry) < 0) {
+      firstExpiry = entry;
+    }
+  }
+
+  public SlotHeader header() {
+    return new SlotHeader(epoch, index, keys, digest, history, copied);
+  }
+
+  public Memtable writable() {
+    if (active == null) {
+      active = new Memtable(slabs);
+    }
+    return active;
+  }
+
+  /** Nothing of the batch that runs is left here. A layer that it has begun would never be flushed, and keep its slabs. */
+  public void takenBack() {
+    if (active != null && active.isEmpty() && active.toldBytes() == 0) {
+      active.close();
+      active = null;
+    }
+  }
+
+  /** How much the layer of its effects has grown since this was last asked. */
+  public long takeGrowth() {
+    return active == null ? 0 : active.takeGrowth();
+  }
+
+  public int entriesInMemory() {
+    return (active == null ? 0 : active.size())
+        + (flushing == null ? 0 : flushing.size());
+  }
+
+  public long bytesInMemory() {
+    return (active == null ? 0 : active.bytes()) + (flushing == null ? 0 : flushing.bytes());
+  }
+
+  /** A copy that nobody changes of what is in memory of a range of keys. */
+  public SlotState part(byte[] from, byte[] to) {
+    SlotState part = new SlotState(table, slot, prefix, life, reads, ranges, slabs, stored ? header() : null);
+    part.storedIndex = storedIndex;
+    part.active = active == null ? null : active.part(from, to);
+    part.flushing = flushing == null ? null : flushing.part(from, to);
+    return part;
+  }
+
+  /** The value that the memory tier has, {@link Memtable#DELETED}, or null: RocksDB knows. */
+  byte @Nullable [] find(byte[] key) {
+    return find(HashedKey.of(key), Integer.MAX_VALUE);
+  }
+
+  private byte @Nullable [] find(HashedKey key, int most) {
+    byte[] found = active == null ? null : active.get(key, most);
+    return found == null && flushing != null ? flushing.get(key, most) : found;
+  }
+
+  /** Whether a key is there, asked past all caches: for assertions. */
+  public boolean has(byte[] key, RocksEngine base) {
+    byte[] found = find(key);
+    return found == null ? stored && base.get(Layout.key(prefix, key)) != null : found != Memtable.DELETED;
+  }
+
+  /** Whether a layer says anything of a key, be it that it is deleted. */
+  public boolean isInLayers(HashedKey key) {
+    return find(key, 0) != null;
+  }
+
+  /**
+   * The value of a key, or so many bytes of it at least; no bytes: there is no such key; null: only the disk knows.
+   *
+   * @param arrays for what comes from the read tier, see {@link RowCache#get}
+   */
+  public byte @Nullable [] known(HashedKey key, int most, IntFunction<byte[]> arrays) {
+    byte[] found = find(key, most);
+    if (found != null) {
+      return found;
+    }
+    return stored ? reads.get(key, most, arrays) : RowCache.ABSENT;
+  }
+
+  /** The head of a key's entry, or more of it, if it is there and known without the disk. */
+  public byte @Nullable [] knownHead(HashedKey key) {
+    byte[] known = find(key, Layout.HEAD_BYTES);
+    if (known == null && stored) {
+      known = reads.get(key, SHORT_ENTRY_BYTES);
+      key.stored = known != null && known.length < SHORT_ENTRY_BYTES ? known : null;
+    }
+    return known == Memtable.DELETED || known == RowCache.ABSENT ? null : known;
+  }
+
+  /**
+   * Whether elements of a collection may be in RocksDB. They are effects of records from the one on that made the collection,
+   * whose index is in its number; of one that RocksDB has not got yet, or that is still on its way, all is in memory.
+   */
+  public boolean mayStore(long collection) {
+    return stored && Batch.madeBy(collection) <= storedIndex;
+  }
+
+  /** The value of an element as it is now, or so many bytes of it at least; null: there is none. */
+  public byte @Nullable [] readElement(long collection, HashedKey key, RocksEngine base, int most) {
+    byte[] found = find(key, most);
+    if (found != null) {
+      return found == Memtable.DELETED ? null : found;
+    }
+    if (!mayStore(collection)) {
+      return null;
+    }
+    byte[] known = reads.get(key, most);
+    if (known != null) {
+      return known == RowCache.ABSENT ? null : known;
+    }
+    SlotRangeCache.Region region = SlotRangeCache.Region.elements(collection);
+    // A filter errs for one new member in some hundred, and to read neighbours takes as long as a hundred commands.
+    if (reads.isFiltered() && !ranges.knows(key.bytes())) {
+      byte[] read = readStored(key, base, most);
+      if (read != null) {
+        ranges.read(key.bytes(), region, this, base);
+      }
+      return read;
+    }
+    CachedRange.Reader around = ranges.around(key.bytes(), region, this, base);
+    return around == null ? readStored(key, base, most) : around.value(key.bytes());
+  }
+
+  /** The value of a key as it is now; null: there is none. */
+  public byte @Nullable [] read(HashedKey key, RocksEngine base) {
+    return read(key, base, Integer.MAX_VALUE);
+  }
+
+  /** The same, perhaps without what lies behind the head of an entry: for those who write over it. */
+  public byte @Nullable [] readHead(HashedKey key, RocksEngine base) {
+    return read(key, base, Layout.HEAD_BYTES);
+  }
+
+  private byte @Nullable [] read(HashedKey key, RocksEngine base, int most) {
+    byte[] found = find(key, most);
+    if (found != null) {
+      return found == Memtable.DELETED ? null : found;
+    }
+    return stored ? readBelow(key, base, most) : null;
+  }
+
+  private byte @Nullable [] readBelow(HashedKey key, RocksEngine base, int most) {
+    byte[] known = key.stored == null ? reads.get(key, most) : key.stored;
+    if (known != null) {
+      return known == RowCache.ABSENT ? null : known;
+    }
+    return readStored(key, base, most);
+  }
+
+  private byte @Nullable [] readStored(HashedKey key, RocksEngine base, int most) {
+    byte[] read = base.get(Layout.key(prefix, key.bytes()));
+    reads.put(key.bytes(), read, most);
+    return read;
+  }
+}

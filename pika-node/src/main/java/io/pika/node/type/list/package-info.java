@@ -1,0 +1,3 @@
+/** Lists, stored as elements at sparse positions. */
+@org.jspecify.annotations.NullMarked
+package io.pika.node.type.list;
