@@ -18,10 +18,11 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "account", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
-    "Say who may log in to the console. Programs use tokens, and the users of a table are something else.",
-    "A viewer sees, an operator also works with tables, an admin also with nodes, tokens and accounts."})
+    "Manage console accounts.",
+    "A viewer has read-only access. An operator also manages tables. An admin also manages nodes, tokens and accounts.",
+    "For programs, see ./pika token. For Redis clients, see ./pika user."})
 final class AccountCommands implements Runnable {
-  private static final String NAME_HELP = "Who it is for.";
+  private static final String NAME_HELP = "Name of the account.";
   private static final List<Column> COLUMNS = List.of(Column.of("name", "name"), Column.of("role", "role"),
       Column.of("created", "createdAt"), Column.of("changed", "changedAt"));
 
@@ -48,11 +49,12 @@ final class AccountCommands implements Runnable {
   }
 
   @Command(name = "set", mixinStandardHelpOptions = true, description = {
-      "Make an account, or change its role or its password. A new password logs out whoever uses the account."}, footer = {
+      "Create an account, or change its role or password.",
+      "Changing the password ends the account's sessions."}, footer = {
           "", "Example:", "  ./pika account set ann --role operator --password-prompt"})
   int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin PasswordOptions passwords,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Option(names = "--role", paramLabel = "ROLE", description = "viewer, operator or admin. Default: as it is.") TokenCommands.@Nullable Role role)
+      @Option(names = "--role", paramLabel = "ROLE", description = "viewer, operator or admin. Default: unchanged.") TokenCommands.@Nullable Role role)
       throws Exception {
     Screen screen = output.screen(surroundings);
     ManagerApi api = manager.api(surroundings);
@@ -70,7 +72,7 @@ final class AccountCommands implements Runnable {
     return api.get(path(name)).path("role").asString();
   }
 
-  @Command(name = "delete", aliases = "rm", mixinStandardHelpOptions = true, description = "Delete an account; whoever is logged in with it is out.")
+  @Command(name = "delete", aliases = "rm", mixinStandardHelpOptions = true, description = "Delete an account and end its sessions.")
   int delete(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
     output.screen(surroundings).done(manager.api(surroundings).delete(path(name)),
@@ -78,7 +80,7 @@ final class AccountCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "logout", mixinStandardHelpOptions = true, description = "Log out whoever is logged in with an account.")
+  @Command(name = "logout", mixinStandardHelpOptions = true, description = "End all sessions of an account.")
   int logOut(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
     output.screen(surroundings).done(manager.api(surroundings).delete(path(name) + "/sessions"),

@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "audit", mixinStandardHelpOptions = true, description = {
-    "Show who changed what, and which logins were refused, the newest first."}, footer = {"", "Example:",
+    "Show the audit log of changes and failed logins, newest first."}, footer = {"", "Example:",
         "  ./pika audit --subject 'table shop'"})
 final class AuditCommand implements Callable<Integer> {
   private static final List<Column> COLUMNS = List.of(Column.number("id", "id"), Column.of("at", "at"),
@@ -25,15 +25,15 @@ final class AuditCommand implements Callable<Integer> {
   @Mixin private final ManagerOptions manager = new ManagerOptions();
   @Mixin private final OutputOptions output = new OutputOptions();
 
-  @Option(names = "--limit", paramLabel = "N", description = "How many at most, up to 1000. Default: ${DEFAULT-VALUE}.") int limit = 50;
+  @Option(names = "--limit", paramLabel = "N", description = "Maximum number of entries, up to 1000. Default: ${DEFAULT-VALUE}.") int limit = 50;
 
-  @Option(names = "--before", paramLabel = "ID", description = "Only entries before this one.")
+  @Option(names = "--before", paramLabel = "ID", description = "Show only entries older than this ID.")
   @Nullable Long before;
 
-  @Option(names = "--account", paramLabel = "NAME", description = "Only what this account did; of a token: 'token NAME'.")
+  @Option(names = "--account", paramLabel = "NAME", description = "Filter by account. For a token, use 'token NAME'.")
   @Nullable String account;
 
-  @Option(names = "--subject", paramLabel = "WHAT", description = "Only what is about this, such as shop or 'table shop'.")
+  @Option(names = "--subject", paramLabel = "WHAT", description = "Filter by subject, such as shop or 'table shop'.")
   @Nullable String subject;
 
   private final Surroundings surroundings;

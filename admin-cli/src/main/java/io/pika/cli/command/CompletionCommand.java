@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "completion", mixinStandardHelpOptions = true, description = "Write the script that makes a shell complete commands and options.", footer = {
+@Command(name = "completion", mixinStandardHelpOptions = true, description = "Print a completion script for bash or zsh.", footer = {
     "", "Examples:", "  source <(./pika completion bash)          in this shell",
     "  ./pika completion bash > ~/.local/share/bash-completion/completions/pika",
     "  source <(./pika completion zsh)"})

@@ -23,8 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 
 @Command(name = "doctor", mixinStandardHelpOptions = true, description = {
-    "Look for what keeps the cluster from working: the machine, the processes, the manager, the nodes.",
-    "A line for each thing: ok, warn or fail, with what to do. The exit code is 1 when something failed."}, footer = {
+    "Check the machine, processes, manager and nodes for problems.",
+    "Each check prints ok, warn or fail, with a suggested fix. Exits with 1 if a check fails."}, footer = {
         "", "Examples:", "  ./pika doctor", "  ./pika doctor --manager http://10.0.0.1:9300 --token-file t"})
 final class DoctorCommand implements Callable<Integer> {
   private static final int DEFAULT_NODES = 3;

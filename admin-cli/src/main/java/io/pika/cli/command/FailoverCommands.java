@@ -16,8 +16,8 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "failover", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
-    "See which slots nobody leads, and say how it goes on when the manager stops and asks.",
-    "Leaders that are gone are replaced by themselves; this is for when too much is gone at once."})
+    "Inspect and unblock leader failover.",
+    "Failover is automatic. Use these commands when it has stopped because too many nodes or replicas are down."})
 final class FailoverCommands implements Runnable {
   private static final List<Column> COLUMNS = List.of(Column.of("table", "table"),
       Column.number("from", "from"),
@@ -38,7 +38,7 @@ final class FailoverCommands implements Runnable {
     spec.commandLine().usage(spec.commandLine().getOut());
   }
 
-  @Command(name = "show", mixinStandardHelpOptions = true, description = "List slots that nobody leads, and what their election waits for.")
+  @Command(name = "show", mixinStandardHelpOptions = true, description = "List slots without a leader and the reason their election is blocked.")
   int show(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
     JsonNode failover = manager.api(surroundings).get("/failover");
     Screen screen = output.screen(surroundings);
@@ -51,8 +51,8 @@ final class FailoverCommands implements Runnable {
   }
 
   @Command(name = "release", mixinStandardHelpOptions = true, description = {
-      "Replace leaders although most nodes are silent at once, for five minutes.",
-      "Make sure first that it is the nodes that are gone, and not the manager that is cut off."})
+      "Allow failover for five minutes even though most nodes are unreachable.",
+      "First check that the nodes are down, and that the manager is not partitioned from them."})
   int release(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
     JsonNode answer = manager.api(surroundings).order("POST", "/failover/release", null);
     output.screen(surroundings)
@@ -61,11 +61,12 @@ final class FailoverCommands implements Runnable {
   }
 
   @Command(name = "accept-loss", mixinStandardHelpOptions = true, description = {
-      "Elect leaders of a table from what replicas there are, for five minutes, after asking.",
-      "Writes that were acknowledged by replicas that are gone are lost by it, also when they come back."})
+      "Allow a table to elect leaders from its remaining replicas for five minutes.",
+      "Acknowledged writes that only the missing replicas hold are lost, even if those replicas return. Asks for confirmation."})
   int acceptLoss(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "TABLE", description = "Name of the table.") String table,
-      @Option(names = {"-y", "--yes"}, description = "Do not ask.") boolean yes) throws Exception {
+      @Option(names = {"-y", "--yes"}, description = "Skip the confirmation prompt.") boolean yes)
+      throws Exception {
     Screen screen = output.screen(surroundings);
     ManagerApi api = manager.api(surroundings);
     if (!yes) {

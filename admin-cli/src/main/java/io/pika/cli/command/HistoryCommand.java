@@ -18,22 +18,22 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "history", mixinStandardHelpOptions = true, description = {
-    "Show figures over time: of the cluster, of a node, or of a table.",
-    "The manager keeps two weeks; p50 and p99 are latencies in microseconds."}, footer = {"", "Example:",
+    "Show past metrics of the cluster, a node or a table.",
+    "The manager retains two weeks. p50 and p99 are latencies in microseconds."}, footer = {"", "Example:",
         "  ./pika history --table shop --hours 24 --points 48 --output tsv"})
 final class HistoryCommand implements Callable<Integer> {
   @Mixin private final ManagerOptions manager = new ManagerOptions();
   @Mixin private final OutputOptions output = new OutputOptions();
 
-  @Option(names = "--node", paramLabel = "ID", description = "Only of this node.")
+  @Option(names = "--node", paramLabel = "ID", description = "Show the metrics of this node.")
   @Nullable Integer node;
 
-  @Option(names = "--table", paramLabel = "NAME", description = "Only of this table.")
+  @Option(names = "--table", paramLabel = "NAME", description = "Show the metrics of this table.")
   @Nullable String table;
 
-  @Option(names = "--hours", paramLabel = "N", defaultValue = "1", description = "How far back. Default: ${DEFAULT-VALUE}.") int hours;
+  @Option(names = "--hours", paramLabel = "N", defaultValue = "1", description = "Length of the period, in hours. Default: ${DEFAULT-VALUE}.") int hours;
 
-  @Option(names = "--points", paramLabel = "N", defaultValue = "20", description = "About how many lines. Default: ${DEFAULT-VALUE}.") int points;
+  @Option(names = "--points", paramLabel = "N", defaultValue = "20", description = "Approximate number of data points. Default: ${DEFAULT-VALUE}.") int points;
 
   private final Surroundings surroundings;
   private final InstantSource clock = InstantSource.system();

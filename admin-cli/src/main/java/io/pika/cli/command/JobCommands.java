@@ -13,7 +13,9 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "job", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "Look at the manager's jobs. A job goes on after a crash of the manager, from where it was.")
+@Command(name = "job", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
+    "Inspect and control background jobs.",
+    "Jobs are durable and resume after a manager restart."})
 final class JobCommands implements Runnable {
   private final Surroundings surroundings;
 
@@ -30,10 +32,10 @@ final class JobCommands implements Runnable {
     spec.commandLine().usage(spec.commandLine().getOut());
   }
 
-  @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List jobs, the newest first.")
+  @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List jobs, newest first.")
   int list(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Option(names = {"-n",
-          "--limit"}, paramLabel = "N", defaultValue = "50", description = "How many, at most 1000. Default: ${DEFAULT-VALUE}.") int limit)
+          "--limit"}, paramLabel = "N", defaultValue = "50", description = "Maximum number of jobs, up to 1000. Default: ${DEFAULT-VALUE}.") int limit)
       throws Exception {
     JsonNode jobs = manager.api(surroundings).get("/jobs?limit=" + limit);
     output.screen(surroundings).list(jobs, Jobs.COLUMNS, jobs.path("jobs"));
@@ -42,7 +44,7 @@ final class JobCommands implements Runnable {
 
   @Command(name = "show", mixinStandardHelpOptions = true, description = "Show one job and its steps.")
   int show(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
-      @Parameters(paramLabel = "ID", description = "Its number, as job list shows it.") long id)
+      @Parameters(paramLabel = "ID", description = "Job ID, from job list.") long id)
       throws Exception {
     JsonNode job = manager.api(surroundings).get("/jobs/" + id);
     Screen screen = output.screen(surroundings);
@@ -58,25 +60,26 @@ final class JobCommands implements Runnable {
   }
 
   @Command(name = "pause", mixinStandardHelpOptions = true, description = {
-      "Have a job that moves slots begin nothing new.",
-      "What is under way comes to its end. job resume goes on."})
+      "Pause a job that moves slots.",
+      "Moves in progress finish. No new move starts until job resume."})
   int pause(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
-      @Parameters(paramLabel = "ID", description = "Its number, as job list shows it.") long id)
+      @Parameters(paramLabel = "ID", description = "Job ID, from job list.") long id)
       throws Exception {
     return tell(manager, output, id, "pause", "is paused");
   }
 
-  @Command(name = "resume", mixinStandardHelpOptions = true, description = "Go on with a job that was paused.")
+  @Command(name = "resume", mixinStandardHelpOptions = true, description = "Resume a paused job.")
   int resume(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
-      @Parameters(paramLabel = "ID", description = "Its number, as job list shows it.") long id)
+      @Parameters(paramLabel = "ID", description = "Job ID, from job list.") long id)
       throws Exception {
     return tell(manager, output, id, "resume", "goes on");
   }
 
   @Command(name = "cancel", mixinStandardHelpOptions = true, description = {
-      "End a job that moves slots.", "What is not handed over yet is taken back; what is done stays done."})
+      "Cancel a job that moves slots.",
+      "Unfinished moves are rolled back. Completed moves are kept."})
   int cancel(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
-      @Parameters(paramLabel = "ID", description = "Its number, as job list shows it.") long id)
+      @Parameters(paramLabel = "ID", description = "Job ID, from job list.") long id)
       throws Exception {
     return tell(manager, output, id, "cancel", "is being cancelled");
   }
@@ -88,10 +91,10 @@ final class JobCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "watch", mixinStandardHelpOptions = true, description = "Wait until a job is over, showing how far it is.")
+  @Command(name = "watch", mixinStandardHelpOptions = true, description = "Show a job's progress until it ends.")
   int watch(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
-      @Parameters(paramLabel = "ID", description = "Its number, as job list shows it.") long id,
-      @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "600", description = "How long to wait. Default: ${DEFAULT-VALUE}.") int timeoutSeconds)
+      @Parameters(paramLabel = "ID", description = "Job ID, from job list.") long id,
+      @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "600", description = "Maximum time to wait. Default: ${DEFAULT-VALUE}.") int timeoutSeconds)
       throws Exception {
     Screen screen = output.screen(surroundings);
     ManagerApi api = manager.api(surroundings);

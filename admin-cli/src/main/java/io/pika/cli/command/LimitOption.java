@@ -4,7 +4,7 @@ import picocli.CommandLine.Option;
 
 /** How much of a list that has no end. */
 final class LimitOption {
-  @Option(names = "--limit", paramLabel = "N", defaultValue = "20", description = "How many, 1 to 1000. Default: ${DEFAULT-VALUE}.") private int limit;
+  @Option(names = "--limit", paramLabel = "N", defaultValue = "20", description = "Maximum number of entries, 1 to 1000. Default: ${DEFAULT-VALUE}.") private int limit;
 
   String query() {
     return "?limit=" + limit;

@@ -24,16 +24,16 @@ import picocli.CommandLine.Spec;
  * directory.
  */
 final class ManagerOptions {
-  @Option(names = "--manager", paramLabel = "URL", split = ",", description = "The manager's address; of several managers all, with commas between. Default: PIKA_MANAGER, else the"
-      + " local cluster's, else http://127.0.0.1:9300.") List<URI> managers = List.of();
+  @Option(names = "--manager", paramLabel = "URL", split = ",", description = "Manager URL, or a comma-separated list. Default: PIKA_MANAGER, then the local cluster, then http://127.0.0.1:9300.") List<URI> managers = List
+      .of();
 
-  @Option(names = "--token", paramLabel = "TOKEN", description = "The token to ask with. Others on this machine can see it; prefer --token-file or PIKA_TOKEN.")
+  @Option(names = "--token", paramLabel = "TOKEN", description = "API token. It is visible in the process list; prefer --token-file or PIKA_TOKEN.")
   @Nullable String token;
 
-  @Option(names = "--token-file", paramLabel = "FILE", description = "File with the token. Default: PIKA_TOKEN, else the admin token of the local cluster.")
+  @Option(names = "--token-file", paramLabel = "FILE", description = "File that contains the API token. Default: PIKA_TOKEN, then the local cluster's admin token.")
   @Nullable Path tokenFile;
 
-  @Option(names = "--ca-file", paramLabel = "FILE", description = "Certificates, PEM, that the manager's is checked against with https. Default: PIKA_CA_FILE, else those that Java trusts.")
+  @Option(names = "--ca-file", paramLabel = "FILE", description = "PEM file of CA certificates for verifying TLS connections. Default: PIKA_CA_FILE, then Java's trust store.")
   @Nullable Path caFile;
 
   @Option(names = "--dir", paramLabel = "DIR", description = "The local cluster's directory. Default: .pika in the"

@@ -18,8 +18,9 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "meta", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
-    "Take the manager's metadata (tables, slots, nodes, tokens, jobs) to a file, back, or to another store.",
-    "It works with the store itself, not through a manager. See docs/metadata.md."})
+    "Export, import or migrate the cluster's metadata.",
+    "Metadata covers tables, slots, nodes, tokens and jobs. These commands access the metadata store directly."
+        + " See docs/metadata.md."})
 final class MetaCommands implements Runnable {
   private final Surroundings surroundings;
 
@@ -38,9 +39,9 @@ final class MetaCommands implements Runnable {
 
   /** The settings of the manager whose store it is. */
   static final class StoreOptions {
-    @Option(names = "--config", paramLabel = "FILE", description = "The manager's settings. Default: those of the local cluster's.") private @Nullable Path config;
+    @Option(names = "--config", paramLabel = "FILE", description = "Manager configuration file. Default: the local cluster's.") private @Nullable Path config;
 
-    @Option(names = "--set", paramLabel = "NAME=VALUE", description = "One of them, as store=etcd; wins over the file; repeatable.") private List<String> settings = List
+    @Option(names = "--set", paramLabel = "NAME=VALUE", description = "Override a setting, such as store=etcd. Repeatable.") private List<String> settings = List
         .of();
 
     @Option(names = "--dir", paramLabel = "DIR", description = "The local cluster's directory. Default: .pika in the checkout, or PIKA_DIR.") private @Nullable Path dir;
@@ -63,36 +64,36 @@ final class MetaCommands implements Runnable {
   }
 
   @Command(name = "export", mixinStandardHelpOptions = true, description = {
-      "Write all metadata to a new file, also while managers work.",
-      "It has the hashes of passwords and tokens: keep it as you keep those."}, footer = {"", "Examples:",
+      "Export all metadata to a new file. Managers can keep running.",
+      "The file contains password and token hashes, so store it securely."}, footer = {"", "Examples:",
           "  ./pika meta export backup.jsonl",
           "  ./pika meta export backup.jsonl --config /etc/pika/pika-manager.yaml"})
   int export(@Mixin StoreOptions store,
-      @Parameters(paramLabel = "FILE", description = "The file; one that exists is left alone.") Path file)
+      @Parameters(paramLabel = "FILE", description = "Output file. An existing file is never overwritten.") Path file)
       throws IOException, InterruptedException {
     return run(List.of("export", file.toString()), store.arguments(surroundings));
   }
 
   @Command(name = "import", mixinStandardHelpOptions = true, description = {
-      "Fill an empty store from such a file, while no manager works with it.",
-      "One that was broken off is refused by managers, and begun anew by the next import."}, footer = {"",
+      "Import a metadata file into an empty store. Stop its managers first.",
+      "Managers reject a partly imported store. Run the import again to start over."}, footer = {"",
           "Example:",
           "  ./pika meta import backup.jsonl --set store=etcd --set etcd-endpoints=http://10.0.0.1:2379"})
   int read(@Mixin StoreOptions store,
-      @Parameters(paramLabel = "FILE", description = "A file of ./pika meta export.") Path file)
+      @Parameters(paramLabel = "FILE", description = "File written by meta export.") Path file)
       throws IOException, InterruptedException {
     return run(List.of("import", file.toString()), store.arguments(surroundings));
   }
 
   @Command(name = "migrate", mixinStandardHelpOptions = true, description = {
-      "Take all metadata to another store, which is empty, while no manager works with either.",
-      "Managers refuse the old one afterwards. Nodes and clients notice nothing but the time without a manager."}, footer = {
+      "Move all metadata to another, empty store. Stop all managers first.",
+      "Managers reject the old store afterwards. Nodes and clients need no change."}, footer = {
           "", "Examples:",
           "  ./pika meta migrate --to store=etcd --to etcd-endpoints=http://10.0.0.1:2379",
           "  ./pika meta migrate --config old.yaml --to-config new.yaml"})
   int migrate(@Mixin StoreOptions store,
-      @Option(names = "--to-config", paramLabel = "FILE", description = "The manager's settings with the other store.") @Nullable Path toConfig,
-      @Option(names = "--to", paramLabel = "NAME=VALUE", description = "One of them; wins over the file; repeatable.") @Nullable List<String> to)
+      @Option(names = "--to-config", paramLabel = "FILE", description = "Manager configuration file for the target store.") @Nullable Path toConfig,
+      @Option(names = "--to", paramLabel = "NAME=VALUE", description = "Override a setting of the target store. Repeatable.") @Nullable List<String> to)
       throws IOException, InterruptedException {
     if (toConfig == null && to == null) {
       throw new ParameterException(spec.commandLine().getSubcommands().get("migrate"),
@@ -110,12 +111,12 @@ final class MetaCommands implements Runnable {
   }
 
   @Command(name = "codis", mixinStandardHelpOptions = true, description = {
-      "Say what to do to bring a Codis product here, from what codis-admin --config-dump wrote.",
-      "Nothing is changed."}, footer = {"", "Example:",
+      "Print the steps to migrate a Codis product.",
+      "Reads the output of codis-admin --config-dump and changes nothing."}, footer = {"", "Example:",
           "  codis-admin --config-dump --product=shop --zookeeper=zk:2181 > shop.json",
           "  ./pika meta codis shop.json --table shop"})
-  int codis(@Parameters(paramLabel = "FILE", description = "The dump, of Codis 3.") Path file,
-      @Option(names = "--table", required = true, paramLabel = "NAME", description = "What the table is to be called.") String table)
+  int codis(@Parameters(paramLabel = "FILE", description = "Codis 3 configuration dump.") Path file,
+      @Option(names = "--table", required = true, paramLabel = "NAME", description = "Name of the target table.") String table)
       throws IOException {
     CodisDump dump = CodisDump.read(file);
     dump.steps(table).forEach(surroundings.screen()::say);

@@ -19,7 +19,7 @@ final class MoveOptions {
       Column.number("leads", "slotsBefore"), Column.number("then", "slotsAfter"),
       Column.number("copies, more or less", "replicasChange"));
 
-  @Option(names = "--dry-run", description = "Show what would go where, and do nothing.") boolean dryRun;
+  @Option(names = "--dry-run", description = "Show the planned moves without running them.") boolean dryRun;
 
   @Mixin WaitOptions wait = new WaitOptions();
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "node", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "Look at the nodes of the cluster, empty or replace one, or take one out of it.")
+@Command(name = "node", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "Inspect, drain, replace and remove nodes.")
 final class NodeCommands implements Runnable {
   static final List<Column> COLUMNS = List.of(Column.number("id", "id"), Column.of("state", "state"),
       Column.computed("address", NodeCommands::address), Column.of("version", "softwareVersion"),
@@ -61,9 +61,9 @@ final class NodeCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "show", mixinStandardHelpOptions = true, description = "Show everything that is known of a node.")
+  @Command(name = "show", mixinStandardHelpOptions = true, description = "Show a node's details.")
   int show(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
-      @Parameters(paramLabel = "ID", description = "Its number, as node list shows it.") int id)
+      @Parameters(paramLabel = "ID", description = "Node ID, from node list.") int id)
       throws Exception {
     JsonNode node = manager.api(surroundings).get("/nodes/" + id);
     List<Column> fields = node.propertyNames().stream().sorted().map(name -> Column.of(words(name), name))
@@ -73,10 +73,10 @@ final class NodeCommands implements Runnable {
   }
 
   @Command(name = "slow-log", mixinStandardHelpOptions = true, description = {
-      "Show the newest slow commands of all tables at a node.",
-      "Its setting slowlog-log-slower-than says what is slow."})
+      "Show a node's recent slow commands, for all tables.",
+      "The node setting slowlog-log-slower-than sets the threshold."})
   int slowLog(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin LimitOption limit,
-      @Parameters(paramLabel = "ID", description = "Its number, as node list shows it.") int id)
+      @Parameters(paramLabel = "ID", description = "Node ID, from node list.") int id)
       throws Exception {
     JsonNode commands = manager.api(surroundings).get("/nodes/" + id + "/slow-log" + limit.query());
     output.screen(surroundings).list(commands, SLOW, commands.path("entries"));
@@ -84,21 +84,21 @@ final class NodeCommands implements Runnable {
   }
 
   @Command(name = "hot-keys", mixinStandardHelpOptions = true, description = {
-      "Show the keys that are asked for most in the slots that a node leads.",
-      "How often is estimated from one command in 64; table hot-keys shows those of one table."})
+      "Show the most accessed keys in the slots that a node leads.",
+      "Rates are estimated by sampling 1 command in 64. For one table, use table hot-keys."})
   int hotKeys(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin LimitOption limit,
-      @Parameters(paramLabel = "ID", description = "Its number, as node list shows it.") int id)
+      @Parameters(paramLabel = "ID", description = "Node ID, from node list.") int id)
       throws Exception {
     return KeyLists.hot(manager.api(surroundings), output.screen(surroundings),
         "/nodes/" + id + "/hot-keys" + limit.query());
   }
 
   @Command(name = "drain", mixinStandardHelpOptions = true, description = {
-      "Bring everything that a node has to other nodes, while clients use it.",
-      "It stays in the cluster and gets nothing any more, until node undrain says otherwise: then stop it, or remove it."}, footer = {
-          "", "Example:", "  ./pika node drain 3 --dry-run     what would go where"})
+      "Move all replicas off a node while clients keep running.",
+      "The node stays in the cluster and gets no new replicas until node undrain. A drained node can be stopped or removed."}, footer = {
+          "", "Example:", "  ./pika node drain 3 --dry-run     show the planned moves"})
   int drain(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin MoveOptions move,
-      @Parameters(paramLabel = "ID", description = "Its number, as node list shows it.") int id)
+      @Parameters(paramLabel = "ID", description = "Node ID, from node list.") int id)
       throws Exception {
     return move.carryOut(manager.api(surroundings), output.screen(surroundings), "/nodes/" + id + "/drain",
         Map.of(),
@@ -106,15 +106,15 @@ final class NodeCommands implements Runnable {
   }
 
   @Command(name = "replace", mixinStandardHelpOptions = true, description = {
-      "Bring everything that a node has to another one, which takes its place, while clients use it.",
-      "Then the first one is taken out of the cluster, and its process ends. Clients that connect to its address need the"
-          + " new one's by then."}, footer = {"", "Examples:",
-              "  ./pika node replace 3 --by 4 --dry-run     what would go where",
-              "  ./pika node replace 3 --by 4"})
+      "Move all of a node's replicas to another node, then remove it.",
+      "Tables stay online. The old node's process exits at the end, so point its clients to another address first."}, footer = {
+          "", "Examples:",
+          "  ./pika node replace 3 --by 4 --dry-run     show the planned moves",
+          "  ./pika node replace 3 --by 4"})
   int replace(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin MoveOptions move,
-      @Parameters(paramLabel = "ID", description = "Number of the node that goes.") int id,
-      @Option(names = "--by", required = true, paramLabel = "ID", description = "Number of the node that takes its place.") int by,
-      @Option(names = "--fewer-zones", description = "Also when copies of a slot are in fewer zones then.") boolean fewerZones)
+      @Parameters(paramLabel = "ID", description = "ID of the node to replace.") int id,
+      @Option(names = "--by", required = true, paramLabel = "ID", description = "ID of the replacement node.") int by,
+      @Option(names = "--fewer-zones", description = "Proceed even if a slot's replicas would span fewer zones.") boolean fewerZones)
       throws Exception {
     return move.carryOut(manager.api(surroundings), output.screen(surroundings), "/nodes/" + id + "/replace",
         Map.of("by", by, "fewerZones", fewerZones),
@@ -122,10 +122,10 @@ final class NodeCommands implements Runnable {
   }
 
   @Command(name = "undrain", mixinStandardHelpOptions = true, description = {
-      "Let a node have slots again that was drained, or is being drained.",
-      "./pika rebalance brings it some."})
+      "Allow a drained or draining node to hold replicas again.",
+      "Run ./pika rebalance to move slots to it."})
   int undrain(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
-      @Parameters(paramLabel = "ID", description = "Its number, as node list shows it.") int id)
+      @Parameters(paramLabel = "ID", description = "Node ID, from node list.") int id)
       throws Exception {
     JsonNode node = manager.api(surroundings).order("POST", "/nodes/" + id + "/undrain", null);
     output.screen(surroundings).done(node, "node " + id + " may have slots again");
@@ -133,13 +133,13 @@ final class NodeCommands implements Runnable {
   }
 
   @Command(name = "remove", aliases = "rm", mixinStandardHelpOptions = true, description = {
-      "Take a node out of the cluster for good, after asking. Stop its process first.",
-      "Other nodes get copies of what it had, from those that are left. The manager refuses when only this node has the"
-          + " data of some slots, unless --accept-loss says that it may be lost: those slots then begin empty."})
+      "Remove a stopped node from the cluster permanently.",
+      "Its replicas are rebuilt on other nodes. If it holds the only replica of a slot, --accept-loss is"
+          + " required and that slot starts empty. Asks for confirmation."})
   int remove(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
-      @Parameters(paramLabel = "ID", description = "Its number, as node list shows it.") int id,
-      @Option(names = "--accept-loss", description = "Also when data is lost by it.") boolean acceptLoss,
-      @Option(names = {"-y", "--yes"}, description = "Do not ask.") boolean yes)
+      @Parameters(paramLabel = "ID", description = "Node ID, from node list.") int id,
+      @Option(names = "--accept-loss", description = "Proceed even if data is lost.") boolean acceptLoss,
+      @Option(names = {"-y", "--yes"}, description = "Skip the confirmation prompt.") boolean yes)
       throws Exception {
     Screen screen = output.screen(surroundings);
     ManagerApi api = manager.api(surroundings);

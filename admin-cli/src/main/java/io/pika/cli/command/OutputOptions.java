@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 /** {@code --output}, for every command that has a result. */
 final class OutputOptions {
   @Option(names = {"-o",
-      "--output"}, paramLabel = "FORM", description = "How to write the result: table, json or tsv. Default: table, or what PIKA_OUTPUT says.")
+      "--output"}, paramLabel = "FORM", description = "Output format: table, json or tsv. Default: PIKA_OUTPUT, then table.")
   @Nullable OutputForm form;
 
   @Spec(Spec.Target.MIXEE)

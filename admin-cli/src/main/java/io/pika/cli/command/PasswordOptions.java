@@ -12,12 +12,12 @@ import picocli.CommandLine.Spec;
 
 /** The ways to give a password. */
 final class PasswordOptions {
-  @Option(names = "--password", paramLabel = "PASSWORD", description = "The password. It stays in the shell's history; the other two ways do not.")
+  @Option(names = "--password", paramLabel = "PASSWORD", description = "The password. It is saved in the shell history; prefer --password-prompt or --password-stdin.")
   @Nullable String password;
 
-  @Option(names = "--password-stdin", description = "Read the password from the first line of the standard input.") boolean fromInput;
+  @Option(names = "--password-stdin", description = "Read the password from the first line of standard input.") boolean fromInput;
 
-  @Option(names = "--password-prompt", description = "Ask for the password, twice, without showing it.") boolean ask;
+  @Option(names = "--password-prompt", description = "Prompt for the password twice, without echo.") boolean ask;
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init") // picocli

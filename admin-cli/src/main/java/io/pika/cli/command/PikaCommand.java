@@ -15,16 +15,16 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code ./pika} itself: the list of its commands, and what becomes of their errors. */
-@Command(name = "pika", mixinStandardHelpOptions = true, description = "A database that speaks the Redis protocol, on your machine or on many.", synopsisSubcommandLabel = "COMMAND", footer = {
+@Command(name = "pika", mixinStandardHelpOptions = true, description = "Run and manage Pika Serverless, a Redis-compatible database.", synopsisSubcommandLabel = "COMMAND", footer = {
     "", "First steps:", "  ./pika up                                        a manager and three nodes",
     "  redis-cli -p 9221 set greeting hello             any node, any Redis client",
     "  ./pika table create shop --slots 64 --password-prompt",
-    "  ./pika shell shop                                talk to it", "  ./pika status",
-    "  ./pika down                                      data stays", "", "Serverless tables:",
+    "  ./pika shell shop                                run Redis commands", "  ./pika status",
+    "  ./pika down                                      stop and keep the data", "", "Serverless tables:",
     "  ./pika up --serverless",
     "  ./pika table create app --serverless --password-prompt", "",
     "Also: ./pika bench (docs/performance.md), ./pika test, ./pika fmt (CONTRIBUTING.md). Every command has --help.",
-    "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 no manager answers, 4 refused, 5 not permitted."})
+    "Exit codes: 0 success, 1 failure, 2 usage error, 3 manager unreachable, 4 request rejected, 5 permission denied."})
 public final class PikaCommand implements Runnable {
   @Spec
   @SuppressWarnings("NullAway.Init") // picocli
@@ -83,7 +83,7 @@ public final class PikaCommand implements Runnable {
     CommandLine command = wrong.getCommandLine();
     screen.hint("pika: " + wrong.getMessage());
     CommandLine.UnmatchedArgumentException.printSuggestions(wrong, screen.err());
-    screen.hint("./" + command.getCommandSpec().qualifiedName() + " --help shows how it is used");
+    screen.hint("./" + command.getCommandSpec().qualifiedName() + " --help shows the usage");
     return ExitCode.USAGE;
   }
 

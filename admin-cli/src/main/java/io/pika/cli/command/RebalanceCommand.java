@@ -8,11 +8,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "rebalance", mixinStandardHelpOptions = true, description = {
-    "Bring as few slots to other nodes as it takes for all to have about as much.",
-    "Clients go on meanwhile. Copies of a slot stay on different nodes, and in as many zones as before."}, footer = {
+    "Rebalance slots across nodes with as few moves as possible.",
+    "Tables stay online. A slot's replicas stay on separate nodes and span as many zones as before."}, footer = {
         "",
-        "Examples:", "  ./pika rebalance --dry-run       what would go where",
-        "  ./pika rebalance                 after a node was added, or came back from a drain",
+        "Examples:", "  ./pika rebalance --dry-run       show the planned moves",
+        "  ./pika rebalance                 after adding or undraining a node",
         "  ./pika rebalance shop            only one table"})
 final class RebalanceCommand implements Callable<Integer> {
   private final Surroundings surroundings;
@@ -21,7 +21,7 @@ final class RebalanceCommand implements Callable<Integer> {
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private MoveOptions move = new MoveOptions();
 
-  @Parameters(paramLabel = "TABLE", arity = "0..*", description = "Only these tables. Default: all.") private List<String> tables = List
+  @Parameters(paramLabel = "TABLE", arity = "0..*", description = "Tables to rebalance. Default: all.") private List<String> tables = List
       .of();
 
   RebalanceCommand(Surroundings surroundings) {

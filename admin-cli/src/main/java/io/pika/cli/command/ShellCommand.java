@@ -35,12 +35,12 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "shell", mixinStandardHelpOptions = true, description = {
-    "Talk to a table in Redis's commands, as redis-cli does to a server.",
-    "Connects to any node that the manager knows, over TLS where the node has a tls-port (--ca-file is for that, too).",
-    "Asks for the password if one is needed."}, footer = {
-        "", "Examples:", "  ./pika shell shop                        type commands; help tells more",
+    "Run Redis commands on a table, like redis-cli.",
+    "Connects to a node listed by the manager. Uses TLS if the node has a tls-port, verified with --ca-file.",
+    "Prompts for the password if one is required."}, footer = {
+        "", "Examples:", "  ./pika shell shop                        interactive; type help for help",
         "  ./pika shell shop GET user:1             one command",
-        "  ./pika shell shop < commands.txt         one to a line; ends with 1 if any was refused",
+        "  ./pika shell shop < commands.txt         one per line; exits with 1 on error",
         "  ./pika shell shop --user ann SUBSCRIBE news",
         "  ./pika shell --node redis://127.0.0.1:9221 default PING     without a manager"})
 final class ShellCommand implements Callable<Integer> {
@@ -52,15 +52,15 @@ final class ShellCommand implements Callable<Integer> {
 
   @Parameters(index = "0", arity = "0..1", paramLabel = "TABLE", description = "Name of the table. Default: ${DEFAULT-VALUE}.") private String table = "default";
 
-  @Parameters(index = "1..*", arity = "0..*", paramLabel = "COMMAND", parameterConsumer = Verbatim.class, description = "One command, and the shell ends; with 1 if it was refused.") private List<String> command = new ArrayList<>();
+  @Parameters(index = "1..*", arity = "0..*", paramLabel = "COMMAND", parameterConsumer = Verbatim.class, description = "Run this command and exit. Exits with 1 on an error reply.") private List<String> command = new ArrayList<>();
 
-  @Option(names = "--user", paramLabel = "NAME", description = "A user of the table. Default: whoever has the table's own password.") private @Nullable String user;
+  @Option(names = "--user", paramLabel = "NAME", description = "ACL user. Default: the default user, with the table's password.") private @Nullable String user;
 
-  @Option(names = "--password-file", paramLabel = "FILE", description = "File with the password. Default: PIKA_TABLE_PASSWORD, else it is asked for.") private @Nullable Path passwordFile;
+  @Option(names = "--password-file", paramLabel = "FILE", description = "File that contains the password. Default: PIKA_TABLE_PASSWORD, then a prompt.") private @Nullable Path passwordFile;
 
-  @Option(names = "--node", paramLabel = "ADDRESS", description = "This node and no other: redis://host:port, rediss:// with TLS. No manager is asked then.") private @Nullable String node;
+  @Option(names = "--node", paramLabel = "ADDRESS", description = "Connect to this node without contacting the manager: redis://host:port, or rediss:// for TLS.") private @Nullable String node;
 
-  @Option(names = "--raw", negatable = true, description = "Write values as they are, or with their types. Default: with their types on a terminal.") private @Nullable Boolean raw;
+  @Option(names = "--raw", negatable = true, description = "Print raw values, without type annotations. Default: raw unless the output is a terminal.") private @Nullable Boolean raw;
 
   @Spec
   @SuppressWarnings("NullAway.Init") // picocli

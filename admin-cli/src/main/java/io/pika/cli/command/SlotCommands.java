@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-@Command(name = "slot", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "See where the slots of a table are and which slot a key belongs to, or bring slots to another node.")
+@Command(name = "slot", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "Inspect and move a table's slots.")
 final class SlotCommands implements Runnable {
   private static final List<Column> COLUMNS = List.of(Column.computed("slots", SlotCommands::range),
       Column.number("leader", "leader"), Column.of("replicas", "replicas"), Column.number("epoch", "epoch"),
@@ -40,7 +40,7 @@ final class SlotCommands implements Runnable {
     spec.commandLine().usage(spec.commandLine().getOut());
   }
 
-  @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List a table's slots: neighbours with the same leader, replicas and epoch are one line.")
+  @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List a table's slots, grouped into ranges with the same leader, replicas and epoch.")
   int list(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "TABLE", description = "Name of the table.") String table) throws Exception {
     JsonNode found = manager.api(surroundings).get("/tables/" + ManagerApi.part(table));
@@ -53,14 +53,15 @@ final class SlotCommands implements Runnable {
   @Command(name = "show", mixinStandardHelpOptions = true, description = "Show one slot of a table.")
   int show(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "TABLE", description = "Name of the table.") String table,
-      @Parameters(paramLabel = "SLOT", description = "Its number, from 0.") int slot) throws Exception {
+      @Parameters(paramLabel = "SLOT", description = "Slot number, starting at 0.") int slot)
+      throws Exception {
     JsonNode found = manager.api(surroundings).get("/tables/" + ManagerApi.part(table));
     return card(output.screen(surroundings), found, slot, List.of());
   }
 
-  @Command(name = "of", mixinStandardHelpOptions = true, description = "Say which slot and node a key belongs to.", footer = {
+  @Command(name = "of", mixinStandardHelpOptions = true, description = "Show the slot and node of a key.", footer = {
       "", "Example:", "  ./pika slot of shop '{user:1}:name'", "",
-      "Of a key with {...} in it only what is between the braces counts: such keys stay together."})
+      "If a key contains a {hash tag}, only the tag is hashed. Keys with the same tag share a slot."})
   int of(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "TABLE", description = "Name of the table.") String table,
       @Parameters(paramLabel = "KEY", description = "The key.") String key) throws Exception {
@@ -70,15 +71,15 @@ final class SlotCommands implements Runnable {
   }
 
   @Command(name = "move", mixinStandardHelpOptions = true, description = {
-      "Bring slots of a table to another node, while clients use them.",
-      "Where that node has a copy already, only the leadership goes there."}, footer = {"", "Examples:",
+      "Move slots to another node while the table stays online.",
+      "If the target already has a replica, only leadership is transferred."}, footer = {"", "Examples:",
           "  ./pika slot move shop --slots 0-21 --to 3 --dry-run",
-          "  ./pika slot move shop --from 1 --to 3       all that node 1 has of the table"})
+          "  ./pika slot move shop --from 1 --to 3       all of its replicas on node 1"})
   int move(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin MoveOptions move,
       @Parameters(paramLabel = "TABLE", description = "Name of the table.") String table,
-      @Option(names = "--slots", paramLabel = "SLOTS", defaultValue = "", description = "Which, such as 0-21,40. Default: all.") String slots,
-      @Option(names = "--from", paramLabel = "NODE", defaultValue = "0", description = "Number of the node that gives its copies. Default: whoever leads.") int from,
-      @Option(names = "--to", paramLabel = "NODE", required = true, description = "Number of the node that gets them.") int to)
+      @Option(names = "--slots", paramLabel = "SLOTS", defaultValue = "", description = "Slot ranges, such as 0-21,40. Default: all.") String slots,
+      @Option(names = "--from", paramLabel = "NODE", defaultValue = "0", description = "ID of the source node. Default: each slot's leader.") int from,
+      @Option(names = "--to", paramLabel = "NODE", required = true, description = "ID of the target node.") int to)
       throws Exception {
     return move.carryOut(manager.api(surroundings), output.screen(surroundings), "/moves",
         Map.of("table", table, "slots", slots, "from", from, "to", to), "the slots are on node " + to);

@@ -28,8 +28,8 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "table", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
-    "Make and look after tables.",
-    "A table is a key space of its own with its own password. A client chooses one with AUTH and SELECT."})
+    "Create and manage tables.",
+    "A table is a separate keyspace with its own password. Clients choose one with AUTH and SELECT."})
 final class TableCommands implements Runnable {
   private static final List<Column> COLUMNS = List.of(Column.of("name", "name"), Column.number("id", "id"),
       Column.number("slots", "slots"), Column.number("replicas", "replicas"), Column.of("acks", "acks"),
@@ -38,18 +38,17 @@ final class TableCommands implements Runnable {
       Column.of("created", "createdAt"), Column.computed("serverless", ServerlessTable::state));
   private static final int DEFAULT_SLOTS = 64;
   private static final String NAME_HELP = "Name of the table.";
-  private static final String CROSS_SLOT_HELP = "Commands whose keys lie in several slots: refuse, as a Redis"
-      + " Cluster does, or serve, in parts that are not one instant together. Default: refuse.";
+  private static final String CROSS_SLOT_HELP = "Policy for commands with keys in different slots: refuse, like Redis Cluster, or serve, slot by slot and"
+      + " not atomically. Default: refuse.";
 
-  private static final String ACKS_HELP = "Followers that must have a write before it is answered: a number, or"
-      + " majority, so many that they and the leader are more than half. Default: 0.";
+  private static final String ACKS_HELP = "Followers that must acknowledge a write before the reply: a number, or majority (of all replicas,"
+      + " counting the leader). Default: 0.";
 
-  private static final String SET_ACKS_HELP = "Followers that must have a write before it is answered: a number, or"
-      + " majority. As it is when not given.";
+  private static final String SET_ACKS_HELP = "Followers that must acknowledge a write before the reply: a number, or majority. Default: unchanged.";
 
   private static final String SUSPEND_AFTER_HELP = "Idle time before a serverless table is suspended: a duration"
       + " such as 30s, 5m or 2h, or never.";
-  private static final String TIMEOUT_HELP = "How long to wait. Default: ${DEFAULT-VALUE}.";
+  private static final String TIMEOUT_HELP = "Maximum time to wait. Default: ${DEFAULT-VALUE}.";
 
   /** As the API writes them. */
   enum CrossSlotChoice {
@@ -71,24 +70,24 @@ final class TableCommands implements Runnable {
     spec.commandLine().usage(spec.commandLine().getOut());
   }
 
-  @Command(name = "create", mixinStandardHelpOptions = true, description = "Make a table.", footer = {"",
+  @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a table.", footer = {"",
       "Examples:", "  ./pika table create shop --slots 64 --password-prompt",
       "  ./pika table create shop --replicas 3 --acks majority",
       "  ./pika table create shop --serverless --suspend-after 30s --password-prompt",
       "  printf %%s \"$SECRET\" | ./pika table create shop --password-stdin", "",
-      "Slots are the pieces that a table is spread by: more slots than it will ever have nodes. Without a"
-          + " password the table is open to clients on the same machine, and to nobody else."})
+      "Choose more slots than the number of nodes you expect. A table without a password accepts only clients on"
+          + " the node's machine."})
   int create(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Mixin PasswordOptions password,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Option(names = "--slots", paramLabel = "N", description = "A power of two, 1 to 16384. Default: 64. With --serverless 1 to 1024, default 1.") Integer slots,
+      @Option(names = "--slots", paramLabel = "N", description = "Number of partitions: a power of two, 1 to 16384. Default: 64. With --serverless: 1 to 1024, default 1.") Integer slots,
       @Option(names = "--serverless", description = "Keep the data in the WAL service and the object store, and use a compute node only while the table is in use.") boolean serverless,
       @Option(names = "--suspend-after", paramLabel = "DURATION", description = SUSPEND_AFTER_HELP
           + " Default: 5m.") String suspendAfter,
       @Option(names = "--cross-slot", paramLabel = "WHAT", description = CROSS_SLOT_HELP) CrossSlotChoice crossSlot,
-      @Option(names = "--replicas", paramLabel = "N", description = "Copies of every slot, each on another node. Default: 1.") Integer replicas,
+      @Option(names = "--replicas", paramLabel = "N", description = "Replicas per slot, including the leader, each on a different node. Default: 1.") Integer replicas,
       @Option(names = "--acks", paramLabel = "N", description = ACKS_HELP) String acks,
-      @Option(names = "--dry-run", description = "Show where its slots would go, and make nothing.") boolean dryRun)
+      @Option(names = "--dry-run", description = "Show the slot placement without creating the table.") boolean dryRun)
       throws Exception {
     Screen screen = output.screen(surroundings);
     Map<String, Object> body = new LinkedHashMap<>();
@@ -138,7 +137,7 @@ final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "show", mixinStandardHelpOptions = true, description = "Show one table and where its slots are.")
+  @Command(name = "show", mixinStandardHelpOptions = true, description = "Show a table's details and slot placement.")
   int show(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
     JsonNode table = manager.api(surroundings).get(path(name));
@@ -184,7 +183,8 @@ final class TableCommands implements Runnable {
   }
 
   @Command(name = "hot-keys", mixinStandardHelpOptions = true, description = {
-      "Show the keys of a table that are asked for most.", "How often is estimated from one command in 64."})
+      "Show a table's most accessed keys.",
+      "Rates are estimated by sampling 1 command in 64."})
   int hotKeys(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin LimitOption limit,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
     return KeyLists.hot(manager.api(surroundings), output.screen(surroundings),
@@ -192,18 +192,19 @@ final class TableCommands implements Runnable {
   }
 
   @Command(name = "big-keys", mixinStandardHelpOptions = true, description = {
-      "Show the largest keys of a table, from 64 KB or a thousand elements.",
-      "Nothing is scanned for it. Bytes of collections are estimated from some of their elements."})
+      "Show a table's largest keys (at least 64 KB or 1,000 elements).",
+      "Does not scan the table. Collection sizes are estimated from a sample of elements."})
   int bigKeys(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin LimitOption limit,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
     return KeyLists.big(manager.api(surroundings), output.screen(surroundings),
         path(name) + "/big-keys" + limit.query());
   }
 
-  @Command(name = "rename", mixinStandardHelpOptions = true, description = "Give a table another name. Connections that are on it stay on it.")
+  @Command(name = "rename", mixinStandardHelpOptions = true, description = "Rename a table. Existing connections stay open.")
   int rename(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Parameters(paramLabel = "NEW", description = "Its new name.") String newName) throws Exception {
+      @Parameters(paramLabel = "NEW", description = "New name of the table.") String newName)
+      throws Exception {
     ManagerApi api = manager.api(surroundings);
     wait.finish(api, output.screen(surroundings),
         api.order("POST", path(name) + "/rename", Map.of("name", newName)),
@@ -211,12 +212,13 @@ final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "password", mixinStandardHelpOptions = true, description = "Set a table's password, or take it away. Asks for it when no option says otherwise.", footer = {
-      "", "Connections that are on the table stay on it; new ones need the new password."})
+  @Command(name = "password", mixinStandardHelpOptions = true, description = "Set or remove a table's password. Prompts for it by default.", footer = {
+      "",
+      "Existing connections stay open. New connections need the new password."})
   int password(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Mixin PasswordOptions password,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Option(names = "--none", description = "No password from now on: open to clients on the same machine.") boolean none)
+      @Option(names = "--none", description = "Remove the password. Only clients on the node's machine can then connect.") boolean none)
       throws Exception {
     ManagerApi api = manager.api(surroundings);
     Optional<String> given = password.read(surroundings);
@@ -235,14 +237,14 @@ final class TableCommands implements Runnable {
   @Command(name = "set", mixinStandardHelpOptions = true, description = "Change a table's replicas and acks, or a serverless table's idle time, while it is in use.", footer = {
       "", "Examples:", "  ./pika table set shop --replicas 3 --acks majority",
       "  ./pika table set shop --acks 1", "  ./pika table set app --suspend-after never", "",
-      "New copies get the data first and count then; those that are too many go when nobody counts on them any more."
-          + " ./pika slot list NAME shows how far it is; ./pika job list has the job, which goes on if you do not wait."})
+      "A new replica acknowledges writes after its full sync. Surplus replicas are removed once they are no"
+          + " longer needed. Follow the progress with slot list or job list."})
   int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Option(names = "--replicas", paramLabel = "N", description = "Copies of every slot, each on another node. As it is when not given.") Integer replicas,
+      @Option(names = "--replicas", paramLabel = "N", description = "Replicas per slot, including the leader, each on a different node. Default: unchanged.") Integer replicas,
       @Option(names = "--acks", paramLabel = "N", description = SET_ACKS_HELP) String acks,
       @Option(names = "--suspend-after", paramLabel = "DURATION", description = SUSPEND_AFTER_HELP) String suspendAfter,
-      @Option(names = "--dry-run", description = "Show which nodes would get copies, or lose some, and change nothing.") boolean dryRun)
+      @Option(names = "--dry-run", description = "Show which nodes would gain or lose replicas, without changing them.") boolean dryRun)
       throws Exception {
     Map<String, Object> body = new LinkedHashMap<>();
     if (replicas != null) {
@@ -285,14 +287,14 @@ final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "double", mixinStandardHelpOptions = true, description = "Give a table twice as many slots, while it is in use.", footer = {
+  @Command(name = "double", mixinStandardHelpOptions = true, description = "Double a table's slot count while it stays online.", footer = {
       "", "Examples:", "  ./pika table double shop --dry-run",
       "  ./pika table double shop", "",
-      "Each slot gives half of its keys to a new one on the same nodes; ./pika rebalance can spread them then. For some time"
-          + " a part of the data takes disk space twice. ./pika job pause, resume and cancel work on it; what has been added stays."})
+      "Each slot splits into two on the same nodes; run ./pika rebalance to spread them. Part of the data is"
+          + " stored twice during the split. The job can be paused, resumed or cancelled; completed splits are kept."})
   int doubleSlots(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Option(names = "--dry-run", description = "Show what would become of it, and do nothing.") boolean dryRun)
+      @Option(names = "--dry-run", description = "Show the plan without splitting any slot.") boolean dryRun)
       throws Exception {
     ManagerApi api = manager.api(surroundings);
     String path = path(name) + "/double";
@@ -306,7 +308,7 @@ final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "cross-slot", mixinStandardHelpOptions = true, description = "Say whether commands whose keys lie in several slots are served.")
+  @Command(name = "cross-slot", mixinStandardHelpOptions = true, description = "Allow or reject commands whose keys are in different slots.")
   int crossSlot(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
       @Parameters(paramLabel = "WHAT", description = CROSS_SLOT_HELP) CrossSlotChoice crossSlot)
@@ -319,14 +321,14 @@ final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "block", mixinStandardHelpOptions = true, description = "Refuse all clients of a table. Its data stays.")
+  @Command(name = "block", mixinStandardHelpOptions = true, description = "Reject all clients of a table. Its data is kept.")
   int block(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
     return order(manager.api(surroundings), output, wait, path(name) + "/block",
         "table " + name + " is blocked");
   }
 
-  @Command(name = "unblock", mixinStandardHelpOptions = true, description = "Let clients in again.")
+  @Command(name = "unblock", mixinStandardHelpOptions = true, description = "Accept clients of a blocked table again.")
   int unblock(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
     return order(manager.api(surroundings), output, wait, path(name) + "/unblock",
@@ -334,11 +336,11 @@ final class TableCommands implements Runnable {
   }
 
   @Command(name = "verify", mixinStandardHelpOptions = true, description = {
-      "Compare the contents of all copies of a table with those of their leaders, while clients go on.",
-      "Ends with 1 when some are different, or could not be compared in time."})
+      "Compare each replica's data with its leader's while the table stays online.",
+      "Exits with 1 if replicas differ or the comparison times out."})
   int verify(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "600", description = "How long to wait. Default: ${DEFAULT-VALUE}.") int timeoutSeconds)
+      @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "600", description = "Maximum time to wait. Default: ${DEFAULT-VALUE}.") int timeoutSeconds)
       throws Exception {
     return new Verification(manager.api(surroundings), output.screen(surroundings), name)
         .run(Duration.ofSeconds(timeoutSeconds));
@@ -350,10 +352,11 @@ final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "drop", mixinStandardHelpOptions = true, description = "Delete a table with all its data, after asking. There is no way back.")
+  @Command(name = "drop", mixinStandardHelpOptions = true, description = "Delete a table and all its data permanently. Asks for confirmation.")
   int drop(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Option(names = {"-y", "--yes"}, description = "Do not ask.") boolean yes) throws Exception {
+      @Option(names = {"-y", "--yes"}, description = "Skip the confirmation prompt.") boolean yes)
+      throws Exception {
     Screen screen = output.screen(surroundings);
     ManagerApi api = manager.api(surroundings);
     api.get(path(name)); // so that nobody is asked about a table that is not there

@@ -9,7 +9,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "timeline", mixinStandardHelpOptions = true, description = "Show what has happened in the cluster, the newest first: nodes, leaders, tables, alerts, jobs.")
+@Command(name = "timeline", mixinStandardHelpOptions = true, description = {
+    "Show cluster events, newest first.",
+    "Events cover nodes, leaders, tables, alerts and jobs."})
 final class TimelineCommand implements Callable<Integer> {
   private static final List<Column> COLUMNS = List.of(Column.number("id", "id"), Column.of("at", "at"),
       Column.of("severity", "severity"), Column.of("what", "text"));
@@ -18,7 +20,7 @@ final class TimelineCommand implements Callable<Integer> {
   @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final LimitOption limit = new LimitOption();
 
-  @Option(names = "--before", paramLabel = "ID", description = "Only what was before this one.")
+  @Option(names = "--before", paramLabel = "ID", description = "Show only events older than this ID.")
   @Nullable Long before;
 
   private final Surroundings surroundings;

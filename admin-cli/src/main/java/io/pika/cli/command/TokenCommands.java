@@ -16,8 +16,8 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "token", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
-    "Hand out the tokens that the manager's API asks for, and take them back.",
-    "A viewer sees, an operator also works with tables, an admin also with nodes and tokens."})
+    "Manage REST API tokens.",
+    "A viewer has read-only access. An operator also manages tables. An admin also manages nodes, tokens and accounts."})
 final class TokenCommands implements Runnable {
   /** What a token may do. */
   enum Role {
@@ -42,12 +42,12 @@ final class TokenCommands implements Runnable {
     spec.commandLine().usage(spec.commandLine().getOut());
   }
 
-  @Command(name = "create", mixinStandardHelpOptions = true, description = "Make a token. It is shown this once; the manager keeps only a hash of it.", footer = {
+  @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a token. It is shown only once; the manager stores its hash.", footer = {
       "", "Example:", "  (umask 077; ./pika token create ci --role operator > ci.token)"})
   int create(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
-      @Parameters(paramLabel = "NAME", description = "Who or what it is for.") String name,
+      @Parameters(paramLabel = "NAME", description = "Name of the token, such as the program that uses it.") String name,
       @Option(names = "--role", paramLabel = "ROLE", required = true, description = "viewer, operator or admin.") Role role,
-      @Option(names = "--days", paramLabel = "N", description = "Days until it expires. Default: never.") @Nullable Integer days)
+      @Option(names = "--days", paramLabel = "N", description = "Days until the token expires. Default: no expiry.") @Nullable Integer days)
       throws Exception {
     Screen screen = output.screen(surroundings);
     Map<String, Object> body = new LinkedHashMap<>();
@@ -61,16 +61,16 @@ final class TokenCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List tokens: names and roles, not the tokens themselves.")
+  @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List token names and roles. Secrets are not shown.")
   int list(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
     JsonNode tokens = manager.api(surroundings).get("/tokens");
     output.screen(surroundings).list(tokens, COLUMNS, tokens.path("tokens"));
     return ExitCode.OK;
   }
 
-  @Command(name = "revoke", mixinStandardHelpOptions = true, description = "Take a token back; it opens nothing any more.")
+  @Command(name = "revoke", mixinStandardHelpOptions = true, description = "Revoke a token.")
   int revoke(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
-      @Parameters(paramLabel = "ID", description = "Its number, as token list shows it.") int id)
+      @Parameters(paramLabel = "ID", description = "Token ID, from token list.") int id)
       throws Exception {
     output.screen(surroundings).done(manager.api(surroundings).delete("/tokens/" + id),
         "token " + id + " is revoked");

@@ -18,8 +18,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "top", mixinStandardHelpOptions = true, description = {
-    "Watch the cluster: what clients do, what is wrong, which nodes and tables are busy; anew each second.",
-    "Keys: o, l, m, d, k, n sort by operations, latency, memory, disk, keys, name; q leaves. Without a terminal, or with --once, it is shown once."})
+    "Show live traffic, alerts and the busiest nodes and tables.",
+    "Refreshes every second. Press o, l, m, d, k or n to sort by operations, latency, memory, disk, keys or"
+        + " name, and q to quit. Prints once if the output is not a terminal."})
 final class TopCommand implements Callable<Integer> {
   private static final long BETWEEN_LOOKS_MS = 1000;
   private static final int TABLES = 100;
@@ -31,9 +32,9 @@ final class TopCommand implements Callable<Integer> {
 
   @Mixin private final OutputOptions output = new OutputOptions();
 
-  @Option(names = "--once", description = "Show it once and end.") private boolean once;
+  @Option(names = "--once", description = "Print once and exit.") private boolean once;
 
-  @Option(names = "--sort", paramLabel = "WHAT", description = "What comes first: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.") private TopPage.Order order = TopPage.Order.OPERATIONS;
+  @Option(names = "--sort", paramLabel = "WHAT", description = "Sort column: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.") private TopPage.Order order = TopPage.Order.OPERATIONS;
 
   TopCommand(Surroundings surroundings) {
     this.surroundings = surroundings;

@@ -24,11 +24,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 @picocli.CommandLine.Command(name = "user", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
-    "Give users rights in a table, and take them away. The table's own password may do everything.",
-    "Clients log in as USER@TABLE. They can do the same with ACL SETUSER, if they may."})
+    "Manage a table's ACL users.",
+    "Clients log in as USER@TABLE. The table's own password grants full access. Authorized clients can also use ACL SETUSER."})
 final class UserCommands implements Runnable {
-  private static final String TABLE_HELP = "The table's name, or its id.";
-  private static final String USER_HELP = "The user's name.";
+  private static final String TABLE_HELP = "Name or ID of the table.";
+  private static final String USER_HELP = "Name of the user.";
   private static final List<Column> COLUMNS = List.of(Column.of("name", "name"), Column.of("state", "state"),
       Column.of("passwords", "passwordsText"), Column.of("rules", "rulesText"));
 
@@ -67,16 +67,16 @@ final class UserCommands implements Runnable {
   }
 
   @picocli.CommandLine.Command(name = "set", mixinStandardHelpOptions = true, description = {
-      "Make a user, or replace what it may do. Passwords stay when none is given."}, footer = {"",
-          "Rules are words of Redis' ACL SETUSER. Those that begin with a minus come behind two:",
+      "Create a user or replace its rules. Keeps its passwords unless you give one."}, footer = {"",
+          "Rules use the syntax of ACL SETUSER. Put -- before rules that start with -:",
           "  ./pika user set shop ann --password-prompt '~app:*' +@read +@write",
           "  ./pika user set shop ann -- '~*' +@all -@dangerous"})
   int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin PasswordOptions passwords,
       @Parameters(paramLabel = "TABLE", description = TABLE_HELP) String table,
       @Parameters(paramLabel = "USER", description = USER_HELP) String user,
-      @Parameters(paramLabel = "RULE", arity = "0..*", description = "What it may do: ~keys, %%R~keys, &channels, +command, +command|sub, +@category, and with a minus what not.") List<String> rules,
-      @Option(names = "--off", description = "It cannot log in; who is connected stays.") boolean off,
-      @Option(names = "--any-password", description = "Whatever password is right.") boolean any)
+      @Parameters(paramLabel = "RULE", arity = "0..*", description = "ACL rule: ~keys, %%R~keys, &channels, +command, +command|sub or +@category. Use - instead of + to deny.") List<String> rules,
+      @Option(names = "--off", description = "Disable the user. Existing connections stay open.") boolean off,
+      @Option(names = "--any-password", description = "Accept any password for this user.") boolean any)
       throws Exception {
     List<String> words = rules == null ? List.of() : rules;
     refuseUnknownCommands(words);

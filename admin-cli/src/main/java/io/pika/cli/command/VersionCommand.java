@@ -9,7 +9,7 @@ import io.pika.cli.show.Column;
 import io.pika.cli.show.Screen;
 import java.util.List;
 
-@Command(name = "version", mixinStandardHelpOptions = true, description = "Say which version of pika and of Java this is.")
+@Command(name = "version", mixinStandardHelpOptions = true, description = "Print the Pika and Java versions.")
 final class VersionCommand implements Callable<Integer> {
   private final Surroundings surroundings;
 

@@ -20,8 +20,8 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 @Command(name = "watch", mixinStandardHelpOptions = true, description = {
-    "Show what another command shows, again and again, until q or Ctrl-C.",
-    "For commands that only look, such as list, show, status, hot-keys. Without a terminal it is shown once."}, footer = {
+    "Repeat a read-only command until you press q or Ctrl-C.",
+    "Works with commands such as list, show, status and hot-keys. Runs once if the output is not a terminal."}, footer = {
         "", "Examples:",
         "  ./pika watch table list", "  ./pika watch -n 5 slot list shop"})
 final class WatchCommand implements Callable<Integer> {
@@ -32,9 +32,9 @@ final class WatchCommand implements Callable<Integer> {
   private final Surroundings surroundings;
 
   @Option(names = {"-n",
-      "--interval"}, paramLabel = "SECONDS", description = "Pause between two looks. Default: ${DEFAULT-VALUE}.") private double seconds = 1;
+      "--interval"}, paramLabel = "SECONDS", description = "Time between runs. Default: ${DEFAULT-VALUE}.") private double seconds = 1;
 
-  @Parameters(arity = "1..*", paramLabel = "COMMAND", parameterConsumer = ShellCommand.Verbatim.class, description = "The command with its options.") private List<String> command = new ArrayList<>();
+  @Parameters(arity = "1..*", paramLabel = "COMMAND", parameterConsumer = ShellCommand.Verbatim.class, description = "Command to repeat, with its options.") private List<String> command = new ArrayList<>();
 
   @Spec
   @SuppressWarnings("NullAway.Init") // picocli

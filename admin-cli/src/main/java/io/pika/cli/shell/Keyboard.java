@@ -174,8 +174,8 @@ public final class Keyboard {
   private void help(String about) {
     if (about.isBlank()) {
       tell(
-          "help GET tells about a command, help H about all that begin so; Tab completes. Ctrl-C ends a command, Ctrl-D or quit the"
-              + " shell. docs/commands.md has everything.");
+          "help GET describes a command; help H lists the commands that start with H. Tab completes, Ctrl-C cancels a"
+              + " command, and Ctrl-D or quit exits. See docs/commands.md.");
       return;
     }
     List<String> lines = CommandHelp.lines(about);
