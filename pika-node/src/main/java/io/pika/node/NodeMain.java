@@ -31,6 +31,7 @@ import io.pika.node.replica.Replication;
 import io.pika.node.server.NodeServer;
 import io.pika.node.server.admin.NodeAdmin;
 import io.pika.node.server.connection.ClientTls;
+import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.NodeVersion;
 import io.pika.node.server.stats.ProcessMemory;
 import io.pika.node.service.Credentials;
@@ -232,7 +233,7 @@ public final class NodeMain implements AutoCloseable {
         node.transport, timer, random);
     PeerPool peers = closing(newPeerPool.get());
     NodeServer server = new NodeServer(
-        new NodeServer.Parts(self, settings, topology, served, store, executor,
+        new ServerParts(self, settings, topology, served, store, executor,
             node.transport, peers, timer, clock, System::nanoTime, random, control.attachments(),
             control.activation()::wake, settings.get(NodeSettings.WAKE_TIMEOUT)));
     PeerServer peerServer = closing(

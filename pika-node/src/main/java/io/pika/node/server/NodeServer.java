@@ -6,20 +6,17 @@ import io.netty.util.internal.PlatformDependent;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
-import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.Load;
 import io.pika.core.settings.Settings;
-import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.acl.Denial;
+import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.args.Limits;
-import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.command.reply.LongReplies;
 import io.pika.node.command.script.ScriptTable;
 import io.pika.node.command.script.Scripts;
 import io.pika.node.command.script.UserScript;
-import io.pika.node.control.Attachments;
 import io.pika.node.control.Questions;
 import io.pika.node.control.lease.PeerLeaseGrants;
 import io.pika.node.copy.CopyThrottle;
@@ -27,7 +24,6 @@ import io.pika.node.discovery.ClusterView;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.fastpath.FastPathExecutor;
 import io.pika.node.engine.scan.RangeExecutor;
-import io.pika.node.engine.spi.Leadership;
 import io.pika.node.event.CountedReads;
 import io.pika.node.event.EventSettings;
 import io.pika.node.event.KeyEvents;
@@ -86,6 +82,8 @@ import io.pika.node.server.local.ThreadPools;
 import io.pika.node.server.peer.PeerRequests;
 import io.pika.node.server.session.ClientPauses;
 import io.pika.node.server.session.Session;
+import io.pika.node.server.spi.ReplicaFreshness;
+import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.KeyCounts;
 import io.pika.node.server.stats.LoadMeter;
 import io.pika.node.server.stats.NodeDiagnostics;
@@ -95,15 +93,10 @@ import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.OutputLimit;
-import io.pika.node.store.Store;
 import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.Notification;
 import io.pika.proxy.activation.Activator;
-import io.pika.proxy.activation.Waker;
 import io.pika.proxy.peer.PeerService;
-import io.pika.proxy.peer.PeerTimer;
-import io.pika.proxy.peer.PeerTransport;
-import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -115,11 +108,8 @@ import io.pika.proxy.routing.RouterOptions;
 import io.pika.proxy.routing.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,32 +119,6 @@ public final class NodeServer implements AutoCloseable {
   /** How long a stop waits for what is under way. */
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
 
-  /**
-   * What the server is made from.
-   *
-   * @param self this node's id
-   * @param nanoTime monotonic
-   * @param wakeTimeout how long a request may wait for the compute node of a serverless table
-   */
-  public record Parts(int self, Settings settings, Topology topology, Leadership leadership, Store store,
-      SlotExecutor executor, PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
-      LongSupplier nanoTime, SecureRandom random, Attachments attachments, Waker waker,
-      Duration wakeTimeout) {
-    /** For a node that cannot wake serverless tables. */
-    public Parts(int self, Settings settings, Topology topology, Leadership leadership, Store store,
-        SlotExecutor executor, PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
-        LongSupplier nanoTime, SecureRandom random, Attachments attachments) {
-      this(self, settings, topology, leadership, store, executor, transport, upstream, timer, clock, nanoTime,
-          random, attachments, Waker.NONE, settings.get(NodeSettings.REQUEST_TIMEOUT));
-    }
-  }
-
-  /** Knows which copies of other nodes' slots are late. */
-  public interface Freshness {
-    /** Whether the copy here has all that there was a moment ago. Any thread; a hot path. */
-    boolean isFresh(int table, int slot, SlotRange range);
-  }
-
   private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
   /** How much longer a long reply is kept than the node of its client needs to give it up. */
   private static final Duration LOST_PATIENCE = Duration.ofSeconds(5);
@@ -163,7 +127,7 @@ public final class NodeServer implements AutoCloseable {
   private static final long VALUE_BYTES_ALWAYS = 64L << 20;
   private static final long HEAP_ALLOWS = Math.max(VALUE_BYTES_ALWAYS, Runtime.getRuntime().maxMemory() / 8);
 
-  private final Parts parts;
+  private final ServerParts parts;
   private final ThreadPools pools = new ThreadPools();
   private final Statistics statistics = new Statistics();
   private final ClientConnections connections;
@@ -195,65 +159,67 @@ public final class NodeServer implements AutoCloseable {
   private final LoadMeter load;
   private final RequestTimes requestTimes;
 
-  public NodeServer(Parts parts) {
+  public NodeServer(ServerParts parts) {
     this.parts = parts;
-    Settings settings = parts.settings;
+    Settings settings = parts.settings();
     this.connections = new ClientConnections(settings.get(NodeSettings.MAXCLIENTS));
-    this.pauses = new ClientPauses(parts.nanoTime);
-    this.users = new TableUsers(parts.topology);
+    this.pauses = new ClientPauses(parts.nanoTime());
+    this.users = new TableUsers(parts.topology());
     this.userChanges = new UserChanges(connections, users);
-    this.accessLog = new AclLog(parts.clock);
+    this.accessLog = new AclLog(parts.clock());
     this.slowLog = new SlowLog(settings.get(NodeSettings.SLOWLOG_LOG_SLOWER_THAN),
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));
-    this.pubSub = new PubSub(parts.self, parts.topology, parts.upstream,
+    this.pubSub = new PubSub(parts.self(), parts.topology(), parts.upstream(),
         RouterOptions.DEFAULTS.maxReplyBytes());
-    this.eventSettings = new EventSettings(settings, parts.topology, parts.attachments, parts.store);
+    this.eventSettings = new EventSettings(settings, parts.topology(), parts.attachments(), parts.store());
     this.keyEvents = new KeyEvents(pubSub, eventSettings);
     ScriptRunner runner = new ScriptRunner(
         new ScriptRunner.Bounds(() -> settings.get(NodeSettings.LUA_TIME_LIMIT),
             () -> settings.get(NodeSettings.LUA_MEMORY_LIMIT)),
-        parts.nanoTime);
-    this.libraries = new TableLibraries(parts.topology, runner.libraries());
+        parts.nanoTime());
+    this.libraries = new TableLibraries(parts.topology(), runner.libraries());
     Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
         new ScriptAuthorizer(users, accessLog, statistics));
     this.scripting = new ScriptingCommands(new ScriptTable(scriptCache), scriptCache,
-        new FunctionCommands(libraries, runner.libraries(), parts.attachments, runner.running()),
+        new FunctionCommands(libraries, runner.libraries(), parts.attachments(), runner.running()),
         runner.running(),
-        new OtherNodes(parts.self, parts.topology, parts.upstream), pools.functions);
+        new OtherNodes(parts.self(), parts.topology(), parts.upstream()), pools.functions);
     this.longReplies = new LongReplies(() -> settings.get(NodeSettings.LONG_REPLY_BYTES), pools.pieces);
-    this.jobs = new SlotJobs(HandlerRegistry
+    this.jobs = new SlotJobs(CommandHandlers
         .create(new Limits(() -> longestValue(settings), RouterOptions.DEFAULTS.maxReplyBytes()),
-            parts.random, scripts, longReplies)
-        .around(keyEvents::observed).aroundReads(CountedReads.in(parts.store)));
-    this.copyReads = new FollowerReads(parts.self, parts.executor, jobs, statistics);
-    this.ranges = new RangeCommands(new RangeExecutor(parts.executor, RouterOptions.DEFAULTS.maxReplyBytes()),
-        pools.ranges, pools.counts, parts.random);
-    this.activator = new Activator(parts.topology, parts.waker, parts.upstream, parts.timer,
-        parts.wakeTimeout);
-    this.activity = new TableActivity(parts.topology, parts.executor.oneSlot());
+            parts.random(), scripts, longReplies)
+        .around(keyEvents::observed).aroundReads(CountedReads.in(parts.store())));
+    this.copyReads = new FollowerReads(parts.self(), parts.executor(), jobs, statistics);
+    this.ranges = new RangeCommands(
+        new RangeExecutor(parts.executor(), RouterOptions.DEFAULTS.maxReplyBytes()),
+        pools.ranges, pools.counts, parts.random());
+    this.activator = new Activator(parts.topology(), parts.waker(), parts.upstream(), parts.timer(),
+        parts.wakeTimeout());
+    this.activity = new TableActivity(parts.topology(), parts.executor().oneSlot());
     this.observers = new Observers(parts, connections, activity, session -> commands().admits(session));
-    this.clientCommands = new ClientCommands(connections, pauses, this::tableName, parts.nanoTime, observers);
-    this.router = new Router(parts.self, parts.topology,
+    this.clientCommands = new ClientCommands(connections, pauses, this::tableName, parts.nanoTime(),
+        observers);
+    this.router = new Router(parts.self(), parts.topology(),
         new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
-        parts.upstream, parts.timer, parts.random, routerOptions(settings), activator);
+        parts.upstream(), parts.timer(), parts.random(), routerOptions(settings), activator);
     this.streaks = ThreadLocal
-        .withInitial(() -> new EventLoopFastPath(new FastPathExecutor(parts.self, parts.executor),
-            router::streakRouter, new StatsBatch(statistics, parts.nanoTime)));
-    this.keyCounts = new KeyCounts(this::count, parts.timer);
-    this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock);
+        .withInitial(() -> new EventLoopFastPath(new FastPathExecutor(parts.self(), parts.executor()),
+            router::streakRouter, new StatsBatch(statistics, parts.nanoTime())));
+    this.keyCounts = new KeyCounts(this::count, parts.timer());
+    this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock());
     InputBudget budget = new InputBudget(inputLimit(settings), PlatformDependent.maxDirectMemory() / 8 * 5);
     OutputBudget replies = new OutputBudget(connections::holders, () -> outputLimit(settings));
     this.context = new ServerContext(connections, statistics, slowLog, budget, replies,
         pubSub.subscriptions(),
-        dispatcher(), new EventLoopBatcher(parts.executor, streaks::get), limits(settings),
-        parts.clock, parts.nanoTime);
-    this.clients = new ClientServer(parts.transport.group(), context);
-    this.load = new LoadMeter(statistics, parts.nanoTime);
+        dispatcher(), new EventLoopBatcher(parts.executor(), streaks::get), limits(settings),
+        parts.clock(), parts.nanoTime());
+    this.clients = new ClientServer(parts.transport().group(), context);
+    this.load = new LoadMeter(statistics, parts.nanoTime());
     this.requestTimes = new RequestTimes(statistics.node());
     follow(settings, budget);
-    parts.store.followFeatureLevel(() -> parts.topology.config().featureLevel());
-    parts.executor.listen(this::tell);
-    parts.topology.listen(this::topologyChanged);
+    parts.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
+    parts.executor().listen(this::tell);
+    parts.topology().listen(this::topologyChanged);
   }
 
   /** What APPEND and SETRANGE may make: a value that they name is not in the request, so the heap must bound it. */
@@ -262,7 +228,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private int slots(int table) {
-    Table known = parts.topology.table(table);
+    Table known = parts.topology().table(table);
     return known == null ? 1 : known.slots();
   }
 
@@ -311,18 +277,19 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private Dispatcher dispatcher() {
-    TableAccess access = new TableAccess(parts.topology, users,
-        parts.settings.get(NodeSettings.REQUIRE_PASSWORD));
+    TableAccess access = new TableAccess(parts.topology(), users,
+        parts.settings().get(NodeSettings.REQUIRE_PASSWORD));
     LoginCommands login = new LoginCommands(access, users,
-        new PasswordChecks(parts.random, pools.passwords, parts.nanoTime::getAsLong), statistics,
+        new PasswordChecks(parts.random(), pools.passwords, parts.nanoTime()::getAsLong), statistics,
         pubSub.subscriptions(), accessLog);
     CommandChecks checks = new CommandChecks(access, users, this::denied,
-        new ClientGate(parts.self, parts.topology));
-    ConnectionCommands basics = new ConnectionCommands(parts.clock, router);
+        new ClientGate(parts.self(), parts.topology()));
+    ConnectionCommands basics = new ConnectionCommands(parts.clock(), router);
     InfoReport info = new InfoSections(parts, statistics, connections, pubSub.subscriptions())
         .report(keyCounts, keyCountsByType);
     jobs.handlers().onNested(Command.INFO, info::inScript);
-    Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec, scripting);
+    Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec,
+        scripting::inTransaction);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics, this::route,
         transactions, new BlockingDispatcher(waits()), pubSub::isBusy, eventSettings::isOn, observers);
     dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
@@ -341,9 +308,9 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.CLUSTER, this::describeCluster)
         .on(Command.ROLE, (_, _, reply) -> reply.complete(ClusterView.ROLE))
         .on(Command.CONFIG,
-            new ConfigCommands(parts.settings, statistics, keyCounts, eventSettings, pools.users)::run)
+            new ConfigCommands(parts.settings(), statistics, keyCounts, eventSettings, pools.users)::run)
         .on(Command.ACL,
-            new AclCommands(users, access, parts.attachments, pools.users, accessLog, parts.random)::run)
+            new AclCommands(users, access, parts.attachments(), pools.users, accessLog, parts.random())::run)
         .on(Command.COMMAND, CommandCommands::run).on(Command.INFO, info::run)
         .on(Command.SLOWLOG, new SlowLogCommands(slowLog)::run)
         .on(Command.SCRIPT, scripting::script).on(Command.FUNCTION, scripting::function);
@@ -351,12 +318,12 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /** From now on clients that want to may read what this node has of other nodes' slots. */
-  public void readCopies(Freshness known) {
+  public void readCopies(ReplicaFreshness known) {
     copyReads.follow(known);
   }
 
   private void describeCluster(ClientConnection connection, Request request, PendingReply reply) {
-    NodeInfo node = parts.topology.node(parts.self);
+    NodeInfo node = parts.topology().node(parts.self());
     int port = ((InetSocketAddress) connection.channel().localAddress()).getPort();
     reply.complete(node == null
         ? Reply.error("CLUSTERDOWN this node is not in the cluster")
@@ -369,13 +336,15 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private Waits waits() {
-    return new Waits(parts.self, parts.topology, new LocalBlockedRequests(parts.executor, jobs), pools.late,
-        parts.upstream, parts.timer, routerOptions(parts.settings), router.stats(), parts.random.nextLong(),
+    return new Waits(parts.self(), parts.topology(), new LocalBlockedRequests(parts.executor(), jobs),
+        pools.late,
+        parts.upstream(), parts.timer(), routerOptions(parts.settings()), router.stats(),
+        parts.random().nextLong(),
         activator);
   }
 
   private String tableName(int id) {
-    Table table = parts.topology.table(id);
+    Table table = parts.topology().table(id);
     return table == null ? "" : table.name();
   }
 
@@ -412,8 +381,8 @@ public final class NodeServer implements AutoCloseable {
   /** Nodes at feature level 1 may not know the probes, so only keys are counted there. */
   private void count(Table table, KeyCountProbe probe, ReplySink sink) {
     if (table.isServerless()) {
-      probe.send(parts.upstream, table, sink);
-    } else if (parts.topology.config().featureLevel() >= FeatureLevel.SERVERLESS) {
+      probe.send(parts.upstream(), table, sink);
+    } else if (parts.topology().config().featureLevel() >= FeatureLevel.SERVERLESS) {
       router.routeToAll(table, probe.request(), 2, sink);
     } else if (probe == KeyCountProbe.COUNTERS) {
       router.routeToAll(table, Request.of("DBSIZE"), 2, keys -> sink.reply(Reply.array(keys)));
@@ -427,7 +396,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private CommandBatch newBatch(Executor loop) {
-    return new CommandBatch(parts.executor, jobs, this::refusedHere, loop);
+    return new CommandBatch(parts.executor(), jobs, this::refusedHere, loop);
   }
 
   private void refusedHere(int table, int slot, Request request, int protocol, ReplySink sink) {
@@ -446,7 +415,7 @@ public final class NodeServer implements AutoCloseable {
 
   /** Not on the thread that brings the change: it takes locks. */
   private void recheckWaiting() {
-    Thread.ofVirtual().start(parts.executor::recheckWaiting);
+    Thread.ofVirtual().start(parts.executor()::recheckWaiting);
   }
 
   private void forget(int table) {
@@ -462,8 +431,8 @@ public final class NodeServer implements AutoCloseable {
 
   /** What other nodes ask for. */
   public PeerService peerService(PeerLeaseGrants backing) {
-    return new PeerRequests(parts.executor, jobs, ranges, parts.leadership, pubSub, scripting, backing,
-        streaks::get, eventSettings::isOn, parts.random.nextLong(), activity, observers);
+    return new PeerRequests(parts.executor(), jobs, ranges, parts.leadership(), pubSub, scripting, backing,
+        streaks::get, eventSettings::isOn, parts.random().nextLong(), activity, observers);
   }
 
   /** Starts listening for clients. @throws IOException the address cannot be listened on */
@@ -473,20 +442,20 @@ public final class NodeServer implements AutoCloseable {
 
   /** @param tls null: none */
   public InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls) throws IOException {
-    return clients.listen(address, tls, parts.transport.serverSocket(),
-        parts.settings.get(NodeSettings.TCP_BACKLOG),
-        () -> parts.settings.get(NodeSettings.TCP_KEEPALIVE), this::accept);
+    return clients.listen(address, tls, parts.transport().serverSocket(),
+        parts.settings().get(NodeSettings.TCP_BACKLOG),
+        () -> parts.settings().get(NodeSettings.TCP_KEEPALIVE), this::accept);
   }
 
   ClientConnection accept(Channel channel) {
     ClientConnection connection = new ClientConnection(context, channel, newBatch(channel.eventLoop()),
-        parts.topology);
+        parts.topology());
     connection.session().describedBy(() -> clientCommands.line(connection).strip());
     return connection;
   }
 
   public void start() {
-    clients.keepSweeping(parts.timer, () -> {
+    clients.keepSweeping(parts.timer(), () -> {
       closeUnreadSnapshots();
       observers.tick();
     });
@@ -494,8 +463,8 @@ public final class NodeServer implements AutoCloseable {
 
   /** Whoever reads for a client gives up by then; this is for those that are lost. */
   private void closeUnreadSnapshots() {
-    Duration patience = parts.settings.get(NodeSettings.LONG_REPLY_TIMEOUT).plus(LOST_PATIENCE);
-    int closed = parts.store.snapshots().closeUnread(patience.toNanos());
+    Duration patience = parts.settings().get(NodeSettings.LONG_REPLY_TIMEOUT).plus(LOST_PATIENCE);
+    int closed = parts.store().snapshots().closeUnread(patience.toNanos());
     if (closed > 0) {
       LOG.warn("Gave up {} long replies that nobody has fetched for {} s", closed, patience.toSeconds());
     }
@@ -507,7 +476,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   public int self() {
-    return parts.self;
+    return parts.self();
   }
 
   public int connectionCount() {
@@ -550,11 +519,11 @@ public final class NodeServer implements AutoCloseable {
 
   /** What people can ask. */
   public Questions questions() {
-    return new NodeDiagnostics(slowLog, parts.executor);
+    return new NodeDiagnostics(slowLog, parts.executor());
   }
 
   public SlotExecutor executor() {
-    return parts.executor;
+    return parts.executor();
   }
 
   private void tell(Notification announcement) {

@@ -1,3 +1,3 @@
-/** Clients' connections: reading, checks, sessions, replies; what commands on the session itself do; metrics. */
+/** Serves clients and peers. {@link io.pika.node.server.NodeServer} wires the sub-packages together. */
 @org.jspecify.annotations.NullMarked
 package io.pika.node.server;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.args.ScanOptions;
-import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.Entry;
 import io.pika.node.type.InMemoryKeySpace;
@@ -26,7 +25,7 @@ class CommandsTest {
 
   private final InMemoryKeySpace keys = new InMemoryKeySpace(NOW);
   private final HandlersTarget handlers = new HandlersTarget(
-      HandlerRegistry.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
+      CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
 
   @Test
   void pkSetExAtSetsTheInstantInSeconds() {

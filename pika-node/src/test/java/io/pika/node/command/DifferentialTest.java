@@ -55,12 +55,12 @@ class DifferentialTest {
   @TempDir private static Path directory;
   private static RedisServer redis;
 
-  private final HandlerRegistry handlers = HandlerRegistry.create(new Limits(() -> VALUE_BYTES_MAX, 64 << 20),
+  private final HandlerRegistry handlers = CommandHandlers.create(new Limits(() -> VALUE_BYTES_MAX, 64 << 20),
       new Random(1));
 
   /** Replies are long from the first element on, or from one of the next. */
   private final Random lengths = new Random(SEED);
-  private final HandlerRegistry inPieces = HandlerRegistry.create(new Limits(() -> VALUE_BYTES_MAX, 64 << 20),
+  private final HandlerRegistry inPieces = CommandHandlers.create(new Limits(() -> VALUE_BYTES_MAX, 64 << 20),
       new Random(1), Scripts.ofDefaults(),
       new LongReplies(() -> 1 + lengths.nextInt(300), Runnable::run));
 

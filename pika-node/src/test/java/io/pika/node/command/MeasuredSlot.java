@@ -37,7 +37,7 @@ final class MeasuredSlot implements AutoCloseable, Leadership {
 
   MeasuredSlot(Batches batches, RandomGenerator random) throws IOException {
     this.batches = batches;
-    handlers = HandlerRegistry.create(new Limits(() -> 512 << 20, 64 << 20), random);
+    handlers = CommandHandlers.create(new Limits(() -> 512 << 20, 64 << 20), random);
     store = Store.open(Files.createTempDirectory("measure"), StoreOptions.DEFAULT, InstantSource.system());
     executor = new SlotExecutor(store, this);
   }

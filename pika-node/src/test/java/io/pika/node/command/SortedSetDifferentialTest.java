@@ -31,7 +31,7 @@ class SortedSetDifferentialTest {
   @TempDir private static Path directory;
   private static RedisServer redis;
 
-  private final HandlerRegistry handlers = HandlerRegistry.create(new Limits(() -> 1 << 20, 64 << 20),
+  private final HandlerRegistry handlers = CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20),
       new Random(1));
   private final Vocabulary words = Vocabulary.scattered();
 

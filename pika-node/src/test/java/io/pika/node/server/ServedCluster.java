@@ -16,6 +16,7 @@ import io.pika.node.engine.executor.Workers;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.replica.Replication;
+import io.pika.node.server.spi.ServerParts;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.StoreOptions;
@@ -90,7 +91,7 @@ public final class ServedCluster implements AutoCloseable {
           null);
       expirer = new Expirer(executor, Clock.systemUTC());
       server = new NodeServer(
-          new NodeServer.Parts(id, settings, topology, leadership,
+          new ServerParts(id, settings, topology, leadership,
               store, executor, transport, pool, timer, Clock.systemUTC(),
               System::nanoTime, RANDOM, attachments));
       peers = new PeerServer(id, SECRET, PeerOptions.DEFAULTS, transport, timer, RANDOM,

@@ -29,6 +29,7 @@ import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.server.local.ForwardedBatches;
+import io.pika.node.server.spi.ServerParts;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.StoreOptions;
@@ -104,7 +105,7 @@ public final class ServedNode implements AutoCloseable {
         ByteBufAllocator.DEFAULT);
     executor = new SlotExecutor(store, leadership, Followers.NOT_ASKED, new Workers("long-commands", 2, 256),
         readers);
-    server = new NodeServer(new NodeServer.Parts(self, settings, topology, leadership, store,
+    server = new NodeServer(new ServerParts(self, settings, topology, leadership, store,
         executor, transport, upstream == null ? new SlowPeer() : upstream, timer,
         Clock.systemUTC(),
         System::nanoTime,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.pika.core.model.FeatureLevel;
+import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.log.LogException;
@@ -53,7 +54,7 @@ class CleanupTest {
 
   @TempDir private Path directory;
   private final AtomicLong now = new AtomicLong(START_MS);
-  private final HandlerRegistry handlers = HandlerRegistry.create(new Limits(() -> 1 << 20, 64 << 20),
+  private final HandlerRegistry handlers = CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20),
       new Random(1));
   private final List<String> events = new ArrayList<>();
   private Store store;

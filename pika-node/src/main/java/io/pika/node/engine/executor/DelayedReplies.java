@@ -3,7 +3,6 @@ package io.pika.node.engine.executor;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.engine.spi.Verdict;
-import io.pika.node.engine.task.FastPathBatch;
 import io.pika.node.engine.task.RangeTask;
 import io.pika.node.engine.task.Slot;
 import io.pika.node.engine.task.SlotTask;
@@ -108,20 +107,21 @@ public final class DelayedReplies {
   }
 
   /** See {@code FastPathExecutor.whenSafe}. It waits for a shared log, never for followers. */
-  public void whenSafe(FastPathBatch streak, Consumer<Reply.@Nullable Err> then) {
-    store.log().whenSafe(streak.position, failure -> {
+  public void whenSafe(int table, int[] slots, long position, long lease,
+      Consumer<Reply.@Nullable Err> then) {
+    store.log().whenSafe(position, failure -> {
       if (failure != null) {
         then.accept(SlotExecutor.misconf(failure));
       } else if (followers.isSharedLog()) {
-        followers.whenKept(streak.table(), streak.slots[0], streak.slots[0], streak.position, then::accept);
+        followers.whenKept(table, slots[0], slots[0], position, then::accept);
       } else {
-        then.accept(leadership.holds(streak.lease) || !needsLease(streak) ? null : SlotExecutor.NO_LEASE);
+        then.accept(leadership.holds(lease) || !needsLease(table, slots) ? null : SlotExecutor.NO_LEASE);
       }
     });
   }
 
-  private boolean needsLease(FastPathBatch streak) {
-    return Arrays.stream(streak.slots).anyMatch(slot -> leadership.needsLease(streak.table(), slot));
+  private boolean needsLease(int table, int[] slots) {
+    return Arrays.stream(slots).anyMatch(slot -> leadership.needsLease(table, slot));
   }
 
   /** What followers need not have is told at once, whoever shares a batch with it. */

@@ -1,7 +1,6 @@
 package io.pika.node.engine.executor;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.node.engine.task.FastPathBatch;
 import io.pika.node.engine.task.Slot;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.Transaction;
@@ -119,10 +118,10 @@ public final class HotKeys {
   }
 
   /** The same of the commands of a streak that have run. */
-  public void saw(FastPathBatch streak, StreakRequests requests) {
-    for (int at = random.applyAsInt(ONE_IN); at < streak.slots.length; at += ONE_IN) {
-      int request = streak.from + at;
-      count(new Slot(streak.table(), streak.slots[at]),
+  public void saw(int table, int[] slots, int firstRow, StreakRequests requests) {
+    for (int at = random.applyAsInt(ONE_IN); at < slots.length; at += ONE_IN) {
+      int request = firstRow + at;
+      count(new Slot(table, slots[at]),
           Arrays.copyOfRange(requests.bytes(), requests.keyFrom(request), requests.keyTo(request)), 1,
           requests.command(request).spec().mayWrite());
     }

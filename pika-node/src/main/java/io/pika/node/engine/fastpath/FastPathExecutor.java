@@ -7,7 +7,6 @@ import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.StripeGates;
 import io.pika.node.engine.executor.StripeSet;
 import io.pika.node.engine.spi.Leadership;
-import io.pika.node.engine.task.FastPathBatch;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
 import io.pika.node.store.ColdKeys;
@@ -294,7 +293,7 @@ public final class FastPathExecutor {
       streak.commands[i] = requests.command(row);
       streak.replyEnds[i] = replyEnds[row];
     }
-    general.hotKeys().saw(streak, requests);
+    general.hotKeys().saw(streak.table(), streak.slots, streak.from, requests);
   }
 
   /**
@@ -303,7 +302,7 @@ public final class FastPathExecutor {
    * @param then gets null, or the error that all its replies are by now
    */
   public void whenSafe(FastPathBatch streak, Consumer<Reply.@Nullable Err> then) {
-    general.answers().whenSafe(streak, instead -> {
+    general.answers().whenSafe(streak.table(), streak.slots, streak.position, streak.lease, instead -> {
       if (instead != null) {
         streak.fail(instead);
       }

@@ -9,7 +9,6 @@ import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
 import io.pika.node.pubsub.Message;
 import io.pika.node.pubsub.Subscriber;
-import io.pika.node.server.handler.PubSubCommands;
 import io.pika.node.server.local.CommandBatch;
 import io.pika.node.server.session.Addresses;
 import io.pika.node.server.session.Session;
@@ -526,7 +525,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     server.connections().remove(this);
     messages.close();
     batch.discard();
-    PubSubCommands.leave(server.subscriptions(), this);
+    session.unsubscribeAll(server.subscriptions(), this);
     input.close();
     replies.close();
   }
@@ -590,10 +589,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   /** Bytes of replies and messages that the client has not taken. */
   public long outputBytes() {
     return messages.bytes() + replies.unsentBytes();
-  }
-
-  public String localAddress() {
-    return Addresses.text(channel.localAddress());
   }
 
   public String address() {

@@ -8,9 +8,9 @@ import io.pika.node.engine.task.Transaction;
 import io.pika.node.feed.Feed;
 import io.pika.node.idle.TableActivity;
 import io.pika.node.monitor.Monitors;
-import io.pika.node.server.NodeServer;
 import io.pika.node.server.session.Session;
 import io.pika.node.server.session.TransactionQueue;
+import io.pika.node.server.spi.ServerParts;
 import io.pika.node.tracking.KeyChanges;
 import io.pika.node.tracking.Tracking;
 import io.pika.node.tracking.TrackingOptions;
@@ -34,7 +34,7 @@ public final class Observers implements MeterBinder {
   private final Tracking tracking;
   private final Monitors monitors;
 
-  public Observers(NodeServer.Parts parts, ClientConnections connections, TableActivity activity,
+  public Observers(ServerParts parts, ClientConnections connections, TableActivity activity,
       Predicate<Session> admitted) {
     Feed.Network network = new Feed.Network(parts.self(), parts.topology(), parts.upstream(), parts.timer());
     this.topology = parts.topology();
@@ -52,7 +52,7 @@ public final class Observers implements MeterBinder {
 
   /** Whether the session's commands must pass {@link #observe}. A hot path. */
   boolean watch(Session session) {
-    return session.tracking() != null || monitors.feed().source(session.table()) != null;
+    return session.isTracking() || monitors.feed().source(session.table()) != null;
   }
 
   /** The request has its place among the replies and is about to run. */
@@ -70,7 +70,7 @@ public final class Observers implements MeterBinder {
     CommandSpec row = subCommand == null
         ? Objects.requireNonNull(request.command()).spec()
         : subCommand.spec();
-    TrackedConnection tracked = session.tracking();
+    TrackedConnection tracked = TrackedConnection.of(connection);
     if (tracked != null) {
       tracked.observe(request, row);
     }
@@ -81,7 +81,7 @@ public final class Observers implements MeterBinder {
 
   public void track(ClientConnection connection, Request request, PendingReply reply) {
     int table = connection.session().table();
-    TrackedConnection tracked = connection.session().tracking();
+    TrackedConnection tracked = TrackedConnection.of(connection);
     TrackingOptions given = TrackingOptions.parse(new Args(request, 3),
         id -> connections.find(table, id) != null);
     if (request.argIs(2, "ON")) {

@@ -56,6 +56,8 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private final Session session;
   private final ArrayDeque<PendingReply> pending = new ArrayDeque<>();
   private final AtomicBoolean drainDue = new AtomicBoolean();
+  /** Adds invalidations between the replies; null while CLIENT TRACKING is off. Read by any thread. */
+  volatile @Nullable TrackedConnection tracking;
   /** Bytes of replies that came on the loop, less those of all that have left. */
   private long ownBytes;
   /** Bytes of replies that came on other threads, with those that have left. */
@@ -254,7 +256,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   }
 
   private void drainReady() {
-    TrackedConnection tracked = session.tracking();
+    TrackedConnection tracked = tracking;
     boolean written = isFlushDue;
     isFlushDue = false;
     settled = 0;
@@ -317,7 +319,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
 
   /** The client has made room. */
   void writable() {
-    if (session.tracking() != null) {
+    if (tracking != null) {
       drainSoon();
     }
     if (fetch != null) {

@@ -46,15 +46,21 @@ public final class TrackedConnection {
     this.tracker = tracking.open(connection.session().table(), options, connection.replies()::drainSoon);
   }
 
+  /** Null while CLIENT TRACKING is off. Any thread. */
+  public static @Nullable TrackedConnection of(ClientConnection connection) {
+    return connection.replies().tracking;
+  }
+
   /** Replies once the leaders report changes, so that the first reads are not flushed. */
   void start(TrackingOptions applied, @Nullable ClientConnection redirect, PendingReply reply) {
     options = applied;
     target = redirect;
     redirectBroken = false;
     caching = false;
-    connection.session().tracking(this);
+    connection.replies().tracking = this;
+    connection.session().tracking(this::stop);
     var _ = tracking.ready(tracker).thenRunAsync(() -> {
-      if (connection.session().tracking() == this) {
+      if (of(connection) == this) {
         tracker.start(applied);
       }
       reply.complete(Reply.OK);
@@ -62,8 +68,9 @@ public final class TrackedConnection {
     connection.channel().closeFuture().removeListener(onClose).addListener(onClose);
   }
 
-  public void stop() {
-    if (connection.session().tracking() == this) {
+  private void stop() {
+    if (of(connection) == this) {
+      connection.replies().tracking = null;
       connection.session().tracking(null);
       connection.channel().closeFuture().removeListener(onClose);
       tracker.close();

@@ -5,7 +5,6 @@ import io.pika.core.model.Table;
 import io.pika.node.command.generic.OneSlotTableCommands;
 import io.pika.node.engine.task.Transaction;
 import io.pika.node.server.auth.TableAccess;
-import io.pika.node.server.handler.ScriptingCommands;
 import io.pika.node.server.session.Session;
 import io.pika.node.server.session.TransactionQueue;
 import io.pika.node.server.session.WatchedKeys;
@@ -59,15 +58,20 @@ public final class Transactions {
     void send(ClientConnection connection, Table table, int slot, Request request, KeyedSink sink);
   }
 
+  /** Adds the bodies of scripts that the slot's leader may not have to a transaction's commands. */
+  public interface ScriptResolver {
+    List<byte[]> resolve(Table table, List<byte[]> commands);
+  }
+
   private final TableAccess access;
   private final SlotRoute route;
-  private final ScriptingCommands scripting;
+  private final ScriptResolver scripts;
   private final BiFunction<Session, Request, Reply.@Nullable Err> rights;
 
   /** @param rights what a session's user may not do any more, at EXEC */
   public Transactions(TableAccess access, SlotRoute route,
-      BiFunction<Session, Request, Reply.@Nullable Err> rights, ScriptingCommands scripting) {
-    this.scripting = scripting;
+      BiFunction<Session, Request, Reply.@Nullable Err> rights, ScriptResolver scripts) {
+    this.scripts = scripts;
     this.access = access;
     this.route = route;
     this.rights = rights;
@@ -252,7 +256,7 @@ public final class Transactions {
     }
     int slot = watched == null ? Math.max(queue.slot(), 0) : watched.slot();
     String user = session.user();
-    List<byte[]> commands = scripting.inTransaction(table, queue.inSlot());
+    List<byte[]> commands = scripts.resolve(table, queue.inSlot());
     Request transaction = Transaction.encode(watched == null ? new byte[0] : watched.encode(),
         user == null ? commands : TransactionQueue.asUser(commands, user, session.clientInfo()));
     route.send(connection, table, slot, transaction,

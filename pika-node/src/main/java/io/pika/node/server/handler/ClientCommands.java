@@ -9,6 +9,7 @@ import io.pika.node.server.connection.ClientConnections;
 import io.pika.node.server.connection.Observers;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.connection.TrackedConnection;
+import io.pika.node.server.session.Addresses;
 import io.pika.node.server.session.ClientNames;
 import io.pika.node.server.session.ClientPauses;
 import io.pika.node.server.session.Session;
@@ -64,7 +65,7 @@ public final class ClientCommands {
   Reply run(ClientConnection connection, SubCommand subCommand, Request request) {
     Session session = connection.session();
     Args args = new Args(request, 2);
-    TrackedConnection tracked = session.tracking();
+    TrackedConnection tracked = TrackedConnection.of(connection);
     return switch (subCommand) {
       case CLIENT_ID -> Reply.of(connection.id());
       case CLIENT_GETNAME -> session.name().isEmpty() ? Reply.NIL : Reply.bulk(session.name());
@@ -87,7 +88,7 @@ public final class ClientCommands {
       case CLIENT_SETINFO -> setInfo(session, args);
       case CLIENT_NO_TOUCH -> {
         Reply reply = onOrOff(args);
-        session.noTouch = request.argIs(2, "ON");
+        session.noTouch(request.argIs(2, "ON"));
         yield reply;
       }
       case CLIENT_GETREDIR -> Reply.of(redirect(tracked));
@@ -146,9 +147,9 @@ public final class ClientCommands {
       return Reply.error("ERR " + attribute + " cannot contain spaces, newlines or special characters.");
     }
     if (isName) {
-      session.libraryName = value;
+      session.libraryName(value);
     } else {
-      session.libraryVersion = value;
+      session.libraryVersion(value);
     }
     return Reply.OK;
   }
@@ -254,7 +255,7 @@ public final class ClientCommands {
         }
         case "LADDR" -> {
           String address = args.takeText();
-          victims = victims.and(each -> each.localAddress().equals(address));
+          victims = victims.and(each -> Addresses.text(each.channel().localAddress()).equals(address));
         }
         case "TYPE" -> victims = victims.and(ofType(args));
         case "USER" -> {
@@ -293,7 +294,8 @@ public final class ClientCommands {
   public String line(ClientConnection each) {
     Session session = each.session();
     long now = nanoTime.getAsLong();
-    return "id=" + each.id() + " addr=" + each.address() + " laddr=" + each.localAddress() + " fd=-1 name="
+    return "id=" + each.id() + " addr=" + each.address() + " laddr="
+        + Addresses.text(each.channel().localAddress()) + " fd=-1 name="
         + session.name() + " age=" + seconds(now - each.connectedAtNanos()) + " idle="
         + seconds(now - each.lastActiveNanos()) + " flags=" + flags(each) + " db=" + session.table()
         + " sub="
@@ -305,8 +307,9 @@ public final class ClientCommands {
         + " rbp=0 obl=0 oll=0 omem=" + each.outputBytes() + " tot-mem="
         + (each.inputBytes() + each.outputBytes())
         + " events=r cmd=" + each.lastCommand() + " user=" + user(session) + " redir="
-        + redirect(session.tracking()) + " resp=" + session.protocol() + " lib-name=" + session.libraryName
-        + " lib-ver=" + session.libraryVersion + "\n";
+        + redirect(TrackedConnection.of(each)) + " resp=" + session.protocol() + " lib-name="
+        + session.libraryName()
+        + " lib-ver=" + session.libraryVersion() + "\n";
   }
 
   /** The table's own password has the table's name, and {@code default}. */
@@ -321,12 +324,12 @@ public final class ClientCommands {
 
   private static String flags(ClientConnection each) {
     Session session = each.session();
-    TrackedConnection tracked = session.tracking();
+    TrackedConnection tracked = TrackedConnection.of(each);
     String flags = (session.isMonitor() ? "O" : "") + (session.isSubscriber() ? "P" : "")
         + (session.queued() < 0 ? "" : "x")
         + (each.isWaiting() ? "b" : "") + (tracked == null ? "" : "t")
         + (tracked != null && tracked.options().has(TrackingOptions.Option.BCAST) ? "B" : "")
-        + (session.noTouch ? "T" : "");
+        + (session.noTouch() ? "T" : "");
     return flags.isEmpty() ? "N" : flags;
   }
 

@@ -6,9 +6,9 @@ import io.pika.core.settings.NodeMemory;
 import io.pika.node.log.LogStats;
 import io.pika.node.pubsub.ChannelKind;
 import io.pika.node.pubsub.Subscriptions;
-import io.pika.node.server.NodeServer;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientConnections;
+import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.Counters;
 import io.pika.node.server.stats.InfoSection;
 import io.pika.node.server.stats.KeyCounts;
@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** What the sections of INFO say. About data and clients: of the session's own table only. */
 public final class InfoSections {
 
-  private final NodeServer.Parts parts;
+  private final ServerParts parts;
   private final Statistics statistics;
   private final ClientConnections connections;
   private final Subscriptions subscriptions;
@@ -38,7 +38,7 @@ public final class InfoSections {
   /** The highest heap use that INFO has seen. */
   private final AtomicLong peakBytes = new AtomicLong();
 
-  public InfoSections(NodeServer.Parts parts, Statistics statistics, ClientConnections connections,
+  public InfoSections(ServerParts parts, Statistics statistics, ClientConnections connections,
       Subscriptions subscriptions) {
     this.parts = parts;
     this.statistics = statistics;
@@ -81,7 +81,7 @@ public final class InfoSections {
             clients.stream().mapToLong(ClientConnection::outputBytes).max().orElse(0))
         .put("pubsub_clients", clients.stream().filter(each -> each.session().isSubscriber()).count())
         .put("blocked_clients", clients.stream().filter(ClientConnection::isWaiting).count())
-        .put("tracking_clients", clients.stream().filter(each -> each.session().tracking() != null).count());
+        .put("tracking_clients", clients.stream().filter(each -> each.session().isTracking()).count());
   }
 
   private void memory(int table, InfoSection lines) {

@@ -218,14 +218,14 @@ public final class LoginCommands {
   private void enter(ClientConnection connection, Table table, @Nullable String user) {
     Session session = connection.session();
     if (table.id() != session.table() || user != null && !user.equals(session.user())) {
-      PubSubCommands.leave(subscriptions, connection);
+      connection.session().unsubscribeAll(subscriptions, connection);
     }
     if (user == null) {
       session.enter(table.id(), table.isOpen() ? null : table.passwordHash());
     } else {
       session.enterAs(table.id(), user);
     }
-    TrackedConnection tracked = session.tracking();
+    TrackedConnection tracked = TrackedConnection.of(connection);
     if (tracked != null) {
       tracked.followTable();
     }
@@ -316,7 +316,7 @@ public final class LoginCommands {
   }
 
   public void reset(ClientConnection connection, Request request, PendingReply reply) {
-    PubSubCommands.leave(subscriptions, connection);
+    connection.session().unsubscribeAll(subscriptions, connection);
     connection.session().reset();
     reply.complete(Reply.simple("RESET"));
   }

@@ -131,15 +131,6 @@ public final class PubSubCommands {
     reply.complete(Reply.raw(out));
   }
 
-  /** Leaves all channels and MONITOR mode without a word: the session ends, or begins anew. */
-  public static void leave(Subscriptions subscriptions, ClientConnection connection) {
-    Session session = connection.session();
-    session.stopMonitor();
-    if (session.isSubscriber()) {
-      subscriptions.unsubscribeAll(session.table(), connection, session.channels());
-    }
-  }
-
   /** A message that comes back to its publisher leaves before the reply that counts it. */
   private void everywhere(ClientConnection connection, Request request, PendingReply reply) {
     if (request.subCommand() == SubCommand.PUBSUB_HELP) {

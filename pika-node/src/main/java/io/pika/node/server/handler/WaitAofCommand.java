@@ -6,10 +6,10 @@ import io.pika.core.model.Table;
 import io.pika.node.engine.spi.TaskReply;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.RangeTask;
-import io.pika.node.server.NodeServer;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.local.RangeCommands;
+import io.pika.node.server.spi.ServerParts;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.protocol.Args;
@@ -35,11 +35,11 @@ import java.util.concurrent.TimeUnit;
 public final class WaitAofCommand {
   private static final Reply.Err NEGATIVE = Reply.error("ERR value is out of range, must be positive");
 
-  private final NodeServer.Parts parts;
+  private final ServerParts parts;
   private final Router router;
   private final RangeCommands ranges;
 
-  public WaitAofCommand(NodeServer.Parts parts, Router router, RangeCommands ranges) {
+  public WaitAofCommand(ServerParts parts, Router router, RangeCommands ranges) {
     this.parts = parts;
     this.router = router;
     this.ranges = ranges;

@@ -4,7 +4,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.task.KeyHandler;
-import io.pika.node.server.NodeServer;
+import io.pika.node.server.spi.ReplicaFreshness;
 import io.pika.node.server.stats.Statistics;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
@@ -21,7 +21,7 @@ public final class FollowerReads {
   private final SlotExecutor executor;
   private final SlotJobs jobs;
   private final Statistics statistics;
-  private volatile NodeServer.Freshness freshness = (table, slot, range) -> false;
+  private volatile ReplicaFreshness freshness = (table, slot, range) -> false;
 
   public FollowerReads(int self, SlotExecutor executor, SlotJobs jobs, Statistics statistics) {
     this.self = self;
@@ -30,7 +30,7 @@ public final class FollowerReads {
     this.statistics = statistics;
   }
 
-  public void follow(NodeServer.Freshness known) {
+  public void follow(ReplicaFreshness known) {
     freshness = known;
   }
 

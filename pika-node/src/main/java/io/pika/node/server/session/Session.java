@@ -3,7 +3,8 @@ package io.pika.node.server.session;
 import io.pika.core.model.AttachmentSet;
 import io.pika.node.acl.User;
 import io.pika.node.pubsub.OwnChannels;
-import io.pika.node.server.connection.TrackedConnection;
+import io.pika.node.pubsub.Subscriber;
+import io.pika.node.pubsub.Subscriptions;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,21 +55,21 @@ public final class Session {
   private @Nullable TransactionQueue queue;
   private @Nullable WatchedKeys watched;
   private volatile int queued = NOT_QUEUEING;
-  /** Null: CLIENT TRACKING is off. */
-  private volatile @Nullable TrackedConnection tracking;
+  /** Ends CLIENT TRACKING; null while it is off. */
+  private volatile @Nullable Runnable tracking;
   /** Ends MONITOR mode; null outside it. */
   private volatile @Nullable Runnable monitor;
   /** Set by CLIENT SETINFO and CLIENT NO-TOUCH, and only shown by CLIENT LIST. */
-  public volatile String libraryName = "";
-  public volatile String libraryVersion = "";
-  public volatile boolean noTouch;
+  private volatile String libraryName = "";
+  private volatile String libraryVersion = "";
+  private volatile boolean noTouch;
 
   /** @param loopback the client is on this machine: it may use tables without a password */
   public Session(boolean loopback) {
     this.loopback = loopback;
   }
 
-  /** As when the connection was made; its name goes too. Its channels are left before, see {@code PubSubCommands}. */
+  /** As when the connection was made; its name goes too. Its channels are left before, see {@link #unsubscribeAll}. */
   public void reset() {
     databaseZero = FIRST_TABLE;
     table = FIRST_TABLE;
@@ -86,18 +87,25 @@ public final class Session {
     endTransaction();
   }
 
-  public @Nullable TrackedConnection tracking() {
-    return tracking;
-  }
+  public boolean isTracking() { return tracking != null; }
 
-  public void tracking(@Nullable TrackedConnection tracked) {
-    tracking = tracked;
+  /** @param stop ends the tracking; null when it has ended */
+  public void tracking(@Nullable Runnable stop) {
+    tracking = stop;
   }
 
   public void stopTracking() {
-    TrackedConnection tracked = tracking;
-    if (tracked != null) {
-      tracked.stop();
+    Runnable stop = tracking;
+    if (stop != null) {
+      stop.run();
+    }
+  }
+
+  /** Leaves all channels and MONITOR mode without sending a reply. */
+  public void unsubscribeAll(Subscriptions subscriptions, Subscriber connection) {
+    stopMonitor();
+    if (isSubscriber()) {
+      subscriptions.unsubscribeAll(table, connection, channels);
     }
   }
 
@@ -291,6 +299,30 @@ public final class Session {
 
   public void name(String newName) {
     name = newName;
+  }
+
+  public String libraryName() {
+    return libraryName;
+  }
+
+  public void libraryName(String value) {
+    libraryName = value;
+  }
+
+  public String libraryVersion() {
+    return libraryVersion;
+  }
+
+  public void libraryVersion(String value) {
+    libraryVersion = value;
+  }
+
+  public boolean noTouch() {
+    return noTouch;
+  }
+
+  public void noTouch(boolean value) {
+    noTouch = value;
   }
 
   public void replies(Replies next) {

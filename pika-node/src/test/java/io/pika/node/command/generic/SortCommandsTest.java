@@ -3,9 +3,9 @@ package io.pika.node.command.generic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.HandlersTarget;
 import io.pika.node.command.args.Limits;
-import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.command.script.Scripts;
 import io.pika.node.type.InMemoryKeySpace;
 import io.pika.proxy.protocol.Reply;
@@ -22,7 +22,7 @@ class SortCommandsTest {
   private static final Limits LIMITS = new Limits(() -> 1 << 20, 64 << 20);
 
   private final InMemoryKeySpace keys = new InMemoryKeySpace(1_700_000_000_000L);
-  private HandlersTarget node = new HandlersTarget(HandlerRegistry.create(LIMITS, new Random(1)));
+  private HandlersTarget node = new HandlersTarget(CommandHandlers.create(LIMITS, new Random(1)));
 
   @Test
   void numbersAreReadAsStrtodReadsThem() {
@@ -92,7 +92,7 @@ class SortCommandsTest {
 
   @Test
   void aPartNeedsMemoryForItselfAlone() {
-    node = new HandlersTarget(HandlerRegistry.create(new Limits(() -> 1 << 20, 10_000), new Random(1)));
+    node = new HandlersTarget(CommandHandlers.create(new Limits(() -> 1 << 20, 10_000), new Random(1)));
     IntStream.range(0, 1000).forEach(i -> run("RPUSH", "l", Integer.toString(i * 7919 % 1000)));
     assertThat(run("SORT", "l").toString()).contains("sorting so much would take more than 10000 bytes");
     assertThat(run("SORT", "l", "BY", "x").toString()).contains("sorting so much");
@@ -114,7 +114,7 @@ class SortCommandsTest {
   void whatPatternsNameInOtherSlotsIsRefused() {
     Scripts one = Scripts.ofDefaults();
     node = new HandlersTarget(
-        HandlerRegistry.create(LIMITS, new Random(1),
+        CommandHandlers.create(LIMITS, new Random(1),
             new Scripts(one.cache(), one.runner(), table -> 16_384, one.libraries(),
                 one.users())));
     run("RPUSH", "{t}l", "2", "1", "3");

@@ -2,9 +2,9 @@ package io.pika.node.command.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.HandlersTarget;
 import io.pika.node.command.args.Limits;
-import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.type.InMemoryKeySpace;
 import io.pika.proxy.protocol.Reply;
 import io.pika.testkit.differential.Call;
@@ -24,7 +24,7 @@ class HashCommandsTest {
   private final HandlersTarget node = node();
 
   private static HandlersTarget node() {
-    return new HandlersTarget(HandlerRegistry.create(new Limits(() -> 1 << 20, REPLY_BYTES), new Random(1)));
+    return new HandlersTarget(CommandHandlers.create(new Limits(() -> 1 << 20, REPLY_BYTES), new Random(1)));
   }
 
   @Test
@@ -158,7 +158,7 @@ class HashCommandsTest {
   @Test
   void repliesThatNobodyCanHoldAreRefused() {
     HandlersTarget small = new HandlersTarget(
-        HandlerRegistry.create(new Limits(() -> 1 << 20, 10_000), new Random(1)));
+        CommandHandlers.create(new Limits(() -> 1 << 20, 10_000), new Random(1)));
     fill(200);
     for (String name : List.of("HGETALL", "HKEYS", "HVALS")) {
       assertThat(small.answer(Call.of(name, "h"), keys)).isInstanceOf(Reply.Err.class);

@@ -3,6 +3,7 @@ package io.pika.node.command.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.args.Limits;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
@@ -11,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class HandlerRegistryTest {
-  private final HandlerRegistry handlers = HandlerRegistry.create(new Limits(() -> 1 << 20, 64 << 20),
+  private final HandlerRegistry handlers = CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20),
       new Random(1));
 
   @Test

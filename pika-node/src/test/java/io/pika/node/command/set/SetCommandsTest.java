@@ -2,9 +2,9 @@ package io.pika.node.command.set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.HandlersTarget;
 import io.pika.node.command.args.Limits;
-import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.type.InMemoryKeySpace;
 import io.pika.proxy.protocol.Reply;
 import io.pika.testkit.differential.Call;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class SetCommandsTest {
   private final InMemoryKeySpace keys = new InMemoryKeySpace(1_700_000_000_000L);
   private final HandlersTarget node = new HandlersTarget(
-      HandlerRegistry.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
+      CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
 
   @Test
   void smallSetsComeInOnePage() {
@@ -120,7 +120,7 @@ class SetCommandsTest {
   @Test
   void repliesThatNobodyCanHoldAreRefusedAndChangeNothing() {
     HandlersTarget small = new HandlersTarget(
-        HandlerRegistry.create(new Limits(() -> 1 << 20, 10_000), new Random(1)));
+        CommandHandlers.create(new Limits(() -> 1 << 20, 10_000), new Random(1)));
     fill(1000);
     for (String name : List.of("SMEMBERS", "SUNION", "SINTER", "SDIFF")) {
       assertThat(small.answer(Call.of(name, "s"), keys)).as(name).isInstanceOf(Reply.Err.class);

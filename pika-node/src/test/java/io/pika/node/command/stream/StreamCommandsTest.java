@@ -1,8 +1,10 @@
 package io.pika.node.command.stream;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.HandlersTarget;
 import io.pika.node.command.args.Limits;
-import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.type.InMemoryKeySpace;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Reply;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** What the comparison with Redis cannot show: what blocks, what depends on bounds, what Redis leaves open. */
 class StreamCommandsTest {
@@ -20,7 +21,7 @@ class StreamCommandsTest {
 
   private final InMemoryKeySpace keys = new InMemoryKeySpace(NOW);
   private HandlersTarget handlers = new HandlersTarget(
-      HandlerRegistry.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
+      CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
 
   @Test
   void aReadThatMayNotWaitAnswersWithWhatIsThere() {
@@ -57,7 +58,7 @@ class StreamCommandsTest {
 
   @Test
   void repliesThatGrowTooLargeAreRefused() {
-    handlers = new HandlersTarget(HandlerRegistry.create(new Limits(() -> 1 << 20, 2000), new Random(1)));
+    handlers = new HandlersTarget(CommandHandlers.create(new Limits(() -> 1 << 20, 2000), new Random(1)));
     run("XGROUP CREATE s g 0 MKSTREAM");
     for (int i = 1; i <= 40; i++) {
       run("XADD s " + i + " field value");
@@ -72,7 +73,7 @@ class StreamCommandsTest {
 
   @Test
   void aGroupGetsInSeveralRepliesWhatIsTooMuchForOne() {
-    handlers = new HandlersTarget(HandlerRegistry.create(new Limits(() -> 1 << 20, 2000), new Random(1)));
+    handlers = new HandlersTarget(CommandHandlers.create(new Limits(() -> 1 << 20, 2000), new Random(1)));
     run("XGROUP CREATE s g 0 MKSTREAM");
     run("XGROUP CREATE t g 0 MKSTREAM");
     for (int i = 1; i <= 40; i++) {

@@ -7,13 +7,13 @@ import io.netty.buffer.Unpooled;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.engine.EngineBench;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.TaskReply;
 import io.pika.node.engine.spi.Verdict;
-import io.pika.node.engine.task.FastPathBatch;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogSearch;
@@ -49,7 +49,7 @@ class FastPathSimTest {
   private static final int SLOTS = 4;
   private static final Table TABLE = new Table(1, "t", SLOTS, TableState.READY, false, "",
       List.of(new SlotRange(0, SLOTS - 1, 1, 1, List.of(1))));
-  private static final HandlerRegistry HANDLERS = HandlerRegistry.create(new Limits(() -> 1 << 20, 1 << 20),
+  private static final HandlerRegistry HANDLERS = CommandHandlers.create(new Limits(() -> 1 << 20, 1 << 20),
       new SplittableRandom(1));
   private static final String[] NUMBERS = {"0", "9", "-1", "99", "007", "", "1 ", "9223372036854775807",
       "-9223372036854775808", "9223372036854775806", "92233720368547758070000"};

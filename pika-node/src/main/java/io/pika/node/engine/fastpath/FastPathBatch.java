@@ -1,4 +1,4 @@
-package io.pika.node.engine.task;
+package io.pika.node.engine.fastpath;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -8,30 +8,30 @@ import io.pika.proxy.protocol.ReplyEncoder;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Commands on strings that one client has sent in a row, and what has come of them: see {@code FastPathExecutor}. */
+/** Commands on strings that one client has sent in a row, and what has come of them: see {@link FastPathExecutor}. */
 public final class FastPathBatch {
   private static final int[] NO_NUMBERS = {};
   private static final Command[] NO_COMMANDS = {};
 
   private final int table;
-  public final int protocol;
-  public ByteBuf replies;
+  final int protocol;
+  ByteBuf replies;
   /** Its rows among those of all streaks that run together. The end moves up to the first request that does not run. */
-  public final int from;
-  public int to;
+  final int from;
+  int to;
   private final int read;
   /** Null: it does not wait for the disk. */
-  public final @Nullable Waiter waiter;
-  public boolean waits;
+  final @Nullable Waiter waiter;
+  boolean waits;
 
-  public int[] slots = NO_NUMBERS;
-  public Command[] commands = NO_COMMANDS;
-  public int[] replyEnds = NO_NUMBERS;
-  public int requestBytes;
+  int[] slots = NO_NUMBERS;
+  Command[] commands = NO_COMMANDS;
+  int[] replyEnds = NO_NUMBERS;
+  int requestBytes;
   /** Of the log: what the replies wait for. */
-  public long position;
-  public long lease;
-  public boolean isSafe;
+  long position;
+  long lease;
+  boolean isSafe;
 
   /** Whose streak it is; runs what it is given on the event loop, later. */
   public interface Waiter extends Executor {
@@ -39,7 +39,7 @@ public final class FastPathBatch {
     void keysRead();
   }
 
-  public FastPathBatch(int table, int protocol, ByteBuf replies, int from, int to, @Nullable Waiter waiter) {
+  FastPathBatch(int table, int protocol, ByteBuf replies, int from, int to, @Nullable Waiter waiter) {
     this.table = table;
     this.protocol = protocol;
     this.replies = replies;
@@ -63,7 +63,7 @@ public final class FastPathBatch {
     return waits;
   }
 
-  /** Whether its replies may be sent as they are, without {@code FastPathExecutor.whenSafe}. */
+  /** Whether its replies may be sent as they are, without {@link FastPathExecutor#whenSafe}. */
   public boolean isSafe() {
     return isSafe;
   }
@@ -92,7 +92,7 @@ public final class FastPathBatch {
   }
 
   /** Every command is answered so instead. On the heap: there may be no other memory. */
-  public void fail(Reply.Err error) {
+  void fail(Reply.Err error) {
     replies.release();
     replies = Unpooled.buffer();
     for (int i = 0; i < replyEnds.length; i++) {
