@@ -37,72 +37,70 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false, description = {
-    "Bring data of Redis into a table.",
-    "One that was stopped or killed goes on where it was when the same command is given again. At the end keys drawn at"
-        + " random are compared with the source; the exit code is 0 only if all are the same and none was refused."}, footer = {
+    "Import data from Redis, Valkey, Pika or Codis into a table.",
+    "Repeat the command to resume an interrupted import. The exit code is 1 if data could not be imported or"
+        + " verification found a difference. Values are verified for a random sample of keys."}, footer = {
             "", "Examples:",
-            "  ./pika import dump.rdb                               into the local cluster's table",
-            "  ./pika import dump.rdb --dry-run                     what is in it",
+            "  ./pika import dump.rdb --dry-run",
+            "  ./pika import appendonlydir --table shop",
             "  ssh old cat dump.rdb | ./pika import - --table shop",
-            "  ./pika import redis://old:6379 --until-caught-up      a server that runs, with what is written meanwhile",
-            "  ./pika import redis://old:6379 --scan --rate 5000     one that takes no replicas",
+            "  ./pika import redis://old:6379 --follow",
+            "  ./pika import redis://old:6379 --scan --rate 5000",
             "  ./pika import dump.rdb --to redis://10.0.0.5:9221 --db 3 --match 'user:*'", "",
-            "docs/import.md tells how to move from Redis, Pika and Codis without losing a write."})
+            "See docs/import.md for live migration, Redis Cluster and verification."})
 final class ImportCommand implements Callable<Integer> {
   private static final int LANES_MAX = 64;
 
   private final Surroundings surroundings;
 
-  @Parameters(paramLabel = "SOURCE", description = "An RDB file, an append only file, the directory of one (appendonlydir), - for one of these that comes by the"
-      + " standard input, or a server: redis://[user:password@]host:port.") private String source = "";
+  @Parameters(paramLabel = "SOURCE", description = "An RDB file, an append-only file (AOF), an AOF directory, - for standard input, or a server: redis://[user:password@]host:port[/db].") private String source = "";
 
-  @Option(names = "--to", paramLabel = "ADDRESS", description = "Any node: redis://[user:password@]host:port[/table]. Default: the first node of the local cluster.") private @Nullable String to;
+  @Option(names = "--to", paramLabel = "ADDRESS", description = "Address of a node or gateway: redis://[user:password@]host:port[/table]. Default: the first node of the local cluster.") private @Nullable String to;
 
-  @Option(names = "--table", paramLabel = "NAME", description = "The table. Default: the one that a connection begins on.") private @Nullable String table;
+  @Option(names = "--table", paramLabel = "NAME", description = "Target table. Default: the table in --to, or the default table.") private @Nullable String table;
 
   @Option(names = "--password-file", paramLabel = "FILE", description = "File with the table's password. Default: PIKA_TABLE_PASSWORD.") private @Nullable Path passwordFile;
 
   @Option(names = "--dir", paramLabel = "DIR", description = "The local cluster's directory. Default: .pika in the checkout, or PIKA_DIR.") private @Nullable Path dir;
 
-  @Option(names = "--db", paramLabel = "N", description = "The source's database; keys of others are counted and left out. all: every database, into one key space; a key that is in several"
-      + " comes from the last. Default: the one in the source's address, else 0.") private @Nullable String database;
+  @Option(names = "--db", paramLabel = "N", description = "Source database. 'all' merges every database into one key space. Default: the database in the source URL, or 0.") private @Nullable String database;
 
-  @Option(names = "--match", paramLabel = "PATTERN", description = "Only keys of this pattern, as KEYS understands it.") private @Nullable String match;
+  @Option(names = "--match", paramLabel = "PATTERN", description = "Import only keys that match this glob pattern.") private @Nullable String match;
 
   @ArgGroup private @Nullable ExistingKeys existing;
 
   /** At most one of them. */
   static final class ExistingKeys {
-    @Option(names = "--replace", description = "Keys that the table has already are replaced. Default: the table must be empty.") boolean replace;
+    @Option(names = "--replace", description = "Overwrite keys that exist in the table. Without this option or --skip-existing, the table must be empty.") boolean replace;
 
-    @Option(names = "--skip-existing", description = "Keys that the table has already stay as they are.") boolean skip;
+    @Option(names = "--skip-existing", description = "Keep keys that exist in the table. Logged commands still apply to them.") boolean skip;
   }
 
-  @Option(names = "--dry-run", description = "Read everything, write nothing: how many keys of which types there are, and whether the file is whole.") private boolean dryRun;
+  @Option(names = "--dry-run", description = "Check the source and count its keys by type, without writing.") private boolean dryRun;
 
-  @Option(names = "--workers", paramLabel = "N", defaultValue = "4", description = "Connections to the table. Default: ${DEFAULT-VALUE}.") private int workers;
+  @Option(names = "--workers", paramLabel = "N", defaultValue = "4", description = "Number of connections to the table, from 1 to 64. Default: ${DEFAULT-VALUE}.") private int workers;
 
-  @Option(names = "--state", paramLabel = "FILE", description = "Where it is written down how far the import has come. Default: pika-import-....state in the working directory.") private @Nullable Path state;
+  @Option(names = "--state", paramLabel = "FILE", description = "Checkpoint file for resuming. Default: pika-import-HASH.state in the working directory.") private @Nullable Path state;
 
-  @Option(names = "--verify", paramLabel = "N|N%", defaultValue = "1000", description = "How many keys are compared at the end, or which share of them; 0: none. Default: ${DEFAULT-VALUE}.") private String verify = "1000";
+  @Option(names = "--verify", paramLabel = "N|N%", defaultValue = "1000", description = "Number or percentage of keys whose values are compared. 0 turns verification off. Default: ${DEFAULT-VALUE}.") private String verify = "1000";
 
-  @Option(names = "--follow", description = "Go on with what the source's clients write, until Ctrl-C.") private boolean follow;
+  @Option(names = "--follow", description = "Replicate the source's writes until Ctrl-C.") private boolean follow;
 
-  @Option(names = "--until-caught-up", description = "Go on with it until the table has everything, and compare then.") private boolean untilCaughtUp;
+  @Option(names = "--until-caught-up", description = "Replicate the source's writes until the lag is zero.") private boolean untilCaughtUp;
 
-  @Option(names = "--scan", description = "Read a source that runs key by key, also where it would take replicas.") private boolean scan;
+  @Option(names = "--scan", description = "Read the source with SCAN instead of replication.") private boolean scan;
 
-  @Option(names = "--rate", paramLabel = "KEYS", defaultValue = "0", description = "Of a source that is read key by key: so many keys a second at most.") private long rate;
+  @Option(names = "--rate", paramLabel = "KEYS", defaultValue = "0", description = "Maximum keys per second for scanning and verifying a server. Default: no limit.") private long rate;
 
   @Option(names = "--source-password-file", paramLabel = "FILE", description = "File with the source's password. Default: PIKA_SOURCE_PASSWORD.") private @Nullable Path sourcePasswordFile;
 
-  @Option(names = "--source-ca-file", paramLabel = "FILE", description = "CA certificates, PEM, for a rediss:// source. Default: those that Java trusts.") private @Nullable Path sourceCaFile;
+  @Option(names = "--source-ca-file", paramLabel = "FILE", description = "PEM file with CA certificates for a rediss:// source. Default: the Java trust store.") private @Nullable Path sourceCaFile;
 
-  @Option(names = "--ca-file", paramLabel = "FILE", description = "CA certificates, PEM, for a rediss:// address in --to. Default: those that Java trusts.") private @Nullable Path caFile;
+  @Option(names = "--ca-file", paramLabel = "FILE", description = "PEM file with CA certificates for a rediss:// target. Default: the Java trust store.") private @Nullable Path caFile;
 
-  @Option(names = "--skip-modules", description = "Succeed although keys and commands of modules are left out. They are still counted and named.") private boolean skipModules;
+  @Option(names = "--skip-modules", description = "Skip module keys and commands without failing. The report still lists them.") private boolean skipModules;
 
-  @Option(names = "--strict", description = "End at the first key that the table refuses, instead of listing them.") private boolean strict;
+  @Option(names = "--strict", description = "Stop at the first key or command that cannot be imported.") private boolean strict;
 
   @Mixin private final OutputOptions output = new OutputOptions();
 
