@@ -34,7 +34,7 @@ public final class FileImport {
     try (run) {
       try {
         ImportResult result = options.source().equals(STANDARD_INPUT) ? readInput(input) : readFiles();
-        run.countExtraKeys();
+        run.verifyFile();
         return result;
       } catch (LogDamage | RdbDamage | ZipException damage) {
         // No later run gets past the damage, so none would restore the deadlines.
@@ -113,7 +113,7 @@ public final class FileImport {
   private void readLog(InputStream in, Part part, Place.InLog from) throws IOException {
     CommandTaker taker = run.commands();
     LogReader reader = new LogReader(in, from.offset());
-    LogSource source = new LogSource(run, taker, from);
+    LogSource source = new LogSource(run, taker, from, LogSource.Origin.FILE);
     for (Request request = reader.next(); request != null; request = reader.next()) {
       source.take(request, reader.offset());
       run.meter().bytes(reader.offset());
@@ -128,6 +128,9 @@ public final class FileImport {
       run.tally().note(where + "; all before it is done, as Redis would do");
     }
     taker.end(source.safe());
+    if (part.isLast) {
+      run.compare();
+    }
   }
 
   private static boolean isLog(BufferedInputStream in) throws IOException {

@@ -1,6 +1,7 @@
 package io.pika.cli.source;
 
 import io.pika.cli.redis.RedisConnection;
+import io.pika.cli.redis.RedisReply;
 import io.pika.cli.transfer.Choice;
 import io.pika.cli.transfer.CommandFeed;
 import io.pika.cli.transfer.CommandTaker;
@@ -8,6 +9,7 @@ import io.pika.cli.transfer.DeferredExpiry;
 import io.pika.cli.transfer.DryLog;
 import io.pika.cli.transfer.DryRun;
 import io.pika.cli.transfer.Existing;
+import io.pika.cli.transfer.FieldExpiry;
 import io.pika.cli.transfer.Fingerprint;
 import io.pika.cli.transfer.KeyFeed;
 import io.pika.cli.transfer.KeyTaker;
@@ -52,6 +54,10 @@ final class ImportRun implements AutoCloseable {
   private final String shardSuffix;
   private boolean resumed;
   private boolean replaysLog;
+  private boolean tableHadKeys;
+  private boolean tableExpiresFields;
+  /** Keys of the snapshot that may expire before they are counted. */
+  private long expiringKeys;
   private int compared;
   private @Nullable Lanes lanes;
   private @Nullable Marks marks;
@@ -93,7 +99,7 @@ final class ImportRun implements AutoCloseable {
       expiry.resumeFields();
     }
     resumed = begun.isPresent();
-    existing = existing();
+    inspectTable();
     Lanes opened = new Lanes(options.lanes(), options.table(), tally);
     lanes = opened;
     marks = Marks.load(options.table(), state.run(), shardSuffix);
@@ -208,11 +214,24 @@ final class ImportRun implements AutoCloseable {
     return Verifier.compare(options.table(), samples).stream().map(Verifier.Difference::sample).toList();
   }
 
-  /** Finds extra keys after a snapshot by their number. A file cannot be asked which they are. */
-  void countExtraKeys() throws IOException {
-    if (!options.verifies() || resumed || replaysLog || tally.commands() > 0) {
+  /** Ends the verification of a file, and reports its extent. */
+  void verifyFile() throws IOException {
+    if (!options.verifies()) {
       return;
     }
+    if (replaysLog || tally.commands() > 0) {
+      tally.note("verification covers a sample of the snapshot and of strings last written by SET,"
+          + " not the results of other commands or the key count");
+    } else if (resumed) {
+      tally.note("verification covers a sample of the keys that this run read, not the key count");
+    } else {
+      tally.note("verification covers the sampled keys, as read from the file, and the key count");
+      compareKeyCount();
+    }
+  }
+
+  /** Finds extra and missing keys by their number. A file cannot be asked which they are. */
+  private void compareKeyCount() throws IOException {
     try (RedisConnection connection = RedisConnection.open(options.table(), REPLY)) {
       long keys = connection.demand("DBSIZE").number();
       Omissions.Omission extra = new Omissions.Omission("keys that the source does not have",
@@ -221,6 +240,11 @@ final class ImportRun implements AutoCloseable {
         tally.note("--replace kept " + extra.describe());
       } else if (extra.count() > 0) {
         tally.mismatch(extra);
+      }
+      // With several databases, one name may have been written more than once.
+      long missing = tally.keys() - expiringKeys - keys;
+      if (missing > 0 && options.choice().database().isPresent()) {
+        tally.mismatch(new Omissions.Omission("missing keys", missing, List.of()));
       }
     }
   }
@@ -244,6 +268,9 @@ final class ImportRun implements AutoCloseable {
     }
     if (stateFile != null) {
       stateFile.delete();
+    }
+    if (!options.dryRun() && !options.verifies() && compared == 0) {
+      tally.note("the table was not compared with the source");
     }
     return new ImportResult(tally, compared, different, from);
   }
@@ -283,6 +310,19 @@ final class ImportRun implements AutoCloseable {
     return statePath().resolveSibling(statePath().getFileName() + (options.dryRun() ? ".dry-run" : ".spool"));
   }
 
+  /** Whether the table may hold keys of another source. */
+  boolean tableHadKeys() {
+    return tableHadKeys;
+  }
+
+  boolean tableExpiresFields() {
+    return tableExpiresFields;
+  }
+
+  void countExpiringKey() {
+    expiringKeys++;
+  }
+
   /** Whether other shards write to the table too. */
   boolean isShard() { return !shardSuffix.isEmpty(); }
 
@@ -303,18 +343,22 @@ final class ImportRun implements AutoCloseable {
         + state.table() + "; delete it, or name another file with --state");
   }
 
-  private Existing existing() throws IOException, ImportTrouble {
-    if (options.existing().isPresent()) {
-      return options.existing().get();
-    }
+  private void inspectTable() throws IOException, ImportTrouble {
+    existing = options.existing().orElse(Existing.REPLACE);
     try (RedisConnection connection = RedisConnection.open(options.table(), REPLY)) {
+      tableExpiresFields = !FieldExpiry
+          .isUnsupported(connection.call("HPEXPIRETIME", "pika:import:probe", "FIELDS", "1", "probe"));
+      if (options.existing().isPresent()) {
+        RedisReply size = connection.call("DBSIZE");
+        tableHadKeys = size.isError() || size.number() > 0;
+        return;
+      }
       long keys = connection.demand("DBSIZE").number();
       if (keys > 0 && !resumed) {
         throw new ImportTrouble(
             "the table has " + keys + " keys already; say what becomes of those that are in the"
                 + " source too: --replace or --skip-existing");
       }
-      return Existing.REPLACE;
     }
   }
 }

@@ -3,6 +3,7 @@ package io.pika.cli.source;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
 import io.pika.cli.transfer.Choice;
+import io.pika.cli.transfer.FieldExpiry;
 import io.pika.cli.transfer.LiveKeys;
 import io.pika.cli.transfer.Samples.Sample;
 import io.pika.cli.transfer.ValueDigest;
@@ -61,6 +62,9 @@ final class LiveSamples {
     RedisReply expires = source.call("PEXPIRETIME".getBytes(StandardCharsets.US_ASCII), key);
     // Before Redis 7.0 nobody can tell exactly.
     long expireAtMs = expires.isError() ? Sample.UNKNOWN : Math.max(0, expires.number());
-    return new Sample(key, kind, digest.elements(), digest.sum(), expireAtMs);
+    boolean fieldsKnown = kind != Kind.HASH || !expires.isError()
+        && FieldExpiry.copy(source, key, digest).map(FieldExpiry::isUnsupported).orElse(true);
+    return new Sample(key, kind, digest.elements(), digest.sum(), expireAtMs,
+        fieldsKnown ? digest.fieldExpirySum() : Sample.UNKNOWN);
   }
 }

@@ -7,6 +7,7 @@ import io.pika.cli.transfer.Samples;
 import io.pika.cli.transfer.Tally;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.KeyFinder;
+import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.Request;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  * commands work on, and transactions, which are given only when they are complete. For one thread.
  */
 final class LogSource {
+  enum Origin {
+    FILE, SERVER
+  }
+
+  private final Origin origin;
   private final Choice choice;
   private final CommandTaker taker;
   private final Samples samples;
@@ -34,7 +40,8 @@ final class LogSource {
   /** @param after offset behind it */
   private record Held(Request request, long after) {}
 
-  LogSource(ImportRun run, CommandTaker taker, Place.InLog from) {
+  LogSource(ImportRun run, CommandTaker taker, Place.InLog from, Origin origin) {
+    this.origin = origin;
     this.run = run;
     this.choice = run.options().choice();
     this.taker = taker;
@@ -102,14 +109,21 @@ final class LogSource {
   }
 
   private void apply(Request request, long after) throws IOException {
-    // Redis 8 logs HINCRBYFLOAT as HSETEX key KEEPTTL FIELDS 1 field value.
-    if (request.size() == 7 && request.argIs(0, "HSETEX") && request.argIs(2, "KEEPTTL")
+    // Redis 8 logs HINCRBYFLOAT as HSETEX key KEEPTTL FIELDS 1 field value. HSET would drop the field's expiry.
+    if (!run.tableExpiresFields() && request.size() == 7 && request.argIs(0, "HSETEX")
+        && request.argIs(2, "KEEPTTL")
         && request.argIs(3, "FIELDS")) {
       give(Request.of("HSET".getBytes(StandardCharsets.US_ASCII), request.arg(1), request.arg(5),
           request.arg(6)), after);
       return;
     }
-    if (run.isShard() && (request.command() == Command.FLUSHALL || request.command() == Command.FLUSHDB)) {
+    boolean flushes = request.command() == Command.FLUSHALL || request.command() == Command.FLUSHDB;
+    if (flushes && origin == Origin.FILE && run.tableHadKeys()) {
+      tally.refused(request.text(0).toUpperCase(Locale.ROOT),
+          "it would also delete the keys that the table had before; run BGREWRITEAOF at the source, then start again with an empty table");
+      return;
+    }
+    if (flushes && run.isShard()) {
       tally.refused(request.text(0).toUpperCase(Locale.ROOT),
           "it emptied one shard, and would delete the keys of all shards here; import again into an empty table");
       return;
@@ -118,10 +132,30 @@ final class LogSource {
       run.moduleData("commands of modules", request.arg(0));
       return;
     }
-    for (int key : KeyFinder.keyPositions(request)) {
-      samples.forget(request.arg(key));
+    if (origin == Origin.FILE) {
+      sample(request);
     }
     taker.command(request, after);
+  }
+
+  /** A file cannot be queried, so only keys whose last command states their whole value can be verified. */
+  private void sample(Request request) {
+    int[] keys = KeyFinder.keyPositions(request);
+    // Before Redis 7.0 a log may contain scripts, which can write keys that they do not declare.
+    if (keys.length == 0 || request.command() == Command.EVAL || request.command() == Command.EVALSHA) {
+      samples.forgetAll();
+    }
+    for (int key : keys) {
+      samples.forget(request.arg(key));
+    }
+    if (request.command() != Command.SET || request.size() < 3 || !choice.takesKey(request.arg(1))) {
+      return;
+    }
+    if (request.size() == 3) {
+      samples.offerString(request.arg(1), request.arg(2), 0);
+    } else if (request.size() == 5 && request.argIs(3, "PXAT") && Numbers.isLong(request.arg(4))) {
+      samples.offerString(request.arg(1), request.arg(2), Numbers.parseLong(request.arg(4)));
+    }
   }
 
   private static boolean isServerWide(Request request) {

@@ -15,11 +15,16 @@ import io.pika.proxy.rdb.RdbEntry.Key;
 import io.pika.proxy.rdb.RdbEntry.Library;
 import io.pika.proxy.rdb.RdbEntry.Sizes;
 import io.pika.proxy.rdb.RdbFile;
+import io.pika.proxy.rdb.RdbType;
 import io.pika.proxy.rdb.RdbType.Kind;
 import java.io.IOException;
+import java.util.Set;
 
 /** Gives the keys of an RDB file to a taker. */
 final class RdbSource implements RdbFile.ModuleListener {
+  private static final Set<RdbType> EXPIRING_HASHES = Set.of(RdbType.HASH_METADATA, RdbType.HASH_LISTPACK_EX,
+      RdbType.HASH_VALKEY);
+
   private final ImportRun run;
   private final Choice choice;
   private final KeyTaker taker;
@@ -64,6 +69,9 @@ final class RdbSource implements RdbFile.ModuleListener {
     if (!isWanted(key)) {
       file.value(new IgnoredValue());
       return;
+    }
+    if (key.expireAtMs() != 0 || EXPIRING_HASHES.contains(key.type())) {
+      run.countExpiringKey();
     }
     Kind kind = key.type().kind();
     ValueTaker value = samples.watch(taker.key(key.name(), kind, key.expireAtMs()), key.name(), kind,

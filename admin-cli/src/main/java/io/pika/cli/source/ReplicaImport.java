@@ -142,7 +142,7 @@ final class ReplicaImport {
       this.in = spool.from(from.offset());
       this.reader = new LogReader(in, from.offset());
       this.taker = run.commands();
-      this.log = new LogSource(run, taker, from);
+      this.log = new LogSource(run, taker, from, LogSource.Origin.SERVER);
       this.sourceOffset = from.offset();
     }
 

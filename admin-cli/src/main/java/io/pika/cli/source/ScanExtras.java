@@ -76,8 +76,7 @@ final class ScanExtras {
     if (!mayExpireFields) {
       return;
     }
-    Optional<RedisReply> error = FieldExpiry.read(source, key,
-        page -> page.forEach(each -> to.fieldExpiry(each.getKey(), each.getValue())));
+    Optional<RedisReply> error = FieldExpiry.copy(source, key, to);
     if (error.isPresent() && isUnknownCommand(error.get())) {
       mayExpireFields = false;
     } else if (error.isPresent()) {

@@ -70,6 +70,8 @@ public final class ServerImport implements AutoCloseable {
     }
     if (options.verifies() && options.choice().database().isPresent()) {
       compare(shards);
+    } else if (options.verifies()) {
+      tally.note("with --db all, verification covers only the sampled keys");
     }
     return result;
   }

@@ -40,6 +40,7 @@ record BothTakers(ValueTaker first, ValueDigest digest, java.util.function.Consu
 
   @Override
   public void fieldExpiry(byte[] field, long expireAtMs) {
+    digest.fieldExpiry(field, expireAtMs);
     first.fieldExpiry(field, expireAtMs);
   }
 

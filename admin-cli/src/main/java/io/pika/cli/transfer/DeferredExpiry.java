@@ -48,6 +48,12 @@ public final class DeferredExpiry {
     return expireAtMs + FIELD_SHIFT_MS;
   }
 
+  /** The real deadline of a field, whether or not this one is deferred. */
+  static long realField(long expireAtMs) {
+    long real = expireAtMs - FIELD_SHIFT_MS;
+    return real > 0 && real <= MAX_FIELD_DEADLINE_MS ? real : expireAtMs;
+  }
+
   /** Kept in the state file, because looking for such fields reads every hash. */
   boolean hasDeferredFields() {
     return fieldsPending;
@@ -219,7 +225,7 @@ public final class DeferredExpiry {
         meter.addExpiryChecks(1);
       });
       // A table without field expiry has refused the deadlines too, and that is counted already.
-      if (error.isPresent() && !error.get().text().matches(".*(needs feature level|unknown command).*")) {
+      if (error.isPresent() && !FieldExpiry.isUnsupported(error.get())) {
         throw new RedisTrouble("cannot set the expiry times of hash fields: " + error.get().text());
       }
     }
@@ -229,8 +235,8 @@ public final class DeferredExpiry {
       List<Map.Entry<byte[], Long>> deadlines) throws IOException {
     int sent = 0;
     for (Map.Entry<byte[], Long> field : deadlines) {
-      long real = field.getValue() - FIELD_SHIFT_MS;
-      if (real > 0 && real <= MAX_FIELD_DEADLINE_MS) {
+      long real = realField(field.getValue());
+      if (real != field.getValue()) {
         connection.send(FieldExpiry.command(key, field.getKey(), real));
         sent++;
       }

@@ -3,6 +3,7 @@ package io.pika.cli.transfer;
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
 import io.pika.proxy.protocol.Numbers;
+import io.pika.proxy.rdb.RdbValue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -50,6 +51,17 @@ public final class FieldExpiry {
       to.take(deadlines);
     } while (!cursor.equals("0"));
     return Optional.empty();
+  }
+
+  /** Passes the expiry times on to a value. Returns the server's error if it refuses HPEXPIRETIME. */
+  public static Optional<RedisReply> copy(RedisConnection server, byte[] key, RdbValue to)
+      throws IOException {
+    return read(server, key, page -> page.forEach(each -> to.fieldExpiry(each.getKey(), each.getValue())));
+  }
+
+  /** Whether a reply to HPEXPIRETIME says that the server has no field expiry. */
+  public static boolean isUnsupported(RedisReply reply) {
+    return reply.isError() && reply.text().matches("(?s).*(needs feature level|unknown command).*");
   }
 
   static byte[][] command(byte[] key, byte[] field, long expireAtMs) {

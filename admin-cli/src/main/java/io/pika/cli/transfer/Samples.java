@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
  */
 public final class Samples {
   /** @param expireAtMs Unix time in milliseconds; 0: it stays */
-  public record Sample(byte[] key, Kind kind, long elements, long sum, long expireAtMs) {
-    /** An {@link #expireAtMs} that cannot be told. */
+  public record Sample(byte[] key, Kind kind, long elements, long sum, long expireAtMs, long fieldExpirySum) {
+    /** An {@link #expireAtMs} or {@link #fieldExpirySum} that the source does not report. */
     public static final long UNKNOWN = -1;
   }
 
@@ -58,6 +58,23 @@ public final class Samples {
     samples.remove(Bytes.of(key));
   }
 
+  /** Any key may have changed. */
+  public void forgetAll() {
+    samples.clear();
+    names.clear();
+    offered = 0;
+  }
+
+  /** Offers a string that a logged command has set. */
+  public void offerString(byte[] key, byte[] value, long expireAtMs) {
+    int number = draw();
+    if (number >= 0) {
+      ValueDigest digest = new ValueDigest();
+      digest.string(value);
+      put(number, new Sample(key, Kind.STRING, digest.elements(), digest.sum(), expireAtMs, 0));
+    }
+  }
+
   public List<Sample> all() {
     return List.copyOf(samples.values());
   }
@@ -73,6 +90,6 @@ public final class Samples {
     return number < 0
         ? taker
         : new BothTakers(taker, new ValueDigest(), digest -> put(number,
-            new Sample(key, kind, digest.elements(), digest.sum(), expireAtMs)));
+            new Sample(key, kind, digest.elements(), digest.sum(), expireAtMs, digest.fieldExpirySum())));
   }
 }

@@ -24,6 +24,7 @@ public final class ValueDigest implements RdbValue, StreamDump.Sink {
   private final Fingerprint fingerprint = new Fingerprint();
   private long elements;
   private long sum;
+  private long fieldExpirySum;
   private byte[] group = {};
   private byte[] consumer = {};
 
@@ -33,6 +34,16 @@ public final class ValueDigest implements RdbValue, StreamDump.Sink {
 
   public long sum() {
     return sum;
+  }
+
+  /** A separate sum over the real expiry times of hash fields; 0: no field expires. */
+  public long fieldExpirySum() {
+    return fieldExpirySum;
+  }
+
+  @Override
+  public void fieldExpiry(byte[] field, long expireAtMs) {
+    fieldExpirySum += fingerprint.take(field).take(DeferredExpiry.realField(expireAtMs)).end();
   }
 
   @Override

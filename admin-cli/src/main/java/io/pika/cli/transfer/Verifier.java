@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Compares drawn keys with what the table has. */
@@ -67,7 +68,22 @@ public final class Verifier {
       return name(kind) + " of " + sample.elements() + " in the source and of " + digest.elements()
           + " in the table";
     }
-    return digest.sum() == sample.sum() ? null : name(kind) + " of the same size with another content";
+    if (digest.sum() != sample.sum()) {
+      return name(kind) + " of the same size with another content";
+    }
+    return kind == Kind.HASH && sample.fieldExpirySum() != Sample.UNKNOWN
+        ? fieldExpiryDifference(connection, sample)
+        : null;
+  }
+
+  private static @Nullable String fieldExpiryDifference(RedisConnection connection, Sample sample)
+      throws IOException {
+    ValueDigest digest = new ValueDigest();
+    Optional<RedisReply> error = FieldExpiry.copy(connection, sample.key(), digest);
+    return digest.fieldExpirySum() == sample.fieldExpirySum()
+        ? null
+        : error.map(reply -> "cannot read the expiry times of its fields: " + reply.text())
+            .orElse("the expiry times of its fields differ");
   }
 
   private static String name(Kind kind) {

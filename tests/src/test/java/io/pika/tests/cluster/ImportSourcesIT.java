@@ -26,6 +26,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -161,6 +162,7 @@ class ImportSourcesIT {
         assertThat(table.contents()).as(mode).hasSize(100).isEqualTo(expected);
         table.call("FLUSHDB");
       }
+      assertShardFilesImport(table, shards);
       JavaProcess follower = table.follow(c);
       try {
         for (String key : expected.keySet()) {
@@ -177,6 +179,49 @@ class ImportSourcesIT {
       assertThat(follower.log()).contains("1 times FLUSHALL refused");
       assertThat(table.contents()).hasSize(101).containsAllEntriesOf(contents(c));
     }
+  }
+
+  /** Each AOF directory has a snapshot and later commands. */
+  private void assertShardFilesImport(ImportTarget table, List<RedisServer> shards) throws IOException {
+    for (RedisServer shard : shards) {
+      send(shard, "CONFIG SET appendfsync always appendonly yes");
+      awaitReply(shard, "INFO persistence", "aof_rewrite_in_progress:0\r\naof_rewrite_scheduled:0");
+    }
+    Map<String, String> expected = incrementAll(shards);
+    for (RedisServer shard : shards) {
+      send(shard, "SAVE");
+    }
+    for (String file : List.of("dump.rdb", "appendonlydir")) {
+      for (String shard : List.of("a", "b", "c")) {
+        table.run(0, directory.resolve(shard).resolve(file).toString(), "--replace");
+      }
+      assertThat(table.contents()).as(file).hasSize(100).isEqualTo(expected);
+      table.call("FLUSHDB");
+    }
+  }
+
+  @Test
+  void flushInTheLogOfOneShardKeepsTheKeysOfOthers(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-flush", directory);
+    table.run(0, log("SET old 1", "FLUSHALL", "SET a 1"), "--replace");
+    assertThat(table.run(1, log("FLUSHALL", "SET b 1"), "--replace")).contains("FLUSHALL refused",
+        "BGREWRITEAOF");
+    assertThat(table.contents()).containsOnlyKeys("a", "b");
+  }
+
+  @Test
+  void verificationOfFilesFindsAMissingKeyAndStatesItsExtent(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-verified", directory);
+    // Both inputs are long enough for the importer to write before it sees their end.
+    assertThat(table.runAndChange(1, rdb("0001616710" + "78".repeat(10_000)), "DEL a"))
+        .contains("differs from the source by 1 missing keys");
+    String sets = log(IntStream.range(0, 1000).mapToObj(i -> "SET k" + i % 10 + " v").toArray(String[]::new));
+    assertThat(table.runAndChange(1, Path.of(sets), "DEL k7"))
+        .contains("k7: it is a string in the source and not in");
+    String mixed = log("SET a 1", "SET b 1", "INCR b");
+    assertThat(table.run(0, mixed, "--replace")).contains("1 keys compared",
+        "not the results of other commands");
+    assertThat(table.run(0, mixed, "--replace", "--verify", "0")).contains("was not compared");
   }
 
   @Test

@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.io.SequenceInputStream;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,10 +44,28 @@ final class ImportTarget {
 
   /** Imports in this JVM, checks the exit code and returns the output. */
   String run(int exitCode, String... arguments) {
+    return run(exitCode, InputStream.nullInputStream(), arguments);
+  }
+
+  /** Imports a file from standard input. Before the input ends, repeats a command on the table until it returns 1. */
+  String runAndChange(int exitCode, Path file, String command) throws IOException {
+    InputStream change = new InputStream() {
+      @Override
+      public int read() {
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> call(command).number() == 1);
+        return -1;
+      }
+    };
+    try (InputStream input = new SequenceInputStream(Files.newInputStream(file), change)) {
+      return run(exitCode, input, "-", "--verify", "100%");
+    }
+  }
+
+  private String run(int exitCode, InputStream input, String... arguments) {
     StringWriter output = new StringWriter();
     Screen screen = new Screen(new PrintWriter(output), new PrintWriter(output), Screen.TerminalTraits.NONE);
     int actual = PikaCommand
-        .create(new Surroundings(screen, Map.of(), directory, Path.of("java"), InputStream.nullInputStream(),
+        .create(new Surroundings(screen, Map.of(), directory, Path.of("java"), input,
             OutputStream.nullOutputStream(), question -> null, "test"))
         .execute(command(arguments).toArray(String[]::new));
     assertThat(actual).as("%s", output).isEqualTo(exitCode);

@@ -7,11 +7,14 @@ import static io.pika.tests.cluster.ImportTarget.url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pika.proxy.protocol.Request;
 import io.pika.testkit.process.FreePort;
 import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RdbFuzz;
 import io.pika.testkit.redis.RedisServer;
+import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +51,19 @@ class ImportVersionsIT {
         assertThat(table.contents()).as(way).isEqualTo(contents(source));
         table.call("FLUSHDB");
       }
+      assertDumpsRestore(source, TestCluster.connect(cluster.node(1), "import-all-" + server, ""));
+      assertThat(table.contents()).as("RESTORE").isEqualTo(contents(source));
+    }
+  }
+
+  private static void assertDumpsRestore(RedisServer source, RespConnection table) throws IOException {
+    try (table; RespConnection client = source.connect()) {
+      for (RespValue key : client.call("KEYS", "*").items()) {
+        long expireAtMs = Math.max(0, client.call("PEXPIRETIME", key.text()).number());
+        byte[][] restore = Request.of("RESTORE", key.text(), Long.toString(expireAtMs), "", "ABSTTL").args();
+        restore[3] = ((RespValue.Bulk) client.call("DUMP", key.text())).bytes();
+        assertThat(table.call(restore)).as(key.text()).isEqualTo(RespValue.OK);
+      }
     }
   }
 
@@ -57,7 +73,7 @@ class ImportVersionsIT {
     try (RedisServer source = start(server, "appendonly", "yes")) {
       ImportTarget table = ImportTarget.create(cluster, "import-fields-" + server, directory);
       fillExpiringFields(source);
-      send(source, "HSETEX small EX 200000 FIELDS 1 c 3");
+      send(source, "HSETEX small EX 200000 FIELDS 1 c 3", "HINCRBYFLOAT small a 0.5");
       table.run(0, directory + "/appendonlydir");
       assertSameFields(source, table);
       // Replication, then DUMP, then pages.
@@ -67,6 +83,24 @@ class ImportVersionsIT {
         table.run(0, url(source));
         assertSameFields(source, table);
       }
+    }
+  }
+
+  @Test
+  void verificationFindsAWrongFieldExpiry(TestCluster cluster) throws IOException {
+    try (RedisServer source = start("redis")) {
+      ImportTarget table = ImportTarget.create(cluster, "import-wrong-fields", directory);
+      fillExpiringFields(source);
+      JavaProcess follower = table.follow(source);
+      try {
+        table.awaitKey("small", follower);
+        table.call("HPERSIST small FIELDS 1 a");
+      } finally {
+        follower.terminate();
+      }
+      assertThat(follower.awaitExit(Duration.ofMinutes(1))).isEqualTo(1);
+      assertThat(follower.log()).contains("small: the expiry times of its fields differ",
+          "1 sampled keys that are missing or different: small");
     }
   }
 
