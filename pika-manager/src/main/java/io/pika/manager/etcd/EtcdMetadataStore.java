@@ -8,6 +8,7 @@ import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdException;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
@@ -46,6 +47,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * The metadata store on an etcd of version 3.4 or newer, by jetcd. What etcd promises is what {@link MetadataStore} asks for; added
@@ -58,6 +60,8 @@ public final class EtcdMetadataStore implements MetadataStore {
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
   private static final long RETRY_MS = 50;
   private static final String NO_SPACE = "database space exceeded";
+  private static final Pattern STALE_TOKEN = Pattern
+      .compile("invalid auth token|revision of auth store is old|revision in header is old");
   /** Entries of one answer: a megabyte or so of tables. */
   private static final int PAGE = 4_000;
   private static final Duration KEEP_ALIVE_ANSWER = Duration.ofSeconds(3);
@@ -98,7 +102,9 @@ public final class EtcdMetadataStore implements MetadataStore {
         .namespace(ByteSequence.from(options.prefix(), StandardCharsets.UTF_8)).connectTimeout(CONNECT)
         // As etcd's own client: all that a range has comes in one answer.
         .maxInboundMessageSize(Integer.MAX_VALUE).keepaliveTime(KEEP_ALIVE)
-        .keepaliveTimeout(KEEP_ALIVE_ANSWER).keepaliveWithoutCalls(true);
+        .keepaliveTimeout(KEEP_ALIVE_ANSWER)
+        // etcd closes a connection that pings without an open call (too_many_pings).
+        .keepaliveWithoutCalls(false);
     EtcdOptions.Login login = options.login();
     if (login != null) {
       builder.user(ByteSequence.from(login.user(), StandardCharsets.UTF_8))
@@ -243,7 +249,7 @@ public final class EtcdMetadataStore implements MetadataStore {
       @Override
       public boolean keepAlive() {
         try {
-          return ask(member -> member.getLeaseClient().keepAliveOnce(id), Kind.UNAVAILABLE).getTTL() > 0;
+          return ask(member -> renew(member, id), Kind.UNAVAILABLE).getTTL() > 0;
         } catch (MetadataException over) {
           return isStillThere(over);
         }
@@ -258,6 +264,15 @@ public final class EtcdMetadataStore implements MetadataStore {
         }
       }
     };
+  }
+
+  /** Newer etcd checks the auth token at renewal. jetcd replaces a rejected token only in unary calls, so a read does that. */
+  private static CompletableFuture<LeaseKeepAliveResponse> renew(Client member, long lease) {
+    return member.getLeaseClient().keepAliveOnce(lease)
+        .exceptionallyCompose(failure -> STALE_TOKEN.matcher(said(failure)).find()
+            ? member.getKVClient().get(bytes(Bytes.of("token-refresh")))
+                .thenCompose(_ -> member.getLeaseClient().keepAliveOnce(lease))
+            : CompletableFuture.failedFuture(failure));
   }
 
   /** False: the lease is over. */
