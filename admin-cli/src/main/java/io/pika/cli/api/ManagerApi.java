@@ -11,11 +11,13 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -137,31 +139,39 @@ public final class ManagerApi {
   /** To the manager that leads. Another one is asked only while none has begun to do what is asked. */
   private JsonNode call(Order order) throws ApiException, InterruptedException {
     long deadline = System.nanoTime() + TAKE_OVER.toNanos();
-    boolean someStandBy = false;
-    for (int attempt = 1;; attempt++) {
-      URI asked = current;
+    Set<URI> tried = new HashSet<>();
+    URI redirect = null;
+    URI asked = current;
+    while (true) {
+      tried.add(asked);
       try {
         HttpResponse<String> response = send(order, asked);
         Optional<URI> leader = leader(response);
         if (leader.isEmpty()) {
+          current = asked;
           return read(response, asked);
         }
-        someStandBy = true;
-        current = leader.get();
+        redirect = leader.get();
       } catch (ApiException trouble) {
         current = managers.get((managers.indexOf(asked) + 1) % managers.size());
-        boolean others = attempt < managers.size() || someStandBy && System.nanoTime() - deadline < 0;
-        if (trouble.kind() != ApiException.Kind.UNREACHABLE || !others) {
+        if (trouble.kind() != ApiException.Kind.UNREACHABLE
+            || redirect == null && tried.containsAll(managers)) {
           throw trouble;
         }
       }
-      if (attempt > managers.size()) {
-        if (System.nanoTime() - deadline > 0) {
-          throw new ApiException(ApiException.Kind.UNREACHABLE,
-              "the managers send from one to the other, none leads; try again in some seconds");
-        }
-        Thread.sleep(BETWEEN_ATTEMPTS);
+      // The leader may advertise an address that does not work from here, so every configured one gets its turn.
+      boolean late = System.nanoTime() - deadline > 0;
+      Optional<URI> next = Stream.concat(Stream.ofNullable(late ? null : redirect), managers.stream())
+          .filter(address -> !tried.contains(address)).findFirst();
+      if (next.isEmpty() && late) {
+        throw new ApiException(ApiException.Kind.UNREACHABLE, "a standby manager redirects to " + redirect
+            + ", but no leader answers there; try again in a few seconds, or list every manager in --manager");
       }
+      if (next.isEmpty()) {
+        Thread.sleep(BETWEEN_ATTEMPTS);
+        tried.clear();
+      }
+      asked = next.orElse(managers.getFirst());
     }
   }
 

@@ -292,6 +292,19 @@ class PikaCommandTest {
   }
 
   @Test
+  void redirectToAnUnreachableAddressFallsBackToTheOtherManagers() throws IOException {
+    try (FakeManager leading = new FakeManager(); FakeManager advertised = new FakeManager()) {
+      advertised.close();
+      manager.leader = advertised.url();
+      leading.answer("GET /tables/shop", 200, TABLE).answer("DELETE /tables/shop", 200, DONE);
+      environment.put("PIKA_MANAGER", manager.url() + "," + leading.url());
+      assertThat(run("table", "drop", "shop", "--yes")).isEqualTo(ExitCode.OK);
+      assertThat(manager.asked).containsExactly("GET /api/v1/tables/shop");
+      assertThat(leading.asked).containsOnlyOnce("DELETE /api/v1/tables/shop");
+    }
+  }
+
+  @Test
   void wrongUsageSaysWhatWasProbablyMeant() {
     assertThat(run("tabel", "list")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString()).contains("Did you mean: pika table");
