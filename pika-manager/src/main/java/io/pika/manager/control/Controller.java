@@ -304,11 +304,13 @@ public final class Controller {
     Draft draft = new Draft(state);
     List<Decided> decided = new ArrayList<>();
     int next = 0;
+    long bytes = 0;
     try {
       while (next < submissions.size()) {
         Submission submission = submissions.get(next);
         Decision decision = decide(draft, submission.request());
-        boolean fits = draft.isEmpty() || fits(draft, decision);
+        bytes += decision instanceof Decision.Accepted accepted ? StateStore.bytes(accepted.changes()) : 0;
+        boolean fits = draft.isEmpty() || fits(draft, decision, bytes);
         if (fits) {
           decided.add(new Decided(submission, decision));
           if (decision instanceof Decision.Accepted accepted) {
@@ -320,6 +322,7 @@ public final class Controller {
           changed |= write(draft);
           decided.forEach(one -> one.submission().done().complete(one.decision()));
           decided.clear();
+          bytes = 0;
           draft = new Draft(state);
         }
       }
@@ -333,13 +336,9 @@ public final class Controller {
   }
 
   /** Whether both go into one transaction; else the decision is made again on an empty draft. */
-  private static boolean fits(Draft draft, Decision decision) {
+  private static boolean fits(Draft draft, Decision decision, long bytes) {
     if (!(decision instanceof Decision.Accepted accepted)) {
       return true;
-    }
-    long bytes = draft.bytes();
-    for (Change change : accepted.changes()) {
-      bytes += change instanceof Change.AttachmentPut put ? put.attachment().content().size() : 0;
     }
     return draft.size() + accepted.changes().size() <= StateStore.MAX_CHANGES && bytes <= FULL_DRAFT_BYTES;
   }

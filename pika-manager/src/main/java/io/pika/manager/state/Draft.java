@@ -33,7 +33,6 @@ public final class Draft implements StateView {
   private final Map<AttachmentKey, Optional<Attachment>> attachments = new TreeMap<>();
   private final AccessDraft access;
   private final long nextVersion;
-  private long bytes;
   private ClusterRecord cluster;
   private Counters counters;
   private ClusterConfig config;
@@ -85,7 +84,6 @@ public final class Draft implements StateView {
       case Change.AttachmentPut put -> {
         attachments.put(put.key(), Optional.of(put.attachment()));
         note(put.key(), change);
-        bytes += put.attachment().content().size();
       }
       case Change.AttachmentGone gone -> {
         attachments.put(gone.key(), Optional.empty());
@@ -163,7 +161,6 @@ public final class Draft implements StateView {
     tables.put(id, Optional.ofNullable(after));
     if (after != null) {
       count(after.dataRanges(), 1);
-      bytes += after.isServerless() ? after.asServerless().activation().idleWaits().size() : 0;
       if (after.state() != TableState.DROPPING) {
         names.put(after.name(), Optional.of(after));
       }
@@ -191,11 +188,6 @@ public final class Draft implements StateView {
   }
 
   public boolean isEmpty() { return changes.isEmpty(); }
-
-  /** Bytes of attachments and idle waits that would be written, at most; other records are small. */
-  public long bytes() {
-    return bytes;
-  }
 
   /** Records that would be written. */
   public int size() {

@@ -132,6 +132,13 @@ public final class StateStore {
     }
   }
 
+  /** The encoded size of these changes in a transaction, keys included. */
+  public static long bytes(List<Change> changes) {
+    return changes.stream().map(Layout::write)
+        .mapToLong(write -> write.key().size() + (write instanceof Write.Put put ? put.value().size() : 0L))
+        .sum();
+  }
+
   /** Durable when it returns; the changes end with the counters. */
   public void commit(List<Change> changes) throws Deposed {
     Transaction transaction = new Transaction(
