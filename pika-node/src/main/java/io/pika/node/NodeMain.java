@@ -128,7 +128,7 @@ public final class NodeMain implements AutoCloseable {
       }
     }));
     try (NodeMain node = new NodeMain()) {
-      node.start(settings, switches, code -> {
+      GracefulShutdown shutdown = node.start(settings, switches, code -> {
         exitCode.set(code);
         stop.countDown();
       });
@@ -137,6 +137,9 @@ public final class NodeMain implements AutoCloseable {
       }
       EarlyClasses.load();
       stop.await();
+      if (exitCode.get() == ExitCode.OK) {
+        shutdown.run();
+      }
     } catch (StartException refused) {
       LOG.error("{}", refused.getMessage());
       return refused.exitCode();
@@ -160,7 +163,7 @@ public final class NodeMain implements AutoCloseable {
   }
 
   /** @param end told with the exit code when the process has to end */
-  private void start(Settings settings, List<Switch> switches, IntConsumer end)
+  private GracefulShutdown start(Settings settings, List<Switch> switches, IntConsumer end)
       throws StartException, IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     long startedAtMs = clock.millis();
@@ -198,9 +201,11 @@ public final class NodeMain implements AutoCloseable {
     }
     join(control, switches.contains(ACCEPT_RESTORE));
 
-    serve(new Joined(settings, listeners, roles, secrets, certificates, memory, directory, store, transport,
-        topology,
-        lease, promises, facts, control, admin), clock, end);
+    return serve(
+        new Joined(settings, listeners, roles, secrets, certificates, memory, directory, store, transport,
+            topology,
+            lease, promises, facts, control, admin),
+        clock, end);
   }
 
   /** What exists once the node has an id and a topology. */
@@ -209,7 +214,7 @@ public final class NodeMain implements AutoCloseable {
       NodeMemory memory, Path directory, Store store, PeerTransport transport, Topology topology, Lease lease,
       EpochFences promises, NodeFacts facts, ControlPlane control, NodeAdmin admin) {}
 
-  private void serve(Joined node, Clock clock, IntConsumer end)
+  private GracefulShutdown serve(Joined node, Clock clock, IntConsumer end)
       throws StartException, IOException, InterruptedException {
     Settings settings = node.settings;
     Topology topology = node.topology;
@@ -265,6 +270,8 @@ public final class NodeMain implements AutoCloseable {
         node.roles.metrics());
     LOG.info("node {} serves clients on {}, peers on {}, metrics on {}", self, node.listeners.clients(),
         node.listeners.peers(), node.listeners.admin());
+    return new GracefulShutdown(control.lifecycle(), node.roles, peerServer.stats(), store.snapshots()::count,
+        settings.get(NodeSettings.SHUTDOWN_TIMEOUT));
   }
 
   private static NodeAddress address(Settings settings, Listeners listeners, Roles roles)

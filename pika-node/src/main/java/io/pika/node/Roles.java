@@ -194,6 +194,14 @@ final class Roles implements AutoCloseable {
     closers.add(role::close);
   }
 
+  void transferWalLeadership() {
+    for (Role role : services) {
+      if (role instanceof WalServer wal) {
+        wal.transferLeadership();
+      }
+    }
+  }
+
   List<MeterBinder> metrics() {
     return metrics;
   }

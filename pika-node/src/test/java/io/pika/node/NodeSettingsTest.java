@@ -69,6 +69,7 @@ class NodeSettingsTest {
         upload-interval: 10s
         wal-table-limit: 256mb
         wake-timeout: 30s
+        shutdown-timeout: 20s
         memory: 1536mb
         notify-keyspace-events:
         lua-time-limit: 5000

@@ -4,6 +4,7 @@ import io.pika.core.meta.MetadataException;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Failover;
+import io.pika.manager.plan.NodeLifecycle;
 import io.pika.manager.plan.Plan;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.state.Change;
@@ -129,6 +130,10 @@ public final class Controller {
     return serverless;
   }
 
+  NodeLifecycle lifecycle() {
+    return new NodeLifecycle(state, state.replicatedTables(), serverless.with(nodes.reports().now()));
+  }
+
   Upgrade upgrade() {
     return new Upgrade(state, nodes.reports(), store);
   }
@@ -247,6 +252,10 @@ public final class Controller {
         serverless.plan().stream().map(step -> new Submission(step, new CompletableFuture<>())).toList());
     serverless.provision();
     nodes.orders().goOn();
+    NodeLifecycle lifecycle = lifecycle();
+    lifecycle.transfers().forEach(nodes.orders()::handOver);
+    changed |= carryOut(lifecycle.suspensions().stream()
+        .map(step -> new Submission(step, new CompletableFuture<>())).toList());
     Plan plan = Planner.plan(state, state.runningJobs(), id -> state.tables().tailMap(id, false).values(),
         serverless.with(twins.with(nodes.reports().now())), rules);
     waiting = plan.waiting();

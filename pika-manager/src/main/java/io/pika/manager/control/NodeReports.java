@@ -121,6 +121,7 @@ public final class NodeReports {
           || before.heartbeat().getAppliedVersion() != heartbeat.getAppliedVersion()
           || !before.purged().equals(purged) || !before.replicas().equals(replicas)
           || before.heartbeat().getServes() != heartbeat.getServes()
+          || before.heartbeat().getStopping() != heartbeat.getStopping()
           || !before.heartbeat().getLetGoList().equals(heartbeat.getLetGoList());
       boolean renews = heartbeat.getAppliedVersion() >= before.leaseFrom();
       return new Report(true, heartbeat, purged, replicas, now,

@@ -35,6 +35,16 @@ public record Term(ClusterState state, Controller controller, TopologyFeed feed,
     return heard.renews();
   }
 
+  /** What the sender of a heartbeat waits for before it is ready or exits; empty if nothing. Call it after {@link #heard}. */
+  public String blocker(HeartbeatRequest heartbeat) {
+    if (heartbeat.getStopping()) {
+      return controller.lifecycle().shutdownBlocker(heartbeat.getNodeId()).orElse("");
+    }
+    return heartbeat.getStarting()
+        ? controller.lifecycle().readinessBlocker(heartbeat.getNodeId()).orElse("")
+        : "";
+  }
+
   /** A line for orders is open. */
   public void attends(int node, long process, NodeOrders.Line line) {
     orders.attends(node, process, line);

@@ -169,6 +169,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     boolean renews = term.heard(request.getNodeId(), request);
     return HeartbeatReply.newBuilder().setLeaseMs(renews ? beat.leaseMs() : 0).setBackedMs(beat.backedMs())
         .setTopologyVersion(term.feed().version()).addAllCompare(term.reports().comparisons().orders())
+        .setWaitFor(term.blocker(request))
         .build();
   }
 

@@ -167,6 +167,11 @@ public final class ControlPlane implements AutoCloseable {
   public void serving(HandOver handOver, TwinMaker twins, Consumer<Map<Integer, Long>> compare) {
     orders.serving(handOver, twins);
     membership.comparing(compare);
+    membership.heartbeatNow();
+  }
+
+  public Lifecycle lifecycle() {
+    return membership.lifecycle();
   }
 
   /** From now on people can ask. */

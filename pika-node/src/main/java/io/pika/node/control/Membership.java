@@ -36,6 +36,7 @@ public final class Membership implements AutoCloseable {
   private static final long RETRY_FIRST_MS = 200;
   private static final long RETRY_LONGEST_MS = 5_000;
   private static final long SHORTEST_PATIENCE_MS = 500;
+  private static final long STOPPING_HEARTBEAT_MS = 250;
 
   /** What the node tells about itself each time. */
   public interface Facts {
@@ -70,6 +71,8 @@ public final class Membership implements AutoCloseable {
   private final CountDownLatch stop = new CountDownLatch(1);
   private final HeartbeatPace pace = new HeartbeatPace();
   private final Semaphore news = new Semaphore(0);
+  private final Semaphore urgent = new Semaphore(0);
+  private final Lifecycle lifecycle = new Lifecycle(this::heartbeatNow);
   private volatile int heartbeatMs = 1_000;
   /** Until the next heartbeat, after one that was answered. */
   private volatile long pauseMs = heartbeatMs;
@@ -123,6 +126,7 @@ public final class Membership implements AutoCloseable {
     lease.registeredAt(reply.getTopologyVersion());
     lease.extend(sentAt, reply.getLeaseMs(), reply.getBackedMs());
     registered = true;
+    lifecycle.registered();
     trouble = null;
     LOG.info("registered as node {} of cluster {} with the manager at {}", reply.getNodeId(),
         reply.getClusterId(),
@@ -190,18 +194,35 @@ public final class Membership implements AutoCloseable {
     news.release();
   }
 
+  /** Sends the next heartbeat without the usual pause. Any thread. */
+  void heartbeatNow() {
+    urgent.release();
+    news.release();
+  }
+
+  Lifecycle lifecycle() {
+    return lifecycle;
+  }
+
   private void run() {
     long retryMs = RETRY_FIRST_MS;
     try {
       while (stop.getCount() > 0) {
         news.drainPermits();
+        urgent.drainPermits();
         boolean answered = speak();
+        if (!answered) {
+          lifecycle.unanswered();
+        }
         retryMs = answered ? RETRY_FIRST_MS : Math.min(retryMs * 2, RETRY_LONGEST_MS);
-        if (isResting()) {
+        if (lifecycle.isStopping()) {
+          boolean _ = urgent.tryAcquire(Math.min(heartbeatMs, STOPPING_HEARTBEAT_MS), TimeUnit.MILLISECONDS);
+        } else if (isResting()) {
           boolean _ = news.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
-        } else if (stop.await(answered ? heartbeatMs : Math.min(retryMs, registered ? heartbeatMs : retryMs),
-            TimeUnit.MILLISECONDS)) {
-          return;
+        } else {
+          boolean _ = urgent.tryAcquire(
+              answered ? heartbeatMs : Math.min(retryMs, registered ? heartbeatMs : retryMs),
+              TimeUnit.MILLISECONDS);
         }
       }
     } catch (InterruptedException stopped) {
@@ -242,6 +263,7 @@ public final class Membership implements AutoCloseable {
           Duration.ofMillis(Math.max(SHORTEST_PATIENCE_MS, 2L * heartbeatMs)));
       lease.extend(sentAt, reply.getLeaseMs(), reply.getBackedMs());
       announcedVersion = reply.getTopologyVersion();
+      lifecycle.answered(sent, reply.getWaitFor());
       pauseMs = pace.after(sent, heartbeatMs, reply.getLeaseMs(),
           isClassic() && !facts.hasFollowers() && announcedVersion == sent.getAppliedVersion());
       comparing.accept(reply.getCompareList().stream()
@@ -253,6 +275,7 @@ public final class Membership implements AutoCloseable {
       return true;
     } catch (ManagerRefusal refusal) {
       lease.drop();
+      lifecycle.refused();
       registered = false;
       report(refusal.getMessage());
       return false;
@@ -277,6 +300,7 @@ public final class Membership implements AutoCloseable {
     NodeReport report = facts.report();
     HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder().setMaxFeatureLevel(FeatureLevel.MAX);
     roleStatus.accept(heartbeat);
+    lifecycle.report(heartbeat);
     return heartbeat.setClusterId(identity.clusterId()).setNodeId(identity.nodeId())
         .setStoreId(identity.storeId()).setAppliedVersion(version).setSeen(seen())
         .setSweptVersion(facts.sweptVersion()).setKeys(report.keys())

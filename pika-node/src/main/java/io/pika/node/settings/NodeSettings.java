@@ -160,6 +160,9 @@ public final class NodeSettings {
   public static final Setting<Duration> WAKE_TIMEOUT = Setting.duration("wake-timeout", "30s",
       "How long a command waits for its serverless table to wake before the client gets an error.")
       .between("100ms", "1h");
+  public static final Setting<Duration> SHUTDOWN_TIMEOUT = Setting.duration("shutdown-timeout", "20s",
+      "How long a node waits after SIGTERM for other nodes to take over its work. Slots that it still leads then fail over.")
+      .between("100ms", "1h");
   public static final Setting<Long> MEMORY = NodeMemory.SETTING;
 
   public static final Setting<String> NOTIFY_KEYSPACE_EVENTS = Setting.string("notify-keyspace-events", "",
@@ -199,7 +202,7 @@ public final class NodeSettings {
       CLIENT_QUERY_BUFFER_LIMIT,
       CLIENT_OUTPUT_BUFFER_LIMIT, MAXMEMORY_CLIENTS, LONG_REPLY_BYTES, LONG_REPLY_TIMEOUT, REQUEST_TIMEOUT,
       FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE, OBJECT_STORE,
-      S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, WAL_TABLE_LIMIT, WAKE_TIMEOUT, MEMORY,
+      S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, WAL_TABLE_LIMIT, WAKE_TIMEOUT, SHUTDOWN_TIMEOUT, MEMORY,
       NOTIFY_KEYSPACE_EVENTS,
       LUA_TIME_LIMIT, LUA_MEMORY_LIMIT, SLOWLOG_LOG_SLOWER_THAN,
       SLOWLOG_MAX_LEN, LOGLEVEL, LOG_FORMAT);

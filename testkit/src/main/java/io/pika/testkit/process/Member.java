@@ -149,9 +149,11 @@ public final class Member implements AutoCloseable {
     }
   }
 
+  /** Whether it serves. A node's replicas may still be catching up: fault tests act during that time. */
   public boolean isReady() {
     try {
-      return http(ready).statusCode() == 200;
+      HttpResponse<String> response = http(ready);
+      return response.statusCode() == 200 || response.body().contains("\"serving\":true");
     } catch (IOException notYet) {
       return false;
     }

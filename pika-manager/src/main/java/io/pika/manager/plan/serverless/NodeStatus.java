@@ -36,7 +36,7 @@ public record NodeStatus(HeartbeatRequest heartbeat, long silentMs, Contact cont
 
   /** Whether it may be given work. */
   public boolean isReady() {
-    return !hasFailed() && heartbeat.getServes();
+    return !hasFailed() && heartbeat.getServes() && !heartbeat.getStopping();
   }
 
   Optional<WalGroupStatus> walGroup(int id) {

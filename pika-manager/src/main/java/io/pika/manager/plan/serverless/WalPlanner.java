@@ -95,6 +95,13 @@ public final class WalPlanner {
     return groupsOf(node).filter(group -> !mustLeave(node) && !hasCaughtUp(group, node)).findFirst();
   }
 
+  /** Like {@link #laggingOn}, but only groups that work without the node. */
+  public Optional<WalGroup> catchingUpOn(int node) {
+    return groupsOf(node)
+        .filter(group -> !mustLeave(node) && worksWithout(group, node) && !hasCaughtUp(group, node))
+        .findFirst();
+  }
+
   /** A group that the node may still be a voter of. */
   public Optional<WalGroup> stillUsing(int node) {
     return groupsOf(node).findFirst();

@@ -19,7 +19,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /**
  * The node's page for machines: {@code /metrics} (Prometheus), {@code /health} (JSON; 503 while there is trouble) and
- * {@code /ready} (200 while clients are served). Reads only.
+ * {@code /ready} (200 from when its replicas have caught up until SIGTERM). Reads only.
  */
 final class AdminHttp implements AutoCloseable {
 

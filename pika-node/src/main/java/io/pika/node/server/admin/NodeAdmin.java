@@ -65,9 +65,12 @@ public final class NodeAdmin implements AutoCloseable {
   }
 
   private AdminHttp.Page ready() {
-    boolean serving = sources != null;
-    return new AdminHttp.Page(serving, Map.of("ready", serving, "reason",
-        serving ? "" : "waiting for the manager's topology"));
+    Sources from = sources;
+    String reason = from == null
+        ? "waiting for the manager's topology"
+        : from.control.lifecycle().notReadyReason().orElse("");
+    return new AdminHttp.Page(reason.isEmpty(),
+        Map.of("ready", reason.isEmpty(), "serving", from != null, "reason", reason));
   }
 
   private AdminHttp.Page health() {

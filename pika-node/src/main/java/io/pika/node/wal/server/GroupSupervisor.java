@@ -5,6 +5,7 @@ import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalGroupStatus;
 import io.pika.core.rpc.WalMemberStatus;
 import io.pika.node.wal.disk.MemberDirectory;
+import io.pika.node.wal.state.MemberId;
 import io.pika.node.wal.state.WalFormat;
 import io.pika.node.wal.transport.RaftTransport;
 import java.io.IOException;
@@ -12,8 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -248,6 +251,28 @@ final class GroupSupervisor {
       } catch (IOException | RuntimeException failure) {
         LOG.warn("WAL group {} did not stop cleanly", id, failure);
       }
+    }
+  }
+
+  /** Does nothing unless this member leads and reaches another voter. Any thread. */
+  void transferLeadership() {
+    Running now = running;
+    if (now == null || !now.member().isLeader()) {
+      return;
+    }
+    RaftMember member = now.member();
+    Optional<MemberId> transferee = member.voters().stream()
+        .filter(voter -> voter.node() != options.self() && member.rpc().error(voter.node()) == null)
+        .findFirst();
+    try {
+      if (transferee.isPresent() && member.transferLeadership(transferee.get())
+          .get(RaftMember.TRANSFER_TIMEOUT_MS, TimeUnit.MILLISECONDS).isSuccess()) {
+        LOG.info("WAL group {}: transferred the leadership to node {}", id, transferee.get().node());
+      }
+    } catch (IOException | ExecutionException | TimeoutException failure) {
+      LOG.info("WAL group {}: the leadership was not transferred: {}", id, describe(failure));
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -38,7 +38,7 @@ import org.apache.ratis.util.LifeCycle;
 /** One running member of a group: a Ratis server of its own, so that it can fail, restart and change identity alone. Thread-safe. */
 final class RaftMember implements RaftRpc.Local, AutoCloseable {
   private static final long SNAPSHOT_TIMEOUT_MS = 1_000;
-  private static final long TRANSFER_TIMEOUT_MS = 1_000;
+  static final long TRANSFER_TIMEOUT_MS = 1_000;
 
   private final MemberDirectory directory;
   private final MemberId id;

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +82,13 @@ public final class WalServer implements Role {
   @Override
   public void report(HeartbeatRequest.Builder heartbeat) {
     heartbeat.addAllWalGroups(statuses());
+  }
+
+  /** Before a shutdown: spares the groups that this node leads an election timeout. Blocks for about a second at most. */
+  public void transferLeadership() {
+    try (ExecutorService transfers = Executors.newVirtualThreadPerTaskExecutor()) {
+      groups.values().forEach(group -> transfers.execute(group::transferLeadership));
+    }
   }
 
   List<WalGroupStatus> statuses() {

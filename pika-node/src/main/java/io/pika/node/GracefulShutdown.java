@@ -1,0 +1,43 @@
+package io.pika.node;
+
+import io.pika.node.control.Lifecycle;
+import io.pika.proxy.peer.PeerStats;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node does between SIGTERM and closing its ports. It serves all the while.
+ *
+ * @param forwarded the requests of other nodes
+ * @param streamingReplies how many long replies are being fetched
+ */
+record GracefulShutdown(Lifecycle lifecycle, Roles roles, PeerStats forwarded, IntSupplier streamingReplies,
+    Duration timeout) {
+  private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
+  private static final Duration POLL = Duration.ofMillis(10);
+  /** Short, because requests for slots without another replica never stop coming. */
+  private static final Duration FORWARDED_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration STREAMING_TIMEOUT = Duration.ofSeconds(3);
+
+  void run() throws InterruptedException {
+    lifecycle.beginShutdown();
+    await(() -> lifecycle.blocker().isEmpty(), timeout);
+    lifecycle.blocker()
+        .ifPresent(what -> LOG.warn("shutdown-timeout has passed; stopping without waiting for {}", what));
+    roles.transferWalLeadership();
+    await(() -> streamingReplies.getAsInt() == 0, STREAMING_TIMEOUT);
+    // Gateways disconnect from a compute node once they know that it has released its table.
+    await(() -> (roles.isCompute() ? forwarded.connections() : forwarded.inFlight()).sum() == 0,
+        FORWARDED_TIMEOUT);
+  }
+
+  private static void await(BooleanSupplier condition, Duration limit) throws InterruptedException {
+    long started = System.nanoTime();
+    while (!condition.getAsBoolean() && System.nanoTime() - started < limit.toNanos()) {
+      Thread.sleep(POLL);
+    }
+  }
+}
