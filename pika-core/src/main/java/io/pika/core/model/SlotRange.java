@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Neighbouring slots of one table that have the same epoch, leader and replicas.
- * See docs/decisions/2026-11-26-replication-ships-the-log.md.
+ * See docs/internals/replication.md.
  *
  * @param from first slot
  * @param to last slot, inclusive

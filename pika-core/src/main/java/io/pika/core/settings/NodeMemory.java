@@ -86,7 +86,7 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
     return List.of(HEAP_OPTION + heapBytes / MIB + "m", DIRECT_OPTION + directBytes / MIB + "m");
   }
 
-  /** Variables for the C library, which reads them when the process begins. Decision: native memory has huge pages. */
+  /** Variables for the C library, which reads them when the process begins. See docs/internals/memory.md. */
   public Map<String, String> environment() {
     Map<String, String> variables = new HashMap<>(THRIFTY_MALLOC);
     if (budgetBytes >= LEAST_FOR_HUGE_PAGES) {

@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
 /**
  * Ends the leases of silent leaders early. A leader that has no answer from here goes on only while another node backs it; so all
  * others are asked to withdraw that, and say when they did it last. Who does not answer may have done it for as long as it has a lease
- * itself. See docs/decisions/2026-12-19-nodes-back-leaders.md. Soft, and used by the loop of its term only.
+ * itself. See docs/internals/replication.md. Soft, and used by the loop of its term only.
  */
 final class Withdrawals {
   private static final long ASKED_ANEW_NANOS = Duration.ofMillis(300).toNanos();

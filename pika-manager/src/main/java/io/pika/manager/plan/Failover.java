@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who has lost the leadership of its slots, whom to ask for positions, and who leads next. See
- * docs/decisions/2026-11-26-replication-ships-the-log.md. Looks at tables with several replicas only.
+ * docs/internals/replication.md. Looks at tables with several replicas only.
  */
 public final class Failover {
   /** From a registration, or from the begin of a term. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The next steps of a job's moves, from what is written down of the slots alone: the target gets a replica and fills it while the
  * source serves; when it is in step it takes the source's place, the leader's by a hand-over; then the source's replica goes. See
- * docs/decisions/2026-12-18-moves-are-read-from-the-ranges.md.
+ * docs/internals/slot-migration.md.
  */
 final class Relocation {
   /**

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Twice as many slots for a table that is in use, some at a time: they are made, their origins are closed for a moment, and then they are
- * added. See docs/decisions/2026-12-19-slots-are-doubled-one-by-one.md.
+ * added. See docs/internals/slot-migration.md.
  */
 final class Doubling {
   private static final Decision NOTHING = new Decision.Accepted(List.of(), 0);

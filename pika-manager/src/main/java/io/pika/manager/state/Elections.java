@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Who leads slots with several replicas; see docs/decisions/2026-11-26-replication-ships-the-log.md. That a node's leadership
+ * Who leads slots with several replicas; see docs/internals/replication.md. That a node's leadership
  * is over is written down before anybody is asked for positions: so the next manager goes on from the state alone.
  */
 public final class Elections {

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Which term of a manager has made which versions of the topology. After a restore from an old copy the same numbers are made once more: by this a node
- * that has seen the lost ones is known. Decision: a restored manager is not followed.
+ * that has seen the lost ones is known. See docs/internals/control-plane.md.
  *
  * @param all oldest first
  */

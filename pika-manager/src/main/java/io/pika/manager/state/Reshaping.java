@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Other numbers of replicas and acks for a table that is in use. One change at a time: the next one is made when all leaders go
- * by the one before, and nothing is taken away until enough followers have what was before. See docs/decisions/2026-11-26-replication-ships-the-log.md.
+ * by the one before, and nothing is taken away until enough followers have what was before. See docs/internals/replication.md.
  */
 final class Reshaping {
   private static final Decision NOTHING = new Decision.Accepted(List.of(), 0);

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A manager and nodes with replicas under faults, all from one seed, on one thread: nodes crash, freeze and come back, the
  * manager crashes, messages are late, lost and doubled, links are cut in one direction or both, clocks go at different speeds.
- * After every step it is checked that the invariants of docs/decisions/2026-11-26-replication-ships-the-log.md hold.
+ * After every step it is checked that the invariants of docs/internals/replication.md hold.
  */
 final class FailoverSim {
   static final int SLOTS = 2;

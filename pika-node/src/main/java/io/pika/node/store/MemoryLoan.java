@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * taken of its own. It is looked at a few times a second: for so long both may have it, and the process a little more than it should.
  *
  * <p>Writes make the heap grow, and nothing makes it shrink when they are over. So where reads are short of memory and little is written, the write
- * tier is flushed and the collector asked to give back what it can. Decision: idle memory is lent to reads.
+ * tier is flushed and the collector asked to give back what it can. See docs/internals/memory.md.
  */
 public final class MemoryLoan implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemoryLoan.class);

@@ -10,7 +10,7 @@ import java.util.Arrays;
  *
  * <pre>| hash u32 | member |</pre>
  *
- * <p>Decision: collections have numbers.
+ * <p>See docs/internals/data-layout.md.
  */
 public final class MemberHash {
   static final int BYTES = 4;

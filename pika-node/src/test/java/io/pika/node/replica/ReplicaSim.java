@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three nodes with replicas of all slots, one of them leading each, and a manager that elects as the decision says. Everything that
+ * Three nodes with replicas of all slots, one of them leading each, and a manager that elects as docs/internals/replication.md says. Everything that
  * happens is drawn from one seed: writes, what the network does with which message, kills, power losses, elections that reach two of
  * three, hand-overs of which any step may be the last, news that comes late. After each step the invariants are checked, at the end that all replicas become the same.
  */

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>RENAME, RENAMENX, MSETNX, LMOVE and RPOPLPUSH are not among them: cut in two, they would lose or double what a client
  * was told is safe, or break a condition that is all their meaning.
  *
- * <p>Decision: commands over several slots.
+ * <p>See docs/internals/commands.md.
  */
 public final class CrossSlotCommands {
   private static final Logger LOG = LoggerFactory.getLogger(CrossSlotCommands.class);

@@ -12,11 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Documents point at things that exist, and decisions are written in the one form. */
+/** Documents point at things that exist, and ARCHITECTURE.md lists the internals pages. */
 class DocsTest {
   private static final Pattern LINK = Pattern.compile("\\[[^\\]]*\\]\\(([^)\\s]+)\\)");
-  private static final List<String> HEADINGS = List.of("## Context", "## Choice", "## Alternatives",
-      "## Consequences");
 
   private static final List<Source> DOCUMENTS = Sources.all().stream()
       .filter(file -> file.name().endsWith(".md")).toList();
@@ -38,31 +36,10 @@ class DocsTest {
   }
 
   @Test
-  void everyDecisionHasItsFourParts() {
-    List<String> wrong = new ArrayList<>();
-    for (Source document : DOCUMENTS) {
-      if (document.name().startsWith("docs/decisions/") && !document.name().endsWith("/README.md")) {
-        if (!document.name().matches("docs/decisions/\\d{4}-\\d{2}-\\d{2}-[a-z0-9-]+\\.md")) {
-          wrong.add(document.name() + ": is not called YYYY-MM-DD-title.md");
-        }
-        List<String> parts = document.lines().stream().filter(line -> line.startsWith("## ")).toList();
-        if (!parts.equals(HEADINGS)) {
-          wrong.add(document.name() + ": has " + parts + ", not " + HEADINGS);
-        }
-      }
-    }
-    assertThat(wrong).isEmpty();
-  }
-
-  @Test
-  void everyDecisionIsListed() throws Exception {
-    Path folder = Sources.root().resolve("docs/decisions");
-    String list = Files.readString(folder.resolve("README.md"));
-    assertThat(DOCUMENTS.stream().map(Source::name)
-        .filter(name -> name.startsWith("docs/decisions/") && !name.endsWith("/README.md"))
-        .map(name -> name.substring("docs/decisions/".length()))
-        .filter(name -> !list.contains("(" + name + ")")))
-        .isEmpty();
+  void everyInternalsPageIsListed() throws Exception {
+    String architecture = Files.readString(Sources.root().resolve("ARCHITECTURE.md"));
+    assertThat(DOCUMENTS.stream().map(Source::name).filter(name -> name.startsWith("docs/internals/")))
+        .isNotEmpty().allMatch(name -> architecture.contains("(" + name + ")"));
   }
 
   private static boolean leadsSomewhere(Source document, String target) {

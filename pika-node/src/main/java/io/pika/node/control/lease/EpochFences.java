@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What this process has promised in elections and hand-overs: to take no record and to serve no request of a slot at an epoch smaller than one. In
- * memory only; why that is enough stands in docs/decisions/2026-11-26-replication-ships-the-log.md. Made and asked under the slots'
+ * memory only; why that is enough stands in docs/internals/replication.md. Made and asked under the slots'
  * locks, so that whoever took something before is in the position that is answered. Any thread.
  */
 public final class EpochFences {

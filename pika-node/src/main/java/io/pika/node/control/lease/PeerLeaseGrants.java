@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What this node says to leaders that the manager does not answer: go on for a moment. Until the manager asks it to withdraw that;
- * see docs/decisions/2026-12-19-nodes-back-leaders.md. Thread-safe.
+ * see docs/internals/replication.md. Thread-safe.
  *
  * <p>The question is, like other nodes' words to each other, a request that no client can send:
  *

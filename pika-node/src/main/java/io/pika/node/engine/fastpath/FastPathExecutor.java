@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * command. Locks, records and what replies wait for are as with the {@link SlotExecutor}.
  *
  * <p>It knows one way out of everything else: the streak ends before that command, which has done nothing and goes the general way with all behind
- * it. So it refuses nothing, and waits for nothing but the disk, before it begins. For one event loop; a hot path. Decision: streaks run in place.
+ * it. So it refuses nothing, and waits for nothing but the disk, before it begins. For one event loop; a hot path. See docs/internals/execution.md.
  */
 public final class FastPathExecutor {
   private static final Logger LOG = LoggerFactory.getLogger(FastPathExecutor.class);

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * What a slot's leader saw of a key at one instant: enough to tell later, without having remembered who asked, whether
- * the key may have been changed since. See the decision about transactions.
+ * the key may have been changed since. See docs/internals/commands.md.
  *
  * <pre>| epoch 8 | life 8 | index 8 | digest 8 | dueMs 8 | collection 8 |</pre>
  *

@@ -2,7 +2,7 @@ package io.pika.node.store.format;
 
 /**
  * The eight bytes of an entry that say when its key goes, and when it is listed in the index of expiry. A key that is put off a little stays listed
- * where it is; when that time comes, the expirer lists it at its own, and leaves the entry alone. Decision: a key that is put off stays listed.
+ * where it is; when that time comes, the expirer lists it at its own, and leaves the entry alone. See docs/internals/data-layout.md.
  *
  * <pre>
  * listed when it goes: | 0 | expireAtMs u63 |; all zero: never

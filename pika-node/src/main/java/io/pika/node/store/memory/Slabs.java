@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Memory for the pages and indexes of layers, cut from arrays so long that the collector never moves them. As arrays of their own it would copy
  * each twice, in pauses. A buddy allocator (Knuth, TAOCP 2.5); the first slab with room is taken, so that the last ones get empty and go.
- * Any thread. Decision: the write tier lies in slabs.
+ * Any thread. See docs/internals/storage-engine.md.
  */
 public final class Slabs {
   /** For what is never given back. */

@@ -2,7 +2,7 @@ package io.pika.node.store.rocksdb;
 
 /**
  * What reads lose in the files of level 0, each of which they have to probe. RocksDB compacts those when there are many, so the last few stay for as long as little is
- * written. They are compacted early when reads have lost as much as that takes (after LevelDB's compactions by seeks). Decision: reads pay for compactions.
+ * written. They are compacted early when reads have lost as much as that takes (after LevelDB's compactions by seeks). See docs/internals/storage-engine.md.
  */
 final class Level0Probes {
   /** A look-up asks a file's filter; a seek reads a block of it, perhaps from the disk. */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Elements lie under numbers that only their keys' entries know, so that half of the contents cannot be told from the other half without a
  * look at all entries: hence all is copied, and the strays are deleted later. See
- * docs/decisions/2026-12-19-slots-are-doubled-one-by-one.md.
+ * docs/internals/slot-migration.md.
  */
 public final class SplitChild implements AutoCloseable {
   private final Store store;

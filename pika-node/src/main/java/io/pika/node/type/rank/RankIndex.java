@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The children of level 1 are names. A block's first name need not be there: it is the shortest that parts the block from
  * what lies before, and empty in the first block of each level. The first child of a block has the block's first name.
  *
- * <p>Decision: ranks are counted in blocks.
+ * <p>See docs/internals/data-layout.md.
  */
 public final class RankIndex {
   private static final int ROOT_BYTES = 5;
@@ -41,7 +41,7 @@ public final class RankIndex {
    * @param blocks of a block of a higher level, at most
    */
   public record Shape(int unindexed, int names, int blocks) {
-    /** Measured; see the decision. */
+    /** Measured; see docs/internals/data-layout.md. */
     public static final Shape DEFAULT = new Shape(512, 256, 128);
 
     int most(int level) {
