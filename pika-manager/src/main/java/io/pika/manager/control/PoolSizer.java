@@ -18,6 +18,9 @@ final class PoolSizer {
   private static final long KILL_DELAY_MS = 2_000;
   /** Without a provisioner, a service manager is expected to restart a removed process within this time. */
   private static final long RESTART_MS = 30_000;
+  /** A starting JVM competes for CPU with the wake that it refills the pool for. */
+  private static final long REFILL_DELAY_MS = 200;
+  private static final long NO_REFILL = Long.MIN_VALUE;
 
   private final ClusterState state;
   private final ServerlessControl.Options options;
@@ -26,6 +29,8 @@ final class PoolSizer {
   private final Map<Integer, Long> requestedAtMs = new HashMap<>();
   private final ArrayDeque<Removed> toKill = new ArrayDeque<>();
   private long lastRemovalMs;
+  private int target;
+  private long refillAtMs = NO_REFILL;
 
   private record Removed(NodeRecord node, long atMs) {}
 
@@ -49,7 +54,7 @@ final class PoolSizer {
   }
 
   /** When more tables wait than pool-size, their processes start together. None starts before there is a WAL to serve from. */
-  synchronized void reconcile() {
+  synchronized void reconcile(int idleNodes) {
     long now = nowMs.getAsLong();
     while (!toKill.isEmpty() && now - toKill.getFirst().atMs() >= KILL_DELAY_MS) {
       NodeRecord node = toKill.remove().node();
@@ -58,8 +63,17 @@ final class PoolSizer {
     requestedAtMs.entrySet()
         .removeIf(each -> now - each.getValue() > WAKE_EXPIRY_MS || !isSuspended(each.getKey()));
     int wanted = assigned() + Math.max(options.poolSize(), requestedAtMs.size());
-    options.provisioner()
-        .scaleTo(state.config().walGroups().isEmpty() ? 0 : Math.min(options.maxComputeNodes(), wanted));
+    int demand = state.config().walGroups().isEmpty() ? 0 : Math.min(options.maxComputeNodes(), wanted);
+    boolean canWait = demand == target + 1 && idleNodes > 0;
+    if (!canWait) {
+      refillAtMs = NO_REFILL;
+    } else if (refillAtMs == NO_REFILL) {
+      refillAtMs = now + REFILL_DELAY_MS;
+    }
+    if (now >= refillAtMs) {
+      target = demand;
+    }
+    options.provisioner().scaleTo(target);
   }
 
   synchronized boolean expectsRefill() {

@@ -150,7 +150,7 @@ public final class ServerlessControl {
   }
 
   void provision() {
-    sizer.reconcile();
+    sizer.reconcile(compute.idle().size());
   }
 
   void endTerm() {

@@ -46,6 +46,8 @@ final class ActivationTest {
     assertThat(sim.provisioner.target).isEqualTo(2);
     int node = sim.activate(shop);
     assertThat(sim.phase(shop)).isEqualTo(Phase.ACTIVE);
+    assertThat(sim.provisioner.target).as("the refill waits while a spare is left").isEqualTo(2);
+    sim.run(200);
     assertThat(sim.provisioner.target).isEqualTo(3);
 
     sim.send(sim.report(shop, ComputeEvent.COMPUTE_IDLE));
