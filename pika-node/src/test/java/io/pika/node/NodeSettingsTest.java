@@ -7,8 +7,12 @@ import io.pika.core.settings.Settings;
 import io.pika.node.settings.NodeSettings;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NodeSettingsTest {
   @Test
@@ -114,9 +118,10 @@ class NodeSettingsTest {
   }
 
   @Test
-  void bindTakesAListAndListensOnceOnEachAddress() throws StartException {
-    Settings settings = Settings.of(NodeSettings.SPEC, "bind=127.0.0.1,localhost", "port=0", "peer-port=0",
-        "admin-port=0");
+  void bindTakesAListAndListensOnceOnEachAddress(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("node.yaml"),
+        "bind: [127.0.0.1, localhost]\nport: 0\npeer-port: 0\nadmin-port: 0\n");
+    Settings settings = Settings.load(NodeSettings.SPEC, file, List.of());
     assertThat(Listeners.of(settings).clients()).extracting(each -> each.getAddress().getHostAddress())
         .containsExactly("127.0.0.1");
   }

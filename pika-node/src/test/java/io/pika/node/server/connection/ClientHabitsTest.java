@@ -70,6 +70,20 @@ class ClientHabitsTest {
   }
 
   @Test
+  void aPipelineOfManySmallReadsIsAnswered() throws Exception {
+    RespConnection client = cluster.connect(1);
+    RespValue value = RespValue.bulk("x".repeat(100));
+    client.call("SET", "k", value.text());
+    for (int i = 0; i < 400_000; i++) {
+      client.send("GET", "k");
+    }
+    client.flush();
+    for (int i = 0; i < 400_000; i++) {
+      assertThat(client.read()).isEqualTo(value);
+    }
+  }
+
+  @Test
   void cursorsSurviveADouble() throws Exception {
     cluster.finalizeUpgrade();
     RespConnection client = fill(Table.MAX_SLOTS);
