@@ -22,6 +22,8 @@ import io.pika.node.store.api.WatchStamp;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.type.hash.Hashes;
+import io.pika.node.type.stream.OpenGroup;
+import io.pika.node.type.stream.OpenStream;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.ReplyEncoder;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
@@ -46,9 +49,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Hash field expiry and large sorted set removals on a real store, with a manual clock and expirer. */
+/** Hash field expiry and large removals on a real store, with a manual clock and expirer. */
 class CleanupTest {
+  private static final int BULK = 10_000;
   private static final long START_MS = 1_000_000;
   private static final long EFFECT_LIMIT_BYTES = 5 << 20;
 
@@ -57,6 +63,7 @@ class CleanupTest {
   private final HandlerRegistry handlers = CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20),
       new Random(1));
   private final List<String> events = new ArrayList<>();
+  private long effectLimitBytes = EFFECT_LIMIT_BYTES;
   private Store store;
 
   @BeforeEach
@@ -259,6 +266,121 @@ class CleanupTest {
     assertThat(contents()).isEmpty();
   }
 
+  @Test
+  void scatteredListElementsAreRemovedWithinTheEffectLimit() {
+    IntFunction<String> value = i -> i % 10 == 5 && i / 1000 != 3 ? " " + i : " x";
+    List<String> expected = new ArrayList<>();
+    // The second round finds a list with gaps.
+    for (String count : List.of("0", "-100000")) {
+      run("RPUSH l" + repeat(0, BULK, value));
+      assertThat(runWithLowLimit("LREM l " + count + " x")).containsExactly("9100");
+      expected.addAll(List.of(repeat(0, BULK, value).replace(" x", "").strip().split(" ")));
+      assertThat(run("LRANGE l 0 -1")).isEqualTo(expected);
+      for (int i = 0; i < expected.size(); i += 7) {
+        assertThat(run("LINDEX l " + i)).containsExactly(expected.get(i));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SADD,'',SREM,SMEMBERS", "HSET,' v',HDEL,HKEYS"})
+  void namedElementsAreRemovedWithinTheEffectLimit(String add, String value, String remove, String list) {
+    run(add + " k" + repeat(0, BULK, i -> " " + i + value));
+    assertThat(runWithLowLimit(remove + " k absent 1" + removed(""))).containsExactly("9000");
+    assertThat(new TreeSet<>(run(list + " k"))).isEqualTo(new TreeSet<>(kept("")));
+    assertThat(run(remove + " k" + repeat(0, BULK, i -> " " + i))).containsExactly("1000");
+    assertThat(contents()).isEmpty();
+  }
+
+  @Test
+  void aLargeZremLeavesTheMemberIndexToTheExpirer() {
+    String pad = "m".repeat(600);
+    for (int from = 0; from < BULK; from += 1000) {
+      run("ZADD z" + repeat(from, from + 1000, i -> " " + i + " " + i + pad));
+    }
+    assertThat(run("ZREM z absent 1" + pad + removed(pad))).containsExactly("9000");
+    assertThat(run("ZMSCORE z 4" + pad + " 5" + pad)).containsExactly("-1", "5");
+    assertThat(run("ZRANGE z 0 -1")).isEqualTo(kept(pad));
+    assertThat(expire()).isPositive();
+    assertThat(run("ZREM z" + repeat(0, BULK, i -> " " + i + pad))).containsExactly("1000");
+    assertThat(contents()).isEmpty();
+  }
+
+  @Test
+  void ranksSurviveLargeZremsOfAnyDensity() {
+    Random random = new Random(1);
+    TreeSet<Integer> model = new TreeSet<>();
+    for (int round = 0; round < 3; round++) {
+      for (int from = 0; from < 2 * BULK; from += BULK) {
+        run("ZADD z" + repeat(from, from + BULK, i -> model.add(i) ? " " + i + " " + i : ""));
+      }
+      int[] quarters = random.ints(20, round, 5).toArray();
+      run("ZREM z" + repeat(0, 2 * BULK,
+          i -> random.nextInt(4) < quarters[i / 1000] && model.remove(i) ? " " + i : ""));
+      List<String> members = model.stream().map(String::valueOf).toList();
+      assertThat(run("ZRANGE z 0 -1")).isEqualTo(members);
+      for (int rank = 0; rank < members.size(); rank += 53) {
+        assertThat(run("ZRANK z " + members.get(rank))).containsExactly(Integer.toString(rank));
+        assertThat(run("ZRANGE z " + rank + " " + rank)).containsExactly(members.get(rank));
+      }
+    }
+  }
+
+  /** {@code @} stands for the IDs that are pending for the consumer {@code most}. */
+  @ParameterizedTest
+  @CsvSource({"XGROUP DELCONSUMER s g most,10000", "XACK s g 1-1@,10000", "XDELEX s DELREF IDS 9000@,1000",
+      "XACKDEL s g IDS 9000@,1000", "XACK s g@;XTRIM s MAXLEN 0 ACKED,1000"})
+  void pendingEntriesAreRemovedWithinTheEffectLimit(String commands, int length) {
+    fillStream();
+    for (String command : commands.split(";")) {
+      runWithLowLimit(command.replace("@", removed("-1")));
+    }
+    assertThat(run("XLEN s")).containsExactly(Integer.toString(length));
+    assertThat(run("XRANGE s - +")).hasSize(3 * length);
+    assertThat(run("XPENDING s g")).containsExactly("1000", "5-1", "9995-1", "few", "1000");
+    assertThat(run("XPENDING s g - + 10000").stream().filter(word -> word.endsWith("-1")).toList())
+        .isEqualTo(kept("-1"));
+    assertThat(contents()).filteredOn(entry -> entry.startsWith("02000000000010000063")).hasSize(1000);
+  }
+
+  @Test
+  void aTrimDropsItsReferencesWithinTheEffectLimit() {
+    fillStream();
+    run("XDEL s 15-1");
+    assertThat(runWithLowLimit("XTRIM s MAXLEN 2 DELREF")).containsExactly("9997");
+    assertThat(run("XPENDING s g")).containsExactly("3", "15-1", "9999-1", "few", "1", "most", "2");
+    assertThat(run("XPENDING s g - + 9")).hasSize(3 * 4);
+  }
+
+  private void fillStream() {
+    run("XGROUP CREATE s g 0 MKSTREAM");
+    IntStream.range(0, BULK).forEach(i -> run("XADD s " + i + "-1 f v"));
+    inSlot((batch, keys) -> Objects
+        .requireNonNull(OpenGroup.find(OpenStream.findOrMake(keys, new byte[]{'s'}), new byte[]{'g'}))
+        .readNew("most".getBytes(StandardCharsets.UTF_8), 0, OpenGroup.Delivery.ACKNOWLEDGED, _ -> true));
+    run("XCLAIM s g few 0 " + String.join(" ", kept("-1")));
+    store.flush();
+  }
+
+  /** Allows fewer effects than elements are removed, and then reopens the store. */
+  private List<String> runWithLowLimit(String line) {
+    effectLimitBytes = 256 << 10;
+    List<String> reply = run(line);
+    effectLimitBytes = EFFECT_LIMIT_BYTES;
+    close();
+    open();
+    return reply;
+  }
+
+  /** Nine of every ten names, as arguments. */
+  private static String removed(String suffix) {
+    return repeat(0, BULK, i -> i % 10 == 5 ? "" : " " + i + suffix);
+  }
+
+  private static List<String> kept(String suffix) {
+    return IntStream.range(0, BULK / 10).mapToObj(i -> 10 * i + 5 + suffix).toList();
+  }
+
   private static String repeat(int from, int to, IntFunction<String> words) {
     return IntStream.range(from, to).mapToObj(words).collect(Collectors.joining());
   }
@@ -306,7 +428,7 @@ class CleanupTest {
     Batch batch = store.batch();
     try {
       KeySpace keys = batch.begin(1, 0, 1);
-      batch.limit(EFFECT_LIMIT_BYTES);
+      batch.limit(effectLimitBytes);
       T result = work.apply(batch, keys);
       batch.end();
       batch.commit();

@@ -55,15 +55,16 @@ public final class StreamDeleteCommands {
     List<StreamId> ids = options.ids();
     StreamReferences references = new StreamReferences(stream, options.policy);
     references.release(ids);
+    Set<StreamId> deletable = new HashSet<>();
     List<Reply> replies = new ArrayList<>();
     for (StreamId id : ids) {
       if (references.allowsDeleting(id)) {
-        replies.add(stream.delete(List.of(id)) > 0 ? DELETED : NOT_FOUND);
+        replies.add(stream.has(id) && deletable.add(id) ? DELETED : NOT_FOUND);
       } else {
         replies.add(STILL_REFERENCED);
       }
     }
-    if (replies.contains(DELETED)) {
+    if (stream.delete(List.copyOf(deletable)) > 0) {
       keys.announce('t', "xdel", key);
     }
     return Reply.array(replies);

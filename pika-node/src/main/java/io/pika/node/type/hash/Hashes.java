@@ -93,10 +93,7 @@ public final class Hashes {
     if (hash == null) {
       return 0;
     }
-    int deleted = 0;
-    for (byte[] field : fields) {
-      deleted += hash.delete(field) ? 1 : 0;
-    }
+    int deleted = hash.deleteAll(fields);
     hash.save();
     return deleted;
   }

@@ -6,9 +6,12 @@ import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.collection.FieldExpiries;
+import io.pika.node.type.BulkDelete;
 import io.pika.node.type.CollectionKey;
 import io.pika.node.type.Expiry;
 import io.pika.proxy.protocol.RefusalException;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A hash opened by one command. Expired fields read as absent. Call {@link #save} after changes. */
@@ -101,6 +104,21 @@ public final class OpenHash {
       remove(field);
     }
     return existed;
+  }
+
+  /** Returns how many of the fields existed. */
+  int deleteAll(List<byte[]> fields) {
+    if (BulkDelete.isLarge(fields)) {
+      Set<byte[]> gone = BulkDelete.matching(stored.elements(), fields, this::has);
+      gone.forEach(this::persist);
+      stored.grow(-gone.size());
+      return gone.size();
+    }
+    int deleted = 0;
+    for (byte[] field : fields) {
+      deleted += delete(field) ? 1 : 0;
+    }
+    return deleted;
   }
 
   private void remove(byte[] field) {

@@ -4,11 +4,13 @@ import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
+import io.pika.node.type.BulkDelete;
 import io.pika.node.type.CollectionKey;
 import io.pika.node.type.Direction;
 import io.pika.node.type.ElementRun;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -215,8 +217,12 @@ public final class OpenList {
     if (regular && (newLast - newFirst) / spacing.step() + 1 != size() - gone) {
       becomeIrregular();
     }
-    for (Run run : runs) {
-      remove(run, stepwise);
+    if (gone >= BulkDelete.WINDOW_NAMES) {
+      removeInBulk(runs, stepwise);
+    } else {
+      for (Run run : runs) {
+        remove(run, stepwise);
+      }
     }
     first = newFirst;
     last = newLast;
@@ -259,12 +265,35 @@ public final class OpenList {
         remove(place);
       }
     } else {
-      try (ElementWalk walk = elements.walk(ListNames.element(run.from), ListNames.element(run.to + 1))) {
-        while (walk.next()) {
-          remove(ListNames.placeOf(walk.name()));
-        }
+      places(run, stepwise).forEachOrdered(this::remove);
+    }
+  }
+
+  /** Long runs go first: they recount their blocks, which must not have deletes outstanding. */
+  private void removeInBulk(List<Run> runs, boolean stepwise) {
+    runs.stream().filter(run -> run.count > ListNames.FEW).forEach(run -> remove(run, stepwise));
+    BulkDelete bulk = new BulkDelete(elements);
+    runs.stream().filter(run -> run.count <= ListNames.FEW).flatMapToLong(run -> places(run, stepwise))
+        .forEachOrdered(place -> {
+          bulk.add(ListNames.element(place));
+          if (!regular) {
+            counts.add(place, -1);
+          }
+        });
+    bulk.flush();
+  }
+
+  private LongStream places(Run run, boolean stepwise) {
+    if (stepwise || run.count == 1) {
+      return LongStream.range(0, run.count).map(i -> run.from + i * spacing.step());
+    }
+    LongStream.Builder places = LongStream.builder();
+    try (ElementWalk walk = elements.walk(ListNames.element(run.from), ListNames.element(run.to + 1))) {
+      while (walk.next()) {
+        places.add(ListNames.placeOf(walk.name()));
       }
     }
+    return places.build();
   }
 
   private void remove(long place) {

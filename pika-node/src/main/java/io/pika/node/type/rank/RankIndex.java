@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +103,27 @@ public final class RankIndex {
       drop();
     } else {
       change(root, tail(name), -1, size);
+    }
+  }
+
+  /** Names have been deleted. Updates each block once. @param sorted ascending @param size count of names, without them */
+  public void removedAll(List<byte[]> sorted, long size) {
+    if (root(size + sorted.size()) == null) {
+      return;
+    }
+    if (isTooSmall(size)) {
+      drop();
+      return;
+    }
+    for (int done = 0; done < sorted.size();) {
+      int start = done;
+      byte[] first = tail(sorted.get(start));
+      byte[] end = endOf(at(1, first));
+      while (done < sorted.size()
+          && (end == null || Arrays.compareUnsigned(tail(sorted.get(done)), end) < 0)) {
+        done++;
+      }
+      change(Objects.requireNonNull(root(size)), first, start - done, size + sorted.size() - done);
     }
   }
 

@@ -6,6 +6,7 @@ import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.AscendingLookup;
+import io.pika.node.type.BulkDelete;
 import io.pika.node.type.CollectionKey;
 import io.pika.node.type.ElementRun;
 import io.pika.node.type.MemberHash;
@@ -102,6 +103,11 @@ public final class Sets {
   }
 
   private static int removeNames(CollectionKey set, List<byte[]> names) {
+    if (BulkDelete.isLarge(names)) {
+      int count = BulkDelete.matching(set.elements(), names, name -> has(set, name)).size();
+      grow(set, -count);
+      return count;
+    }
     int removed = 0;
     for (byte[] name : names) {
       if (has(set, name)) {

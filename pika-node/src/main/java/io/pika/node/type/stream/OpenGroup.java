@@ -2,6 +2,7 @@ package io.pika.node.type.stream;
 
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
+import io.pika.node.type.BulkDelete;
 import io.pika.node.type.Refusals;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -161,19 +162,12 @@ public final class OpenGroup {
       return 0;
     }
     StreamNames.Range range = pendingOf(found, StreamId.ZERO);
-    boolean ownsAll = found.pending() == pending;
-    if (ownsAll) {
+    if (found.pending() == pending) {
       stream.deleteAll(pendingFrom(StreamId.ZERO));
+    } else {
+      new PendingDeletes(elements(), number).deleteFromGroup(range);
     }
-    try (ElementWalk walk = elements().walk(range.from(), range.to())) {
-      while (walk.next()) {
-        StreamId id = StreamNames.idOf(walk.name());
-        if (!ownsAll) {
-          elements().delete(StreamNames.pending(number, id));
-        }
-        first.removed(id);
-      }
-    }
+    first.removed(found.first().id());
     stream.deleteAll(range);
     elements().delete(StreamNames.consumerNumber(number, consumer));
     elements().delete(StreamNames.consumer(number, found.number));
@@ -231,6 +225,9 @@ public final class OpenGroup {
 
   /** Lets entries be pending no more; returns how many were. */
   public long acknowledge(List<StreamId> ids) {
+    if (ids.size() >= BulkDelete.WINDOW_NAMES) {
+      return acknowledgeInBulk(ids);
+    }
     long acknowledged = 0;
     for (StreamId id : ids) {
       Pending found = pending(id);
@@ -243,6 +240,23 @@ public final class OpenGroup {
       save();
     }
     return acknowledged;
+  }
+
+  private long acknowledgeInBulk(List<StreamId> ids) {
+    SortedMap<StreamId, Pending> found = new TreeMap<>();
+    ids.forEach(id -> found.computeIfAbsent(id, this::pending));
+    PendingDeletes deletes = new PendingDeletes(elements(), number);
+    found.forEach((id, entry) -> {
+      deletes.add(id, entry.consumer());
+      first.removed(id);
+      consumer(entry.consumer()).remove(id);
+    });
+    deletes.flush();
+    pending -= found.size();
+    if (!found.isEmpty()) {
+      save();
+    }
+    return found.size();
   }
 
   /** What becomes of entries that are delivered. */

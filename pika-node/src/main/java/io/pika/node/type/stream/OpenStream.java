@@ -4,6 +4,7 @@ import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
+import io.pika.node.type.BulkDelete;
 import io.pika.node.type.CollectionKey;
 import io.pika.node.type.Direction;
 import io.pika.node.type.ElementRun;
@@ -171,23 +172,20 @@ public final class OpenStream {
 
   /** Deletes entries; returns how many there were. */
   public long delete(List<StreamId> ids) {
-    long before = length();
-    boolean first = false;
-    for (StreamId id : ids) {
-      byte[] name = StreamNames.entry(id);
-      if (elements().get(name) != null) {
-        elements().delete(name);
-        collection.grow(-1);
-        first |= id.equals(firstId);
-        maxDeletedId = id.isAfter(maxDeletedId) ? id : maxDeletedId;
-      }
-    }
-    long deleted = before - length();
-    if (deleted > 0) {
-      firstId = first ? firstFrom(firstId) : firstId;
+    List<byte[]> deleted = List.copyOf(
+        BulkDelete.matching(elements(), ids.stream().map(StreamNames::entry).toList(), elements()::has));
+    if (!deleted.isEmpty()) {
+      collection.grow(-deleted.size());
+      StreamId greatest = StreamNames.idOf(deleted.getLast());
+      maxDeletedId = greatest.isAfter(maxDeletedId) ? greatest : maxDeletedId;
+      firstId = StreamNames.idOf(deleted.getFirst()).equals(firstId) ? firstFrom(firstId) : firstId;
       save();
     }
-    return deleted;
+    return deleted.size();
+  }
+
+  public boolean has(StreamId id) {
+    return elements().has(StreamNames.entry(id));
   }
 
   /** Deletes from the beginning; returns how many entries. */
@@ -213,7 +211,9 @@ public final class OpenStream {
         break;
       }
       references.release(run);
-      deleteAll(entries(run.getFirst(), run.getLast()));
+      BulkDelete bulk = new BulkDelete(elements());
+      run.forEach(id -> bulk.add(StreamNames.entry(id)));
+      bulk.flush();
       deleted += run.size();
       from = run.getLast().next();
     }
@@ -222,7 +222,7 @@ public final class OpenStream {
     return deleted;
   }
 
-  /** The next adjacent entries that may be trimmed. */
+  /** The next entries that may be trimmed. */
   private List<StreamId> deletableRun(StreamId from, long limit, StreamTrim.Bound bound,
       StreamReferences references) {
     List<StreamId> run = new ArrayList<>();
@@ -234,8 +234,6 @@ public final class OpenStream {
         }
         if (references.allowsDeleting(id)) {
           run.add(id);
-        } else if (!run.isEmpty()) {
-          break;
         }
       }
     }

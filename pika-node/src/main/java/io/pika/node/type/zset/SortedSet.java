@@ -13,6 +13,7 @@ import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.collection.SortedSetLayout;
+import io.pika.node.type.BulkDelete;
 import io.pika.node.type.CollectionKey;
 import io.pika.node.type.Direction;
 import io.pika.node.type.ElementRun;
@@ -63,7 +64,6 @@ public final class SortedSet implements OrderedMembers {
   private static final int ONE_BY_ONE = 4;
   /** A removal with more effects than this leaves the member index to the expirer, see {@link SortedSetLayout}. */
   private static final long EAGER_REMOVAL_BYTES = 4 << 20;
-  private static final int EFFECT_OVERHEAD_BYTES = 64;
 
   private final CollectionKey key;
   private final Elements elements;
@@ -166,6 +166,42 @@ public final class SortedSet implements OrderedMembers {
     }
     removeName(orderName(score, member));
     return true;
+  }
+
+  /** Returns how many of them were members. */
+  int removeAll(List<byte[]> members) {
+    if (BulkDelete.isLarge(members)) {
+      return removeInBulk(members);
+    }
+    int removed = 0;
+    for (byte[] member : members) {
+      removed += remove(member) ? 1 : 0;
+    }
+    return removed;
+  }
+
+  private int removeInBulk(List<byte[]> members) {
+    List<byte[]> found = new ArrayList<>();
+    for (byte[] member : members) {
+      double score = score(member);
+      if (!Double.isNaN(score)) {
+        found.add(orderName(score, member));
+      }
+    }
+    List<byte[]> names = List.copyOf(BulkDelete.matching(elements, found, _ -> true));
+    if (BulkDelete.effectBytes(names) > eagerRemovalBytes()) {
+      key.cleanup(new Cleanup.StaleMembers(key.keys().nowMs(), 0));
+    } else {
+      names.forEach(name -> elements.delete(memberName(memberOf(name))));
+    }
+    names.forEach(ends::removed);
+    key.grow(-names.size());
+    ranks.removedAll(names, size());
+    return names.size();
+  }
+
+  private long eagerRemovalBytes() {
+    return key.keys().featureLevel() < FeatureLevel.SERVERLESS ? Long.MAX_VALUE : EAGER_REMOVAL_BYTES;
   }
 
   private void removeName(byte[] name) {
@@ -373,9 +409,7 @@ public final class SortedSet implements OrderedMembers {
     ends.removedRange(stretch.from, stretch.to);
     ranks.removing(stretch.from, stretch.to, count, size());
     boolean each = count <= FEW;
-    long budgetBytes = key.keys().featureLevel() < FeatureLevel.SERVERLESS
-        ? Long.MAX_VALUE
-        : EAGER_REMOVAL_BYTES;
+    long budgetBytes = eagerRemovalBytes();
     try (ElementWalk walk = elements.walk(stretch.from, stretch.to)) {
       while (budgetBytes > 0 && walk.next()) {
         byte[] name = walk.name();
@@ -383,7 +417,7 @@ public final class SortedSet implements OrderedMembers {
         if (each) {
           elements.delete(name);
         }
-        budgetBytes -= name.length + EFFECT_OVERHEAD_BYTES;
+        budgetBytes -= BulkDelete.effectBytes(name);
       }
     }
     if (budgetBytes <= 0) {

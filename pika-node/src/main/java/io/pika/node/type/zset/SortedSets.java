@@ -116,10 +116,7 @@ public final class SortedSets {
     if (set == null) {
       return 0;
     }
-    int removed = 0;
-    for (byte[] member : members) {
-      removed += set.remove(member) ? 1 : 0;
-    }
+    int removed = set.removeAll(members);
     if (removed > 0) {
       set.save();
     }
