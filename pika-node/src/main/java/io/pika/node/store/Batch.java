@@ -10,6 +10,7 @@ import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.TooManyEffectsException;
 import io.pika.node.store.api.WatchStamp;
+import io.pika.node.store.format.CollectionIds;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
@@ -34,12 +35,9 @@ public final class Batch {
 
   /** See {@link #bound}. */
   public static final long UNBOUNDED = WorkMeter.UNBOUNDED;
-  /** Leaves 44 bits for the index of the record: a million records a second for half a year, in one slot. */
-  private static final int COLLECTION_BITS = 20;
   /** What a record takes beside what the request says. */
   private static final int RECORD_BYTES = 64;
   private static final long MOST_EXPECTED = 1 << 20;
-  private static final int COLLECTIONS_MAX = 1 << COLLECTION_BITS;
 
   private final Store store;
   private final InstantSource clock;
@@ -182,26 +180,26 @@ public final class Batch {
     if (known != null) {
       return known;
     }
-    SlotView view = new SlotView(this, store.base(), store.state(table, slot));
+    SlotView view = new SlotView(this, store.engine(), store.slots().state(table, slot));
     views.add(view);
     return view;
   }
 
   /** The epoch of the newest record of a slot. A command of a smaller epoch must not run. */
   public long epoch(int table, int slot) {
-    return view(table, slot).state().epoch;
+    return view(table, slot).state().epoch();
   }
 
   /** Whether all records that a slot has ever had were made by this process, and at this epoch. */
   public boolean isAllMadeHere(int table, int slot, long atEpoch) {
     SlotState state = view(table, slot).state();
-    return state.made().records() == state.index && state.history.equals(History.NONE.with(atEpoch, 1));
+    return state.made().records() == state.index() && state.history().equals(History.NONE.with(atEpoch, 1));
   }
 
   /** Whether another leader may have come between a slot's newest record and this epoch, with records that are not here. */
   public boolean mayHaveRivals(int table, int slot, long atEpoch) {
     SlotState state = view(table, slot).state();
-    return state.index > 0 && state.epoch + 1 < atEpoch;
+    return state.index() > 0 && state.epoch() + 1 < atEpoch;
   }
 
   /** Adds a record without effects: whoever has it is ahead of all whose records are of earlier epochs. */
@@ -226,7 +224,7 @@ public final class Batch {
     undosBefore = undos.size();
     recordBefore = records.size();
     effectLimit = Long.MAX_VALUE;
-    keysBefore = view.state().keys;
+    keysBefore = view.state().keys();
     collections = 0;
     messageBytes = 0;
     return view;
@@ -237,15 +235,11 @@ public final class Batch {
    * within the record.
    */
   long newCollection(SlotState slot) {
-    if (collections == COLLECTIONS_MAX) {
-      throw new IllegalStateException("one command makes more than " + COLLECTIONS_MAX + " collections");
+    if (collections == CollectionIds.MAX_PER_RECORD) {
+      throw new IllegalStateException(
+          "one command makes more than " + CollectionIds.MAX_PER_RECORD + " collections");
     }
-    return (slot.index + 1) << COLLECTION_BITS | collections++;
-  }
-
-  /** The index of the record that has made a collection. */
-  public static long madeBy(long collection) {
-    return collection >>> COLLECTION_BITS;
+    return CollectionIds.of(slot.index() + 1, collections++);
   }
 
   /** Ends the command and keeps its effects. Returns whether there are any. */
@@ -254,8 +248,8 @@ public final class Batch {
     SlotState slot = running().state();
     current = null;
     if (changed) {
-      slot.advance(epoch, records.end(slot.keys));
-      slot.madeBytes += records.newestBytes();
+      int checksum = records.end(slot.keys());
+      slot.recordCreated(epoch, checksum, records.newestBytes());
     }
     if (changes != null) {
       changes.report();
@@ -275,7 +269,7 @@ public final class Batch {
       records.abandon();
     }
     takeBack(undosBefore);
-    view.state().keys = keysBefore;
+    view.state().resetKeyCount(keysBefore);
     forgetTouches(view.state());
     view.forgetRead();
     if (!view.hasRecord()) {
@@ -286,7 +280,7 @@ public final class Batch {
 
   /** Where the running command is: what it changes from here on can be taken back alone. */
   public Savepoint savepoint() {
-    return new Savepoint(changed, records.size(), undos.size(), running().state().keys);
+    return new Savepoint(changed, records.size(), undos.size(), running().state().keys());
   }
 
   /** Takes back what the running command has changed since the savepoint. Keys count as touched all the same. */
@@ -302,13 +296,13 @@ public final class Batch {
       changed = false;
     }
     takeBack(to.undos);
-    view.state().keys = to.keys;
+    view.state().resetKeyCount(to.keys);
     view.forgetRead();
   }
 
   /** From now on the listener, and no other, is told of keys that are written in the running command's slot. */
   public void listen(KeyListener listener) {
-    running().state().listener = listener;
+    running().state().listen(listener);
   }
 
   /** Ends the command unless it was dropped. */
@@ -333,7 +327,7 @@ public final class Batch {
   private static void forgetTouches(SlotState slot) {
     WatchLog log = slot.watchLog();
     if (log != null) {
-      log.forgetAfter(slot.index);
+      log.forgetAfter(slot.index());
     }
   }
 
@@ -357,7 +351,7 @@ public final class Batch {
   /** The same of a key that the slot does not have: see {@link Memtable#add}. */
   void add(SlotState slot, HashedKey key, byte[] value) {
     // The index of expiry may have an entry twice where clocks differ; the expirer takes out what is left of that.
-    assert key.bytes()[0] == Layout.EXPIRY || !slot.has(key.bytes(), store.base())
+    assert key.bytes()[0] == Layout.EXPIRY || !slot.has(key.bytes(), store.engine())
         : "a key is added that is there";
     Memtable layer = recordPut(slot, key, value);
     undos.add(new UndoEntry(layer, key, layer.add(key, value)));
@@ -384,14 +378,14 @@ public final class Batch {
 
   void deleteRange(SlotState slot, byte[] from, byte[] to) {
     record(slot).deleteRange(from, to);
-    slot.isAwaited = true;
+    slot.requestFlush();
     Memtable layer = slot.writable();
     undos.add(new UndoRange(layer, layer.deleteRange(from, to)));
   }
 
   /** May turn out too early if the effect is taken back; that is allowed. */
   void due(SlotState slot, long atMs) {
-    store.due(slot, atMs);
+    store.slots().due(slot, atMs);
   }
 
   void oneMoreWillExpire() {
@@ -410,7 +404,7 @@ public final class Batch {
       throw new IllegalStateException("a key space is written outside its command");
     }
     if (!changed) {
-      records.begin(slot.table, slot.slot, epoch, slot.index + 1, nowMs);
+      records.begin(slot.table(), slot.slot(), epoch, slot.index() + 1, nowMs);
       changed = true;
     }
     return records;
@@ -506,17 +500,17 @@ public final class Batch {
       SlotView view = views.get(i);
       if (view.hasRecord()) {
         view.logged(end);
-        grown += store.takeGrowth(view.state());
+        grown += store.flusher().takeGrowth(view.state());
       }
     }
-    store.tierGrew(grown, end);
+    store.flusher().grew(grown, end);
   }
 
   /** The end of the newest frame with a record of one of the batch's slots. */
   public long seen() {
     long newest = 0;
     for (int i = 0; i < views.size(); i++) {
-      newest = Math.max(newest, views.get(i).state().position);
+      newest = Math.max(newest, views.get(i).state().position());
     }
     return newest;
   }
@@ -528,7 +522,7 @@ public final class Batch {
 
   /** All slots that the batch has looked into. */
   public void forEachSlot(SlotPositions action) {
-    views.forEach(view -> action.accept(view.state().table, view.state().slot, view.state().position));
+    views.forEach(view -> action.accept(view.state().table(), view.state().slot(), view.state().position()));
   }
 
   /** Takes back everything. Afterwards the batch is as new. */

@@ -3,9 +3,9 @@ package io.pika.node.store;
 import io.pika.node.store.cache.RowCache;
 import io.pika.node.store.cache.RowCacheSegment;
 import io.pika.node.store.cache.SlotRowCache;
+import io.pika.node.store.engine.EngineReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
-import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,17 +60,17 @@ public final class ColdKeys {
 
   /** Whether whoever runs commands should not wait for so many. */
   public static boolean takeLong(Store store, int keys) {
-    return keys * store.base().usualReadNanos() >= LONG_NANOS || keys > 0 && store.base().mayStall();
+    return keys * store.engine().usualReadNanos() >= LONG_NANOS || keys > 0 && store.engine().mayStall();
   }
 
   /** Whether a single one usually takes that long. */
-  static boolean isSlow(RocksEngine base) {
-    return base.usualReadNanos() >= LONG_NANOS;
+  static boolean isSlow(EngineReader engine) {
+    return engine.usualReadNanos() >= LONG_NANOS;
   }
 
   /** For one thread to read, one after the other. */
   public boolean areEnough() {
-    return keys.size() * store.base().usualReadNanos() >= ENOUGH_NANOS;
+    return keys.size() * store.engine().usualReadNanos() >= ENOUGH_NANOS;
   }
 
   /**
@@ -81,8 +81,8 @@ public final class ColdKeys {
    */
   void add(SlotState slot, HashedKey key, boolean whole, List<byte[]> names) {
     if (!slot.isInLayers(key)) {
-      keys.add(new Key(slot, key, whole, slot.reads.moment(), slot.rotations,
-          slot.flushing == null ? names : List.of()));
+      keys.add(new Key(slot, key, whole, slot.reads().moment(), slot.rotations(),
+          slot.flushing() == null ? names : List.of()));
     }
   }
 
@@ -115,8 +115,8 @@ public final class ColdKeys {
   }
 
   private List<byte @Nullable []> read(List<Key> wanted) {
-    return store.base().getSome(
-        wanted.stream().map(each -> Layout.key(each.slot.prefix, each.key.bytes())).toList(), BUFFER.get(),
+    return store.engine().getSome(
+        wanted.stream().map(each -> Layout.key(each.slot.prefix(), each.key.bytes())).toList(), BUFFER.get(),
         MOST_BYTES);
   }
 
@@ -150,8 +150,8 @@ public final class ColdKeys {
     }
 
     private void offer(Key each, byte @Nullable [] value) {
-      if (each.slot.rotations == each.rotations && !each.slot.isInLayers(each.key)) {
-        store.reads().offerAhead(each.moment, RowCache.hash(each.moment.life(), each.key.hash()),
+      if (each.slot.rotations() == each.rotations && !each.slot.isInLayers(each.key)) {
+        store.slots().rowCache().offerAhead(each.moment, RowCache.hash(each.moment.life(), each.key.hash()),
             each.key.bytes(), value, each.whole);
       }
     }

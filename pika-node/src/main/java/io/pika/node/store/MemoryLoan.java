@@ -64,7 +64,8 @@ public final class MemoryLoan implements AutoCloseable {
     try {
       do {
         lookOrSay();
-      } while (!closed.await(store.reads().mayNeedLoan() ? LOOK_MS : UNUSED_LOOK_MS, TimeUnit.MILLISECONDS));
+      } while (!closed.await(store.slots().rowCache().mayNeedLoan() ? LOOK_MS : UNUSED_LOOK_MS,
+          TimeUnit.MILLISECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -80,11 +81,11 @@ public final class MemoryLoan implements AutoCloseable {
   }
 
   void look() {
-    store.reads().keepLent(shares.spareBytes(lender.heapBytes(), lender.directBytes()));
+    store.slots().rowCache().keepLent(shares.spareBytes(lender.heapBytes(), lender.directBytes()));
     if (++looks % LOOKS_UNTIL_SHRINKING != 0) {
       return;
     }
-    long evictions = store.reads().stats().evictions();
+    long evictions = store.slots().rowCache().stats().evictions();
     long log = store.log().endPosition();
     long few = shares.heapBytes() / FEW_WRITES;
     if (evictions > evictionsBefore && log - logBefore < few && lender.heapBytes() > leastHeapBytes) {
@@ -100,7 +101,7 @@ public final class MemoryLoan implements AutoCloseable {
 
   private void shrinkHeap() {
     long before = lender.heapBytes();
-    store.slabs().dropSpare();
+    store.slots().slabs().dropSpare();
     lender.shrinkHeap();
     leastHeapBytes = lender.heapBytes() < before - before / LEAST_GAIN ? 0 : before;
   }

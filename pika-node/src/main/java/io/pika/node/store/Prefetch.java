@@ -50,7 +50,7 @@ public final class Prefetch {
    */
   public void add(int table, int slot, byte[] key, boolean isRead, List<byte[]> elements) {
     SlotState state = batch.view(table, slot).state();
-    lookups.add(new Lookup(state, key, HashedKey.of(Layout.meta(key)), isRead, state.stored, elements));
+    lookups.add(new Lookup(state, key, HashedKey.of(Layout.meta(key)), isRead, state.isStored(), elements));
     named += elements.size();
   }
 
@@ -84,7 +84,7 @@ public final class Prefetch {
   }
 
   private void touch() {
-    LookAhead ahead = new LookAhead(store.reads(), lookups.size());
+    LookAhead ahead = new LookAhead(store.slots().rowCache(), lookups.size());
     for (int i = 0; i < lookups.size(); i++) {
       Lookup lookup = lookups.get(i);
       ahead.add(i, lookup.slot, lookup.key.hash(), lookup.isRead, lookup.mayBeStored);
@@ -118,7 +118,7 @@ public final class Prefetch {
     ColdKeys found = new ColdKeys(store);
     for (Lookup lookup : cold) {
       byte[] key = lookup.key.bytes();
-      boolean cameWithNeighbours = key[0] == Layout.ELEMENT && lookup.slot.ranges.knows(key);
+      boolean cameWithNeighbours = key[0] == Layout.ELEMENT && lookup.slot.ranges().knows(key);
       if (!cameWithNeighbours) {
         found.add(lookup.slot, lookup.key, lookup.isRead, lookup.elements);
       }

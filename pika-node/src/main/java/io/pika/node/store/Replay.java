@@ -6,23 +6,19 @@ import io.pika.node.log.LogRecord;
 import io.pika.node.log.NodeLog;
 import io.pika.node.log.RecordConsumer;
 import io.pika.node.store.api.StoreException;
+import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.StorageEngine;
 import io.pika.node.store.flush.Flusher;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.memory.HashedKey;
-import io.pika.node.store.memtable.Memtable;
-import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.node.store.slot.SlotState;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /** Puts the log's records over RocksDB after a restart: those that it does not have yet, each exactly once. */
 public final class Replay implements RecordConsumer {
-  /** Keys that are not the slot's own are deleted as if they had expired long ago. */
-  static final long AT_ONCE = 1;
 
   private final Store store;
   private final Flusher flusher;
@@ -40,18 +36,18 @@ public final class Replay implements RecordConsumer {
   }
 
   /** Where the log is read from: what was before is below. */
-  static long applied(RocksEngine base) {
-    return position(base, Layout.APPLIED);
+  static long applied(StorageEngine engine) {
+    return position(engine, Layout.APPLIED);
   }
 
-  private static long position(RocksEngine base, byte[] key) {
-    byte[] stored = base.get(key);
+  private static long position(StorageEngine engine, byte[] key) {
+    byte[] stored = engine.get(key);
     return stored == null ? 0 : Layout.position(stored);
   }
 
   /** For a batch which says that records up to a position, which is synced, do not count. Under the lock of rounds. */
-  public static void name(RocksEngine base, WriteBatch batch, long position) throws RocksDBException {
-    batch.put(Layout.NAMED, Layout.position(Math.max(position, position(base, Layout.NAMED))));
+  public static void name(StorageEngine engine, EngineBatch batch, long position) {
+    batch.put(Layout.NAMED, Layout.position(Math.max(position, position(engine, Layout.NAMED))));
   }
 
   /**
@@ -60,9 +56,9 @@ public final class Replay implements RecordConsumer {
    */
   static NodeLog.Opened recover(Store store, boolean acceptDamage, Opener opener)
       throws IOException, DamagedLogException, LogException {
-    Replay replay = new Replay(store, applied(store.base()));
+    Replay replay = new Replay(store, applied(store.engine()));
     NodeLog.Opened opened = opener.open(replay.position, replay);
-    long named = position(store.base(), Layout.NAMED);
+    long named = position(store.engine(), Layout.NAMED);
     if (opened.log().endPosition() >= named) {
       return opened;
     }
@@ -70,7 +66,7 @@ public final class Replay implements RecordConsumer {
     // Else opening is refused now, and the operator may still bring the end back.
     if (acceptDamage) {
       store.flusher().flushRecovered(() -> named);
-      store.base().flush();
+      store.engine().flush();
     }
     NodeLog.Opened anew = opener.open(named, replay);
     return new NodeLog.Opened(anew.log(), opened.report().and(anew.report()));
@@ -81,7 +77,7 @@ public final class Replay implements RecordConsumer {
     this.flusher = store.flusher();
     this.before = from;
     this.position = from;
-    try (RocksEngine.Iteration drops = store.base().iterate(Layout.DROPPED_FROM, Layout.DROPPED_TO)) {
+    try (EngineIterator drops = store.engine().iterate(Layout.DROPPED_FROM, Layout.DROPPED_TO)) {
       for (drops.seek(Layout.DROPPED_FROM); drops.valid(); drops.next()) {
         dropped.put(Layout.droppedTable(drops.key()), Layout.position(drops.value()));
       }
@@ -111,45 +107,22 @@ public final class Replay implements RecordConsumer {
   }
 
   private void apply(LogRecord record) {
-    SlotState slot = store.anyState(record.table(), record.slot());
-    if (!slot.copied.whole() || position <= slot.copied.logPosition()) {
+    SlotState slot = store.slots().anyState(record.table(), record.slot());
+    if (!slot.copied().whole() || position <= slot.copied().logPosition()) {
       return;
     }
-    slot.position = position;
+    slot.appendedAt(position);
     if (slot.header().covers(record.epoch(), record.index())) {
       return;
     }
-    if (record.index() != slot.index + 1) {
+    if (record.index() != slot.index() + 1) {
       throw new StoreException(StoreException.Kind.DAMAGED, "the log goes on with record " + record.index()
-          + " of table " + record.table() + " slot " + record.slot() + ", the store has seen " + slot.index
+          + " of table " + record.table() + " slot " + record.slot() + ", the store has seen " + slot.index()
           + ": records between them are missing. Restore the directory from a copy");
     }
     flusher.markDirty(slot, end);
-    record.effects().forEach(effect -> apply(store, slot, effect));
-    slot.advance(record.epoch(), record.checksum());
-    slot.keys = record.keys();
+    record.effects().forEach(effect -> store.slots().apply(slot, effect));
+    slot.recordApplied(record.epoch(), record.checksum(), record.keys());
     flusher.grew(slot.takeGrowth(), position);
-  }
-
-  /** Puts what a record changes into the write tier. Under the slot's lock, or before anybody else has the store. */
-  public static void apply(Store store, SlotState slot, LogRecord.Effect effect) {
-    Memtable layer = slot.writable();
-    switch (effect) {
-      case LogRecord.Put put -> {
-        layer.put(HashedKey.of(put.key()), put.value());
-        if (put.key()[0] == Layout.EXPIRY) {
-          store.due(slot, Layout.dueOf(put.key()));
-        } else if (put.key()[0] == Layout.STRAYS) {
-          store.due(slot, AT_ONCE);
-        }
-      }
-      case LogRecord.Delete delete -> layer.put(HashedKey.of(delete.key()), Memtable.DELETED);
-      case LogRecord.DeleteRange range -> {
-        slot.reads.forget(range.from(), range.to());
-        layer.deleteRange(range.from(), range.to());
-        slot.isAwaited = true;
-      }
-      case LogRecord.DropTable drop -> throw new IllegalStateException("a drop in a record of one slot");
-    }
   }
 }

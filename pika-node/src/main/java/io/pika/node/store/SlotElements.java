@@ -3,9 +3,10 @@ package io.pika.node.store;
 import io.pika.node.store.api.ElementSnapshot;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
+import io.pika.node.store.engine.EngineReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
-import io.pika.node.store.rocksdb.RocksEngine;
+import io.pika.node.store.slot.ElementWalks;
 import io.pika.node.store.slot.RandomDraw;
 import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotState;
@@ -15,7 +16,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The elements of one collection of a slot, during one batch. */
-public final class SlotElements implements Elements {
+final class SlotElements implements Elements {
   /**
    * A collection with no more keys than this is deleted key by key: RocksDB looks at every deleted range that lies in
    * its memory on every read, so ranges are for what would be many deletes.
@@ -25,28 +26,28 @@ public final class SlotElements implements Elements {
   private static final int FEW_BYTES = 64 << 10;
 
   private final Batch batch;
-  private final RocksEngine base;
+  private final EngineReader engine;
   private final SlotState slot;
   private final long collection;
   /** Who looks for an element mostly writes it next. */
   private byte @Nullable [] lastName;
   private @Nullable HashedKey lastKey;
 
-  SlotElements(Batch batch, RocksEngine base, SlotState slot, long collection) {
+  SlotElements(Batch batch, EngineReader engine, SlotState slot, long collection) {
     this.batch = batch;
-    this.base = base;
+    this.engine = engine;
     this.slot = slot;
     this.collection = collection;
   }
 
   @Override
   public byte @Nullable [] get(byte[] name) {
-    return batch.meter().read(slot.readElement(collection, hashed(name), base, Integer.MAX_VALUE));
+    return batch.meter().read(slot.readElement(collection, hashed(name), engine, Integer.MAX_VALUE));
   }
 
   @Override
   public boolean has(byte[] name) {
-    return batch.meter().read(slot.readElement(collection, hashed(name), base, 0)) != null;
+    return batch.meter().read(slot.readElement(collection, hashed(name), engine, 0)) != null;
   }
 
   @Override
@@ -69,7 +70,7 @@ public final class SlotElements implements Elements {
 
   @Override
   public void deleteRange(byte[] from, byte @Nullable [] to) {
-    slot.reads.forget(key(from), bound(to));
+    slot.reads().forget(key(from), bound(to));
     batch.deleteRange(slot, key(from), bound(to));
     batch.touch(collection);
   }
@@ -94,31 +95,12 @@ public final class SlotElements implements Elements {
 
   @Override
   public ElementWalk walk(byte[] from, byte @Nullable [] to) {
-    return upwards(cursor(from, to), key(from));
-  }
-
-  /** From before the first key at or after this one. */
-  public static ElementWalk upwards(SlotCursor cursor, byte[] from) {
-    boolean begun = false;
-    try {
-      cursor.seek(from);
-      begun = true;
-      return new Upwards(cursor);
-    } finally {
-      if (!begun) {
-        cursor.close();
-      }
-    }
+    return ElementWalks.upwards(cursor(from, to), key(from));
   }
 
   @Override
   public ElementWalk walkBack(byte[] from, byte @Nullable [] to) {
-    return downwards(cursor(from, to), bound(to));
-  }
-
-  /** From behind the last key before this one. */
-  public static ElementWalk downwards(SlotCursor cursor, byte[] to) {
-    return new Downwards(cursor, to);
+    return ElementWalks.downwards(cursor(from, to), bound(to));
   }
 
   @Override
@@ -141,7 +123,7 @@ public final class SlotElements implements Elements {
   }
 
   private SlotCursor cursor(byte[] from, byte @Nullable [] to) {
-    return SlotCursor.ofElements(batch.meter(), slot, base, collection,
+    return SlotCursor.ofElements(batch.meter(), slot, engine, collection,
         new SlotCursor.Bounds(key(from), bound(to)));
   }
 
@@ -160,66 +142,6 @@ public final class SlotElements implements Elements {
   }
 
   private byte[] bound(byte @Nullable [] to) {
-    return bound(collection, to);
-  }
-
-  public static byte[] bound(long collection, byte @Nullable [] to) {
-    return to == null ? Layout.elementsTo(collection) : Layout.element(collection, to);
-  }
-
-  private record Upwards(SlotCursor cursor) implements ElementWalk {
-    @Override
-    public boolean next() {
-      return cursor.next();
-    }
-
-    @Override
-    public byte[] name() {
-      return Layout.nameOf(cursor.key());
-    }
-
-    @Override
-    public byte[] value() {
-      return cursor.value();
-    }
-
-    @Override
-    public void close() {
-      cursor.close();
-    }
-  }
-
-  private static final class Downwards implements ElementWalk {
-    private final SlotCursor cursor;
-    private byte[] at;
-
-    Downwards(SlotCursor cursor, byte[] from) {
-      this.cursor = cursor;
-      this.at = from;
-    }
-
-    @Override
-    public boolean next() {
-      if (!cursor.previous(at)) {
-        return false;
-      }
-      at = cursor.key();
-      return true;
-    }
-
-    @Override
-    public byte[] name() {
-      return Layout.nameOf(cursor.key());
-    }
-
-    @Override
-    public byte[] value() {
-      return cursor.value();
-    }
-
-    @Override
-    public void close() {
-      cursor.close();
-    }
+    return ElementWalks.bound(collection, to);
   }
 }

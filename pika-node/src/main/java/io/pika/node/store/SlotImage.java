@@ -1,8 +1,8 @@
 package io.pika.node.store;
 
 import io.pika.node.store.api.SlotSummary;
+import io.pika.node.store.engine.EngineSnapshot;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WorkMeter;
@@ -32,10 +32,10 @@ public final class SlotImage implements AutoCloseable {
   private final SlotImages all;
   private final SlotState part;
   private final SlotSummary summary;
-  private final RocksEngine.Snapshot base;
+  private final EngineSnapshot base;
   private boolean closed;
 
-  SlotImage(SlotImages all, SlotState part, SlotSummary summary, RocksEngine.Snapshot base) {
+  SlotImage(SlotImages all, SlotState part, SlotSummary summary, EngineSnapshot base) {
     this.all = all;
     this.part = part;
     this.summary = summary;
@@ -47,7 +47,7 @@ public final class SlotImage implements AutoCloseable {
   }
 
   int table() {
-    return part.table;
+    return part.table();
   }
 
   /**

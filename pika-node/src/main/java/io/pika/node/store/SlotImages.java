@@ -38,7 +38,7 @@ public final class SlotImages {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
-      return take(store.state(table, slot));
+      return take(store.slots().state(table, slot));
     } finally {
       store.locks().unlock(stripes);
     }
@@ -65,7 +65,7 @@ public final class SlotImages {
       return null;
     }
     try {
-      SlotState state = store.state(table, slot);
+      SlotState state = store.slots().state(table, slot);
       return state.bytesInMemory() > mostBytes ? null : take(state);
     } finally {
       store.locks().unlock(stripe);
@@ -75,7 +75,7 @@ public final class SlotImages {
   /** Under the slot's lock. */
   private synchronized SlotImage take(SlotState state) {
     SlotImage image = new SlotImage(this, state.part(Layout.DATA_FROM, Layout.DATA_TO),
-        state.header().summary(), store.base().snapshot());
+        state.header().summary(), store.engine().snapshot(state.prefix()));
     open.add(image);
     return image;
   }
@@ -85,7 +85,7 @@ public final class SlotImages {
     int stripe = store.locks().stripe(table, slot);
     store.locks().lock(stripe);
     try {
-      store.state(table, slot).isAwaited = true;
+      store.slots().state(table, slot).requestFlush();
     } finally {
       store.locks().unlock(stripe);
     }
@@ -96,7 +96,7 @@ public final class SlotImages {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
-      return store.state(table, slot).bytesInMemory();
+      return store.slots().state(table, slot).bytesInMemory();
     } finally {
       store.locks().unlock(stripes);
     }

@@ -1,6 +1,7 @@
 package io.pika.node.store;
 
 import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.KeyspaceCounters;
 import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.slot.SlotCursor;
@@ -10,15 +11,13 @@ import io.pika.node.store.slot.WorkMeter;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Keyspace counters for INFO. They are plain fields of each slot, guarded by its lock, and start at zero in each process. */
+/** Keyspace counters for INFO. Each slot keeps its own under its lock. They start at zero in each process. */
 public final class SlotStatistics {
   private static final int PAGE_ENTRIES = 1_000;
   /** Over a century; keeps the sum from overflowing. */
   private static final long MAX_TTL_SECONDS = 1L << 32;
 
   private final Store store;
-
-  public record Lookups(long hits, long misses, long expiredKeys) {}
 
   /** @param ttlSeconds the sum over all keys; slightly low for keys whose expiry was postponed */
   public record Expiring(long keys, long ttlSeconds) {}
@@ -29,33 +28,29 @@ public final class SlotStatistics {
 
   /** The caller holds the slot's lock. */
   public void countLookups(KeySpace keys, int hits, int misses) {
-    SlotState slot = store.anyState(keys.table(), keys.slot());
-    slot.hits += hits;
-    slot.misses += misses;
+    SlotState slot = store.slots().anyState(keys.table(), keys.slot());
+    slot.countLookups(hits, misses);
   }
 
   /** @param to inclusive */
-  public Lookups lookups(int table, int from, int to) {
+  public KeyspaceCounters lookups(int table, int from, int to) {
     long[] sums = new long[3];
     forEachLoaded(table, from, to, slot -> {
-      sums[0] += slot.hits;
-      sums[1] += slot.misses;
-      sums[2] += slot.expiredKeys;
+      KeyspaceCounters counters = slot.counters();
+      sums[0] += counters.hits();
+      sums[1] += counters.misses();
+      sums[2] += counters.expiredKeys();
     });
-    return new Lookups(sums[0], sums[1], sums[2]);
+    return new KeyspaceCounters(sums[0], sums[1], sums[2]);
   }
 
   public void reset(int table, int from, int to) {
-    forEachLoaded(table, from, to, slot -> {
-      slot.hits = 0;
-      slot.misses = 0;
-      slot.expiredKeys = 0;
-    });
+    forEachLoaded(table, from, to, SlotState::resetCounters);
   }
 
   private void forEachLoaded(int table, int from, int to, Consumer<SlotState> action) {
     for (int number = from; number <= to; number++) {
-      SlotState slot = store.loaded(table, number);
+      SlotState slot = store.slots().loaded(table, number);
       if (slot != null) {
         int stripe = store.locks().stripe(table, number);
         store.locks().lock(stripe);
@@ -94,7 +89,9 @@ public final class SlotStatistics {
       int stripe = store.locks().stripe(table, slot);
       store.locks().lock(stripe);
       try {
-        return store.peek(table, slot).keys() == 0 ? null : count(store.state(table, slot), start);
+        return store.slots().peek(table, slot).keys() == 0
+            ? null
+            : count(store.slots().state(table, slot), start);
       } catch (TableGoneException gone) {
         return null;
       } finally {
@@ -103,9 +100,9 @@ public final class SlotStatistics {
     }
 
     private byte @Nullable [] count(SlotState slot, byte @Nullable [] start) {
-      try (SlotCursor index = new SlotCursor(WorkMeter.unbounded(), slot, store.base(), Layout.EXPIRY_FROM,
+      try (SlotCursor index = new SlotCursor(WorkMeter.unbounded(), slot, store.engine(), Layout.EXPIRY_FROM,
           Layout.EXPIRY_TO)) {
-        index.seek(start == null ? slot.firstExpiry(slot.epoch) : start);
+        index.seek(start == null ? slot.firstExpiry(slot.epoch()) : start);
         for (int entries = 0; index.next(); entries++) {
           if (entries == PAGE_ENTRIES) {
             return index.key();

@@ -1,7 +1,6 @@
 package io.pika.node.store;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.node.history.History;
 import io.pika.node.store.api.Cleanup;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
@@ -14,10 +13,10 @@ import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.ScanPage;
 import io.pika.node.store.api.WatchStamp;
 import io.pika.node.store.collection.CleanupBudget;
+import io.pika.node.store.engine.EngineReader;
 import io.pika.node.store.format.ExpiryField;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
-import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.node.store.slot.KeyCursor;
 import io.pika.node.store.slot.OrphanedKeys;
 import io.pika.node.store.slot.RandomDraw;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * One slot during one batch. Effects go into the memory tier at once, so whatever is read is there already;
  * the batch remembers how to take them back, and nobody else looks before it has let the slot's lock go.
  */
-final class SlotView implements KeySpace {
+final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   /** Keys that are looked at in one go to find those that are not the slot's own. */
   private static final int STRAYS_AT_ONCE = 512;
   /** Of a page of keys, or of what is looked at for strays: fewer are taken where they are long. */
@@ -48,18 +47,11 @@ final class SlotView implements KeySpace {
   static final long NOT_ADMITTED = Long.MIN_VALUE;
 
   private final Batch batch;
-  private final RocksEngine base;
+  private final EngineReader engine;
   private final SlotState slot;
   /** The slot's, here too: who looks for a view goes no further. */
   private final int table;
   private final int number;
-  /** The slot's counters as they were before the batch. */
-  private final long epochBefore;
-  private final long indexBefore;
-  private final long keysBefore;
-  private final long digestBefore;
-  private final History historyBefore;
-  private final long madeBytesBefore;
   /** The last metadata key read and what was found: a command that reads a key and writes it looks once. */
   private byte @Nullable [] lastKey;
   private byte @Nullable [] lastFound;
@@ -70,43 +62,18 @@ final class SlotView implements KeySpace {
   /** Null unless a client tracks the table. */
   final @Nullable SlotChanges changes;
 
-  SlotView(Batch batch, RocksEngine base, SlotState slot) {
+  SlotView(Batch batch, EngineReader engine, SlotState slot) {
+    super(slot);
     this.batch = batch;
-    this.base = base;
+    this.engine = engine;
     this.slot = slot;
-    this.table = slot.table;
-    this.number = slot.slot;
-    this.changes = batch.changesOf(slot.table);
-    this.epochBefore = slot.epoch;
-    this.indexBefore = slot.index;
-    this.keysBefore = slot.keys;
-    this.digestBefore = slot.digest;
-    this.historyBefore = slot.history;
-    this.madeBytesBefore = slot.madeBytes;
+    this.table = slot.table();
+    this.number = slot.slot();
+    this.changes = batch.changesOf(slot.table());
   }
 
   SlotState state() {
     return slot;
-  }
-
-  /** Whether the batch has a record of the slot. */
-  boolean hasRecord() {
-    return slot.index != indexBefore;
-  }
-
-  /** What the batch has made of the slot is in the log. */
-  void logged(long end) {
-    slot.logged((int) (slot.index - indexBefore), end);
-  }
-
-  /** The counters as they were before the batch. */
-  void restore() {
-    slot.epoch = epochBefore;
-    slot.index = indexBefore;
-    slot.keys = keysBefore;
-    slot.digest = digestBefore;
-    slot.history = historyBefore;
-    slot.madeBytes = madeBytesBefore;
   }
 
   @Override
@@ -154,7 +121,7 @@ final class SlotView implements KeySpace {
     if (key == lastKey) {
       return lastFound;
     }
-    byte[] found = batch.meter().read(slot.read(batch.metaKey(slot, key), base));
+    byte[] found = batch.meter().read(slot.read(batch.metaKey(slot, key), engine));
     if (changes != null) {
       changes.found(key, found);
     }
@@ -167,13 +134,13 @@ final class SlotView implements KeySpace {
   private byte @Nullable [] readHead(byte[] key) {
     return key == lastKey
         ? lastFound
-        : withCleanup(key, batch.meter().read(slot.readHead(batch.metaKey(slot, key), base)));
+        : withCleanup(key, batch.meter().read(slot.readHead(batch.metaKey(slot, key), engine)));
   }
 
   /** Reads the whole entry if its head was cut off before a {@link Cleanup}. */
   private byte @Nullable [] withCleanup(byte[] key, byte @Nullable [] head) {
     return head != null && head.length == Layout.HEAD_BYTES && Layout.hasCleanup(head)
-        ? batch.meter().read(slot.read(HashedKey.of(Layout.meta(key)), base))
+        ? batch.meter().read(slot.read(HashedKey.of(Layout.meta(key)), engine))
         : head;
   }
 
@@ -186,13 +153,13 @@ final class SlotView implements KeySpace {
 
   @Override
   public void announce(char type, String name, byte[] key) {
-    batch.announce(new KeyEvent(slot.table, slot.slot, type, name, Bytes.of(key)));
+    batch.announce(new KeyEvent(slot.table(), slot.slot(), type, name, Bytes.of(key)));
   }
 
   @Override
   public void publish(boolean toShard, byte[] channel, byte[] content) {
     batch.publish(
-        new Notification.Published(slot.table, slot.slot, toShard, Bytes.of(channel), Bytes.of(content)));
+        new Notification.Published(slot.table(), slot.slot(), toShard, Bytes.of(channel), Bytes.of(content)));
   }
 
   /** An expired key that is found before it is looked for. */
@@ -205,7 +172,7 @@ final class SlotView implements KeySpace {
       announce('g', "del", key);
       return;
     }
-    slot.expiredKeys++;
+    slot.countExpiredKey();
     if (batch.tellsExpired()) {
       announce('x', "expired", key);
     }
@@ -225,7 +192,7 @@ final class SlotView implements KeySpace {
       Cleanups.relist(batch, this, key, before, after);
     }
     if (before == null) {
-      slot.keys++;
+      slot.keyAdded();
       batch.add(slot, metaKey, after);
     } else {
       if (!sameCollection(before, after)) {
@@ -319,7 +286,7 @@ final class SlotView implements KeySpace {
 
   @Override
   public Elements elements(long collection) {
-    return new SlotElements(batch, base, slot, collection);
+    return new SlotElements(batch, engine, slot, collection);
   }
 
   private static boolean sameCollection(byte[] before, byte[] after) {
@@ -330,10 +297,10 @@ final class SlotView implements KeySpace {
   /** The elements of what the entry says; those of a string are none. */
   private void dropElements(byte[] entry) {
     if (Layout.isCollection(entry)) {
-      new SlotElements(batch, base, slot, Layout.collectionOf(entry)).clear();
+      new SlotElements(batch, engine, slot, Layout.collectionOf(entry)).clear();
     }
     if (Layout.cleanup(entry) instanceof Cleanup.ExpiringFields fields) {
-      new SlotElements(batch, base, slot, fields.index()).clear();
+      new SlotElements(batch, engine, slot, fields.index()).clear();
     }
   }
 
@@ -345,7 +312,7 @@ final class SlotView implements KeySpace {
     if (!Layout.expired(before, nowMs())) {
       slot.touch(key);
     }
-    slot.keys--;
+    slot.keyRemoved();
     if (changes != null) {
       changes.changed(key);
     }
@@ -370,7 +337,7 @@ final class SlotView implements KeySpace {
 
   @Override
   public long keys() {
-    return slot.keys;
+    return slot.keys();
   }
 
   @Override
@@ -379,11 +346,11 @@ final class SlotView implements KeySpace {
     byte[] start = after == null ? Layout.META_FROM : Layout.meta(Arrays.copyOf(after, after.length + 1));
     byte[] last = after;
     int looked = 0;
-    if (slot.keys == 0) {
+    if (slot.keys() == 0) {
       return new ScanPage(accepted, null, 0);
     }
-    OrphanedKeys strays = OrphanedKeys.of(slot, base);
-    try (SlotCursor cursor = SlotCursor.ofHeads(batch.meter(), slot, base)) {
+    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
+    try (SlotCursor cursor = SlotCursor.ofHeads(batch.meter(), slot, engine)) {
       cursor.seek(start);
       for (long bytes = 0; looked < limit && bytes < BYTES_AT_ONCE;) {
         if (!cursor.next()) {
@@ -403,11 +370,11 @@ final class SlotView implements KeySpace {
 
   @Override
   public byte @Nullable [] walk(KeyRange range, int limit, KeyVisitor visitor) {
-    if (slot.keys == 0) {
+    if (slot.keys() == 0) {
       return null;
     }
-    OrphanedKeys strays = OrphanedKeys.of(slot, base);
-    try (SlotCursor entries = new SlotCursor(batch.meter(), slot, base, Layout.META_FROM, Layout.META_TO)) {
+    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
+    try (SlotCursor entries = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
       KeyCursor cursor = new KeyCursor(entries, range);
       for (int looked = 0; cursor.next(); looked++) {
         byte[] key = cursor.key();
@@ -422,15 +389,15 @@ final class SlotView implements KeySpace {
 
   /** Whether clients see a key. @param strays null: all are the slot's own */
   private boolean isThere(@Nullable OrphanedKeys strays, byte[] key, byte[] entry) {
-    return !Layout.expired(entry, nowMs()) && (strays == null || strays.isOwn(slot.slot, key));
+    return !Layout.expired(entry, nowMs()) && (strays == null || strays.isOwn(slot.slot(), key));
   }
 
   @Override
   public byte @Nullable [] randomKey(RandomGenerator random) {
-    if (slot.keys == 0) {
+    if (slot.keys() == 0) {
       return null;
     }
-    try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, base, Layout.META_FROM, Layout.META_TO)) {
+    try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
       byte[] drawn = RandomDraw.draw(cursor, Layout.META_FROM, Layout.META_TO, random);
       byte[] live = firstLive(cursor, drawn);
       return live == null ? firstLive(cursor, Layout.META_FROM) : live;
@@ -438,7 +405,7 @@ final class SlotView implements KeySpace {
   }
 
   private byte @Nullable [] firstLive(SlotCursor cursor, byte[] from) {
-    OrphanedKeys strays = OrphanedKeys.of(slot, base);
+    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
     cursor.seek(from);
     for (int i = 0; i < (strays == null ? RANDOM_TRIES : STRAYS_AT_ONCE) && cursor.next(); i++) {
       byte[] key = Layout.userKey(cursor.key());
@@ -451,18 +418,18 @@ final class SlotView implements KeySpace {
 
   @Override
   public void clear() {
-    if (slot.keys == 0) {
+    if (slot.keys() == 0) {
       return;
     }
-    slot.reads.forgetAll();
+    slot.reads().forgetAll();
     batch.deleteRange(slot, Layout.DATA_FROM, Layout.DATA_TO);
-    slot.keys = 0;
+    slot.resetKeyCount(0);
     if (changes != null) {
       changes.cleared();
     }
     WatchLog log = slot.watchLog();
     if (log != null) {
-      log.cleared(slot.index + 1);
+      log.cleared(slot.index() + 1);
     }
     lastKey = null;
   }
@@ -471,10 +438,10 @@ final class SlotView implements KeySpace {
   WatchStamp stamp(byte[] key, long epoch) {
     byte[] found = read(key);
     if (found == null || Layout.expired(found, nowMs())) {
-      return new WatchStamp(epoch, slot.life, slot.index, slot.digest, WatchStamp.ABSENT, 0);
+      return new WatchStamp(epoch, slot.life(), slot.index(), slot.digest(), WatchStamp.ABSENT, 0);
     }
     long collection = Layout.isCollection(found) ? Layout.collectionOf(found) : 0;
-    return new WatchStamp(epoch, slot.life, slot.index, slot.digest, Layout.goneAt(found), collection);
+    return new WatchStamp(epoch, slot.life(), slot.index(), slot.digest(), Layout.goneAt(found), collection);
   }
 
   /** Whether a key may have been changed, or has expired, since it was stamped. */
@@ -482,10 +449,10 @@ final class SlotView implements KeySpace {
     if (stamp.hasExpired(nowMs())) {
       return true;
     }
-    if (stamp.index() == slot.index && stamp.digest() == slot.digest) {
+    if (stamp.index() == slot.index() && stamp.digest() == slot.digest()) {
       return false;
     }
-    if (stamp.epoch() != epoch || stamp.life() != slot.life) {
+    if (stamp.epoch() != epoch || stamp.life() != slot.life()) {
       return true;
     }
     WatchLog log = slot.watchLog();
@@ -497,7 +464,8 @@ final class SlotView implements KeySpace {
     List<byte[]> due = new ArrayList<>();
     long next = SlotState.NEVER;
     try (
-        SlotCursor cursor = new SlotCursor(batch.meter(), slot, base, Layout.EXPIRY_FROM, Layout.EXPIRY_TO)) {
+        SlotCursor cursor = new SlotCursor(batch.meter(), slot, engine, Layout.EXPIRY_FROM,
+            Layout.EXPIRY_TO)) {
       cursor.seek(slot.firstExpiry(epoch));
       for (long bytes = 0; next == SlotState.NEVER && cursor.next();) {
         if (due.isEmpty()) {
@@ -513,12 +481,12 @@ final class SlotView implements KeySpace {
         }
       }
     }
-    OrphanedKeys strays = OrphanedKeys.of(slot, base);
-    long keysBefore = slot.keys;
+    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
+    long keysBefore = slot.keys();
     for (byte[] listing : due) {
       next = Math.min(next, expire(listing, strays, new CleanupBudget(due.size())));
     }
-    slot.nextDueMs = SlotState.NEVER;
+    slot.clearExpirySchedule();
     if (strays != null && !deleteStrays(strays)) {
       next = nowMs();
     }
@@ -526,7 +494,7 @@ final class SlotView implements KeySpace {
       // What is left over goes behind the slots that wait already.
       batch.due(slot, Math.max(next, nowMs()));
     }
-    return (int) (keysBefore - slot.keys);
+    return (int) (keysBefore - slot.keys());
   }
 
   /**
@@ -537,7 +505,7 @@ final class SlotView implements KeySpace {
    */
   private long expire(byte[] listing, @Nullable OrphanedKeys strays, CleanupBudget budget) {
     byte[] key = Layout.userKeyOfExpiry(listing);
-    byte[] entry = strays == null || strays.isOwn(slot.slot, key) ? readHead(key) : null;
+    byte[] entry = strays == null || strays.isOwn(slot.slot(), key) ? readHead(key) : null;
     long field = Layout.expiryField(entry, 0);
     long atMs = ExpiryField.expireAtMs(field);
     boolean goes = entry != null && Layout.expired(entry, nowMs());
@@ -564,7 +532,7 @@ final class SlotView implements KeySpace {
     Map<byte[], byte[]> found = new LinkedHashMap<>();
     byte[] from = strays.from();
     boolean ended = false;
-    try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, base, Layout.META_FROM, Layout.META_TO)) {
+    try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
       cursor.seek(from);
       long bytes = 0;
       for (int i = 0; i < STRAYS_AT_ONCE && bytes < BYTES_AT_ONCE && !ended; i++) {
@@ -574,7 +542,7 @@ final class SlotView implements KeySpace {
           byte[] entry = cursor.value();
           bytes += key.length + entry.length;
           from = Arrays.copyOf(key, key.length + 1);
-          if (!strays.isOwn(slot.slot, Layout.userKey(key))) {
+          if (!strays.isOwn(slot.slot(), Layout.userKey(key))) {
             found.put(key, entry);
           }
         }

@@ -16,43 +16,35 @@ import io.pika.node.store.api.StoreException.Kind;
 import io.pika.node.store.api.StoreIdentity;
 import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.api.StoreStats;
-import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.api.WriteTotals;
-import io.pika.node.store.cache.RangeCache;
-import io.pika.node.store.cache.RowCache;
-import io.pika.node.store.cache.SlotBloomFilter;
-import io.pika.node.store.cache.SlotRangeCache;
-import io.pika.node.store.cache.SlotRowCache;
-import io.pika.node.store.flush.Compactor;
+import io.pika.node.store.compaction.Compactor;
+import io.pika.node.store.compaction.SpaceReclaimer;
+import io.pika.node.store.engine.EngineMaintenance;
+import io.pika.node.store.engine.EngineRange;
+import io.pika.node.store.engine.StorageEngine;
 import io.pika.node.store.flush.Flusher;
-import io.pika.node.store.flush.SpaceReclaimer;
 import io.pika.node.store.flush.WriteStallController;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.format.Layout.SlotHeader;
 import io.pika.node.store.format.StoreDirectory;
-import io.pika.node.store.memory.Slabs;
 import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.node.store.slot.DueSlots;
 import io.pika.node.store.slot.HeavyKeys;
+import io.pika.node.store.slot.SlotRegistry;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.SlotWalk;
 import io.pika.node.store.slot.Snapshots;
 import io.pika.node.store.slot.StripedLocks;
-import io.pika.node.store.slot.TableSlots;
 import io.pika.node.store.slot.WatchLogs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Env;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,29 +73,20 @@ import org.slf4j.LoggerFactory;
 public final class Store implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
 
-  /** Two starts are a millisecond apart, in which nobody brings a million slots into memory. */
-  private static final int LIFE_SHIFT = 20;
-
   private final StoreDirectory directory;
-  private final RocksEngine base;
-  private final RowCache reads;
-  private final RangeCache ranges;
-  private final SlotBloomFilter.Room storedKeys;
-  private final Slabs slabs;
+  private final StorageEngine engine;
+  private final SlotRegistry slots;
   private final SpareBuffers spares = new SpareBuffers();
   private final StripedLocks locks = new StripedLocks();
   private final Compactor compactor;
   private final SpaceReclaimer reclaimer;
   private final Flusher flusher;
   private final InstantSource clock;
-  private final ConcurrentHashMap<Integer, TableSlots> tables = new ConcurrentHashMap<>();
   private final TableDrops drops = new TableDrops(this);
-  private final DueSlots due = new DueSlots();
   private final WatchLogs watchLogs = new WatchLogs();
   private final HeavyKeys heavyKeys = new HeavyKeys();
   private final Snapshots snapshots;
   private final SlotImages images;
-  private final AtomicLong lives;
   private volatile boolean tellsExpired;
   volatile IntSupplier featureLevel = () -> FeatureLevel.MIN;
   volatile IntFunction<@Nullable ChangeListener> changeListeners = _ -> null;
@@ -116,7 +99,7 @@ public final class Store implements AutoCloseable {
    * @throws StoreException with a message for the operator
    */
   public static Store open(Path directory, StoreOptions options, InstantSource clock) {
-    Store store = open(directory, options, clock, new RealDisk(), null);
+    Store store = open(directory, options, clock, new RealDisk(), path -> new RocksEngine(path, options));
     store.log.start();
     store.flusher.start(store.log);
     store.compactor.schedule(store.reclaimer, options.flushInterval());
@@ -125,31 +108,32 @@ public final class Store implements AutoCloseable {
   }
 
   /** Without threads: nothing is synced or flushed but by {@link #flush} and {@link NodeLog#sync}. */
-  static Store open(Path root, StoreOptions options, InstantSource clock, Disk disk, @Nullable Env env) {
+  static Store open(Path root, StoreOptions options, InstantSource clock, Disk disk,
+      Function<Path, StorageEngine> openEngine) {
     StoreDirectory directory = null;
-    RocksEngine base = null;
+    StorageEngine engine = null;
     try {
       directory = StoreDirectory.open(root, UUID.randomUUID());
-      base = new RocksEngine(directory.base(), options, env);
-      return new Store(directory, base, options, clock, disk);
+      engine = openEngine.apply(directory.base());
+      return new Store(directory, engine, options, clock, disk);
     } catch (IOException e) {
-      closeQuietly(base, directory);
+      closeQuietly(engine, directory);
       throw new StoreException(Kind.DISK, "directory " + root + " cannot be opened: " + e.getMessage(), e);
     } catch (DamagedLogException e) {
-      closeQuietly(base, directory);
+      closeQuietly(engine, directory);
       throw new StoreException(Kind.DAMAGED, "start refused: " + e.getMessage(), e);
     } catch (LogException e) {
-      closeQuietly(base, directory);
+      closeQuietly(engine, directory);
       throw new StoreException(Kind.FOREIGN, "start refused: " + e.getMessage(), e);
     } catch (RuntimeException e) {
-      closeQuietly(base, directory);
+      closeQuietly(engine, directory);
       throw e;
     }
   }
 
-  private static void closeQuietly(@Nullable RocksEngine base, @Nullable StoreDirectory directory) {
-    if (base != null) {
-      base.close();
+  private static void closeQuietly(@Nullable StorageEngine engine, @Nullable StoreDirectory directory) {
+    if (engine != null) {
+      engine.close();
     }
     try {
       if (directory != null) {
@@ -160,23 +144,21 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  private Store(StoreDirectory directory, RocksEngine base, StoreOptions options, InstantSource clock,
+  private Store(StoreDirectory directory, StorageEngine engine, StoreOptions options, InstantSource clock,
       Disk disk)
       throws IOException, DamagedLogException, LogException {
     this.directory = directory;
-    this.base = base;
-    this.reads = new RowCache(options.readBytes(), options.lentBytes());
-    this.ranges = new RangeCache(options.rangeBytes());
-    this.storedKeys = new SlotBloomFilter.Room(options.storedKeysBytes());
-    this.slabs = new Slabs(options.slabBytes(), options.tierBytes() / 4);
-    this.snapshots = new Snapshots(base, options.tierBytes(), System::nanoTime);
+    this.engine = engine;
+    this.slots = new SlotRegistry(engine, options, clock.millis(), drops::isUnderWay);
+    this.snapshots = new Snapshots(engine, options.tierBytes(), System::nanoTime);
     this.images = new SlotImages(this);
     this.clock = clock;
-    this.lives = new AtomicLong(clock.millis() << LIFE_SHIFT);
-    long from = Replay.applied(base);
-    compactor = new Compactor(base, options.deadBytes());
-    reclaimer = new SpaceReclaimer(this, base, options);
-    flusher = new Flusher(base, compactor, reclaimer, locks, options, from, drops::finish);
+    long from = Replay.applied(engine);
+    compactor = new Compactor(engine.maintenance(), options.deadBytes());
+    reclaimer = new SpaceReclaimer(
+        new SpaceReclaimer.Checkpoints(() -> log().endPosition(), this::diskBytes, this::flush), compactor,
+        engine.maintenance(), options);
+    flusher = new Flusher(engine, compactor, reclaimer, locks, options, from, drops::finish);
     NodeLog.Opened opened = Replay.recover(this, options.log().acceptDamage(),
         (position, replay) -> NodeLog.open(disk, directory.log(),
             directory.identity().storeId(), options.log(), position, replay));
@@ -255,14 +237,6 @@ public final class Store implements AutoCloseable {
     return new Batch(this, clock, spares);
   }
 
-  public Slabs slabs() {
-    return slabs;
-  }
-
-  RowCache reads() {
-    return reads;
-  }
-
   /** Room for more effects: whoever writes asks for it, before taking locks. */
   public WriteStallController room() {
     return flusher.room();
@@ -279,7 +253,7 @@ public final class Store implements AutoCloseable {
 
   /** In which slots keys expire, and when the first may. */
   public DueSlots due() {
-    return due;
+    return slots.dueSlots();
   }
 
   /** What is read outside of the slots' locks. */
@@ -290,6 +264,10 @@ public final class Store implements AutoCloseable {
   /** Contents of slots as they were, to be copied. */
   public SlotImages images() {
     return images;
+  }
+
+  public SlotRegistry slots() {
+    return slots;
   }
 
   public Flusher flusher() {
@@ -316,91 +294,18 @@ public final class Store implements AutoCloseable {
     return watchLogs;
   }
 
-  public RocksEngine base() {
-    return base;
+  public StorageEngine engine() {
+    return engine;
   }
 
   /** Whether one look for a key that is not in memory takes so long that others should not wait for it. */
   public boolean isDiskSlow() {
-    return ColdKeys.isSlow(base);
-  }
-
-  /**
-   * Under the slot's lock.
-   *
-   * @throws TableGoneException nobody may look
-   */
-  public SlotState state(int table, int slot) {
-    SlotState state = anyState(table, slot);
-    if (!state.copied.whole()) {
-      throw TableGoneException.inCopy(table, slot);
-    }
-    return state;
-  }
-
-  /** The same, also of a slot in copy. */
-  public SlotState anyState(int table, int slot) {
-    if (drops.isUnderWay(table)) {
-      throw new TableGoneException(table);
-    }
-    SlotState known = loaded(table, slot);
-    if (known != null) {
-      return known;
-    }
-    return tables.computeIfAbsent(table, id -> new TableSlots()).make(slot, id -> load(table, id));
-  }
-
-  /** Null: the slot is not in memory. */
-  @Nullable
-  SlotState loaded(int table, int slot) {
-    TableSlots slots = tables.get(table);
-    return slots == null ? null : slots.find(slot);
-  }
-
-  private SlotState load(int table, int slot) {
-    return newState(table, slot, header(Layout.prefix(table, slot)));
-  }
-
-  private SlotState newState(int table, int slot, @Nullable SlotHeader header) {
-    SlotBloomFilter stored = header == null
-        ? SlotBloomFilter.ofEmptySlot(storedKeys)
-        : SlotBloomFilter.unknown(storedKeys);
-    return new SlotState(table, slot, Layout.prefix(table, slot), lives.incrementAndGet(),
-        new SlotRowCache(reads, stored), new SlotRangeCache(ranges), slabs, header);
-  }
-
-  /** Under the slot's lock and that of rounds: what is in memory of a slot goes, and this is what it is from now on. */
-  public SlotState replaceState(SlotState before, SlotHeader header) {
-    flusher.forget(before);
-    TableSlots slots = tables.computeIfAbsent(before.table, id -> new TableSlots());
-    return slots.make(before.slot, id -> newState(before.table, id, header));
-  }
-
-  /** Under the slot's lock: whether this is what is known of the slot. */
-  public boolean isCurrent(SlotState state) {
-    TableSlots slots = tables.get(state.table);
-    return slots != null && slots.find(state.slot) == state && !drops.isUnderWay(state.table);
-  }
-
-  /** What RocksDB has of a slot; null: nothing. */
-  private @Nullable SlotHeader header(byte[] prefix) {
-    byte[] stored = base.get(Layout.key(prefix, Layout.HEADER_KEY));
-    return stored == null ? null : Layout.header(stored);
-  }
-
-  /** What a slot is, without bringing it into memory. Without its lock, the parts may not fit together. */
-  public SlotHeader peek(int table, int slot) {
-    SlotState known = loaded(table, slot);
-    if (known != null) {
-      return known.header();
-    }
-    SlotHeader stored = drops.isUnderWay(table) ? null : header(Layout.prefix(table, slot));
-    return stored == null ? SlotHeader.NONE : stored;
+    return ColdKeys.isSlow(engine);
   }
 
   /** Any thread, without the slot's lock. */
   public WriteTotals made(int table, int slot) {
-    SlotState known = loaded(table, slot);
+    SlotState known = slots.loaded(table, slot);
     return known == null ? WriteTotals.NOTHING : known.made();
   }
 
@@ -408,29 +313,9 @@ public final class Store implements AutoCloseable {
     flusher.markDirty(slot, log::endPosition);
   }
 
-  /** Under the slot's lock. Returns how much its effects have grown, for {@link #tierGrew}. */
-  public long takeGrowth(SlotState slot) {
-    long grown = slot.takeGrowth();
-    flusher.hurryIfLarge(slot);
-    return grown;
-  }
-
-  /** @param end of the log now */
-  public void tierGrew(long bytes, long end) {
-    flusher.grew(bytes, end);
-  }
-
-  /** Under the slot's lock: a key of it expires then. */
-  void due(SlotState slot, long atMs) {
-    if (atMs < slot.nextDueMs) {
-      slot.nextDueMs = atMs;
-      due.offer(slot.table, slot.slot, atMs);
-    }
-  }
-
   /** The slots of a part of a table that may have keys. @param to inclusive */
   public SlotWalk walk(int table, int from, int to) {
-    return new SlotWalk(table, from, to, tables.get(table), base);
+    return slots.walk(table, from, to);
   }
 
   /** Count of keys in a part of a table, with those that have expired and are not deleted. @param to inclusive */
@@ -440,7 +325,7 @@ public final class Store implements AutoCloseable {
 
   /** The same for who must not wait for any command, of whose changes some may be in it. */
   public long keysAbout(int table, int from, int to) {
-    return sum(table, from, to, slot -> peek(table, slot).keys());
+    return sum(table, from, to, slot -> slots.peek(table, slot).keys());
   }
 
   private long sum(int table, int from, int to, IntToLongFunction ofSlot) {
@@ -455,7 +340,8 @@ public final class Store implements AutoCloseable {
 
   /** About how much the files have of a part of a table, deleted or not; not what is only in memory yet. @param to inclusive */
   public long fileBytes(int table, int from, int to) {
-    return base.fileBytes(new Compactor.Range(Layout.prefix(table, from), Layout.prefix(table, to + 1)));
+    return engine.maintenance()
+        .fileBytes(new EngineRange(Layout.prefix(table, from), Layout.prefix(table, to + 1)));
   }
 
   /** Does not make the slot if it is not in memory: counting must not cost memory for good. */
@@ -463,7 +349,7 @@ public final class Store implements AutoCloseable {
     int[] stripe = {locks.stripe(table, slot)};
     locks.lock(stripe);
     try {
-      return peek(table, slot).keys();
+      return slots.peek(table, slot).keys();
     } finally {
       locks.unlock(stripe);
     }
@@ -471,20 +357,7 @@ public final class Store implements AutoCloseable {
 
   /** Ids of the tables of which there is data here, also of such as the cluster no longer knows. */
   public Set<Integer> tables() {
-    Set<Integer> found = new TreeSet<>();
-    tables.forEach((id, slots) -> {
-      if (slots.hasRecords()) {
-        found.add(id);
-      }
-    });
-    try (RocksEngine.Iteration all = base.iterate(Layout.NO_VALUE, Layout.tableFrom(Layout.OWN_TABLE))) {
-      all.seek(Layout.NO_VALUE);
-      while (all.valid()) {
-        int table = Layout.tableOf(all.key());
-        found.add(table);
-        all.seek(Layout.tableFrom(table + 1));
-      }
-    }
+    Set<Integer> found = slots.tablesWithData();
     found.addAll(drops.underWay());
     return found;
   }
@@ -492,12 +365,12 @@ public final class Store implements AutoCloseable {
   /**
    * Deletes all that is here of a table; returns when it cannot come back after any crash. Idempotent; after a
    * failure call it again. Waits for a running flush. Requests for the table meanwhile get
-   * {@link TableGoneException}; the id may be used for another table afterwards.
+   * {@code TableGoneException}; the id may be used for another table afterwards.
    */
   public void dropTable(int table) {
     flusher.lockRounds();
     try {
-      if (!tables.containsKey(table) && !tables().contains(table)) {
+      if (!slots.hasLoaded(table) && !tables().contains(table)) {
         return;
       }
       drops.drop(table);
@@ -510,22 +383,18 @@ public final class Store implements AutoCloseable {
 
   /** Lets go of what is in memory. Under the locks of all slots, or before anybody else has the store. */
   void forgetTable(int table) {
-    TableSlots slots = tables.remove(table);
-    if (slots != null) {
-      slots.forEach(flusher::forget);
-    }
-    due.forget(table);
+    slots.removeTable(table, flusher::forget);
     heavyKeys.forgetTable(table);
   }
 
   /** Has all files of a table rewritten without what is deleted, in the background. */
   public void compact(int table) {
-    compactor.want(new Compactor.Range(Layout.tableFrom(table), Layout.tableFrom(table + 1)));
+    compactor.want(new EngineRange(Layout.tableFrom(table), Layout.tableFrom(table + 1)));
   }
 
   /** The same for a part of a table's slots. False: too many wait already. @param to inclusive */
   public boolean compact(int table, int from, int to) {
-    return compactor.want(new Compactor.Range(Layout.prefix(table, from), Layout.prefix(table, to + 1)));
+    return compactor.want(new EngineRange(Layout.prefix(table, from), Layout.prefix(table, to + 1)));
   }
 
   /** Whether a compaction that was asked for, or one for deleted data, is under way. */
@@ -538,27 +407,12 @@ public final class Store implements AutoCloseable {
     for (int table : tables()) {
       try (SlotWalk walk = walk(table, 0, RecordBuffer.WHOLE_TABLE - 1)) {
         for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
-          findDue(table, slot);
+          slots.findDue(table, slot);
         }
       } catch (StoreException e) {
         LOG.error("Keys of table {} from before the start may stay on the disk when they have expired", table,
             e);
       }
-    }
-  }
-
-  /** What the tier has beyond RocksDB was offered when it was written. */
-  public void findDue(int table, int slot) {
-    byte[] prefix = Layout.prefix(table, slot);
-    try (RocksEngine.Iteration index = base.iterate(Layout.key(prefix, Layout.EXPIRY_FROM),
-        Layout.key(prefix, Layout.EXPIRY_TO))) {
-      index.seek(Layout.key(prefix, Layout.EXPIRY_FROM));
-      if (index.valid()) {
-        due.offer(table, slot, Layout.dueOf(Layout.relative(index.key())));
-      }
-    }
-    if (base.get(Layout.key(prefix, Layout.STRAYS_KEY)) != null) {
-      due.offer(table, slot, Replay.AT_ONCE);
     }
   }
 
@@ -580,17 +434,16 @@ public final class Store implements AutoCloseable {
   /** Of RocksDB's files and the log. */
   public long diskBytes() {
     LogStats logged = log.stats();
-    return base.fileBytes() + logged.endPosition() - logged.startPosition();
+    return engine.maintenance().fileBytes() + logged.endPosition() - logged.startPosition();
   }
 
   public StoreStats stats() {
-    int slots = tables.values().stream().mapToInt(TableSlots::count).sum();
-    return new StoreStats(tables.size(), slots, flusher.room().bytes(), flusher.flushes(),
-        flusher.flushedBytes(),
-        flusher.failedFlushes(), flusher.room().isStalled(),
-        base.fileBytes(),
-        base.number("rocksdb.cur-size-all-mem-tables"), base.number("rocksdb.block-cache-usage"), due.size(),
-        reads.stats(), ranges.bytes(), ranges.read(), storedKeys.takenBytes(), log.stats());
+    EngineMaintenance sizes = engine.maintenance();
+    return new StoreStats(slots.loadedTables(), slots.loadedSlots(), flusher.room().bytes(),
+        flusher.flushes(), flusher.flushedBytes(), flusher.failedFlushes(), flusher.room().isStalled(),
+        sizes.fileBytes(), sizes.memtableBytes(), sizes.blockCacheBytes(), due().size(),
+        slots.rowCache().stats(), slots.rangeCache().bytes(), slots.rangeCache().read(),
+        slots.filterBytes(), log.stats());
   }
 
   /** Flushes, so that the next start has nothing to replay, and closes. Nobody may use the store any more. */
@@ -615,7 +468,7 @@ public final class Store implements AutoCloseable {
     compactor.stop();
     snapshots.closeAll();
     images.closeAll();
-    try (StoreDirectory lock = directory; RocksEngine rocks = base; RowCache cached = reads) {
+    try (StoreDirectory lock = directory; StorageEngine stored = engine; SlotRegistry cached = slots) {
       if (asCrash) {
         log.abandon();
       } else {

@@ -79,7 +79,7 @@ public final class StringsInPlace {
     this.admission = admission;
     this.overwritten = overwritten;
     this.bytes = bytes;
-    this.ahead = new LookAhead(store.reads(), keys);
+    this.ahead = new LookAhead(store.slots().rowCache(), keys);
     this.views = new SlotView[keys];
     this.keysFrom = new int[keys];
     this.keysTo = new int[keys];
@@ -118,7 +118,7 @@ public final class StringsInPlace {
         return false;
       }
       view = batch.view(table, slot);
-      view.admittedAt = view.state().epoch > epoch ? SlotView.NOT_ADMITTED : epoch;
+      view.admittedAt = view.state().epoch() > epoch ? SlotView.NOT_ADMITTED : epoch;
     }
     if (view.admittedAt != epoch) {
       return false;
@@ -137,7 +137,7 @@ public final class StringsInPlace {
     keysFrom[number] = from - 1;
     keysTo[number] = to;
     SlotState slot = views[number].state();
-    ahead.add(number, slot, KeyHash.of(bytes, from - 1, to), isRead, slot.stored);
+    ahead.add(number, slot, KeyHash.of(bytes, from - 1, to), isRead, slot.isStored());
   }
 
   /** Returns whether it takes long to read those that are on the disk only. */
@@ -208,8 +208,7 @@ public final class StringsInPlace {
   /** Counts the reads of one command for INFO, in the slot of the current key. */
   public void countLookups(int hits, int misses) {
     SlotState slot = views[current].state();
-    slot.hits += hits;
-    slot.misses += misses;
+    slot.countLookups(hits, misses);
   }
 
   public int valueFrom() {
@@ -249,17 +248,17 @@ public final class StringsInPlace {
           ? entry
           : Arrays.copyOfRange(entry, entryFrom, entryTo);
       MemtableEntries entries = view.state().writable().entries();
-      int moves = entries.moves;
+      int moves = entries.moves();
       view.write(Arrays.copyOfRange(bytes, keysFrom[current] + 1, keysTo[current]), hashedKey(current),
           before,
           Layout.encode(Entry.STRING, expireAtMs, value, from, to));
-      view.isRearranged |= entries.moves != moves;
+      view.isRearranged |= entries.moves() != moves;
     }
   }
 
   private boolean putInPlace(SlotState slot, byte[] value, int from, int to, long expiryField) {
     byte[] page = entry;
-    Memtable active = slot.active;
+    Memtable active = slot.active();
     int length = Layout.ENTRY_HEADER_BYTES + to - from;
     int keyFrom = entryFrom - (keysTo[current] - keysFrom[current]);
     if (page == null || active == null || address == NOT_IN_PLACE || slot.isObserved()

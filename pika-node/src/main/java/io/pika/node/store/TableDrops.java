@@ -2,15 +2,13 @@ package io.pika.node.store;
 
 import io.pika.node.log.LogException;
 import io.pika.node.log.RecordBuffer;
-import io.pika.node.store.flush.Compactor;
+import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineRange;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.rocksdb.RocksEngine;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /**
  * Deletes tables. A drop is a record of the log, with which the table's effects in memory go. RocksDB keeps the position of that record in the same batch as the
@@ -74,30 +72,28 @@ final class TableDrops {
    * after a crash between them the log's records would continue slots which RocksDB no longer has.
    */
   void erase(int table, long position) {
-    Compactor.Range range = new Compactor.Range(Layout.tableFrom(table), Layout.tableFrom(table + 1));
+    EngineRange range = new EngineRange(Layout.tableFrom(table), Layout.tableFrom(table + 1));
     mark(table, range, position);
     store.reclaimer().forget(table);
-    long bytes = store.base().fileBytes(range);
-    if (store.base().blobBytes() > store.base().fileBytes() / BLOB_SHARE) {
+    long bytes = store.engine().maintenance().fileBytes(range);
+    if (store.engine().maintenance().blobBytes() > store.engine().maintenance().fileBytes() / BLOB_SHARE) {
       // Only a compaction tells RocksDB which blobs are garbage. Deleting the files would leak them.
       store.reclaimer().droppedWithBlobs(table, bytes);
     } else if (bytes > 0) {
-      store.base().deleteFiles(range.from(), range.to());
+      store.engine().maintenance().deleteFiles(range.from(), range.to());
       // A compaction may have moved the mark into one of these, and files at the table's ends stay.
       mark(table, range, position);
     }
     store.compactor().offer(List.of(range));
   }
 
-  private void mark(int table, Compactor.Range range, long position) {
-    try (WriteBatch batch = new WriteBatch()) {
+  private void mark(int table, EngineRange range, long position) {
+    try (EngineBatch batch = store.engine().newBatch()) {
       batch.deleteRange(range.from(), range.to());
       batch.put(Layout.dropped(table), Layout.position(position));
-      Replay.name(store.base(), batch, position);
-      store.base().write(batch);
-    } catch (RocksDBException e) {
-      throw RocksEngine.trouble("a batch for RocksDB cannot be made", e);
+      Replay.name(store.engine(), batch, position);
+      batch.commit();
     }
-    store.base().flush();
+    store.engine().flush();
   }
 }

@@ -410,7 +410,7 @@ class CleanupTest {
   private List<String> contents() {
     return inSlot((batch, keys) -> {
       List<String> entries = new ArrayList<>();
-      try (SlotCursor cursor = new SlotCursor(batch.meter(), store.state(1, 0), store.base(),
+      try (SlotCursor cursor = new SlotCursor(batch.meter(), store.slots().state(1, 0), store.engine(),
           Layout.DATA_FROM, Layout.DATA_TO)) {
         cursor.seek(Layout.DATA_FROM);
         while (cursor.next()) {

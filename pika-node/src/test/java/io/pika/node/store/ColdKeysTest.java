@@ -11,10 +11,12 @@ import io.pika.node.store.api.RowCacheStats;
 import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.slot.SlotState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,10 +31,10 @@ class ColdKeysTest {
   void elementsAreReadAlongWithTheirKey() throws LogException {
     try (StoreBench bench = new StoreBench(directory)) {
       byte[] element = storedElement(bench);
-      SlotState slot = bench.store().state(1, 7);
+      SlotState slot = bench.store().slots().state(1, 7);
       ColdKeys cold = cold(bench.store(), slot);
       cold.read().keep();
-      assertThat(slot.reads.get(HashedKey.of(element), Integer.MAX_VALUE)).isEqualTo(bytes("old"));
+      assertThat(slot.reads().get(HashedKey.of(element), Integer.MAX_VALUE)).isEqualTo(bytes("old"));
     }
   }
 
@@ -42,13 +44,12 @@ class ColdKeysTest {
     try (StoreBench bench = new StoreBench(directory)) {
       byte[] element = storedElement(bench);
       bench.run(1, 7, keys -> put(keys, "new"));
-      SlotState slot = bench.store().state(1, 7);
-      slot.flushing = slot.active;
-      slot.active = null;
+      SlotState slot = bench.store().slots().state(1, 7);
+      Memtable frozen = Objects.requireNonNull(slot.beginFlush());
       ColdKeys cold = cold(bench.store(), slot);
-      slot.flushing = null;
+      slot.endFlush(frozen, slot.index());
       cold.read().keep();
-      assertThat(slot.reads.get(HashedKey.of(element), Integer.MAX_VALUE)).isNull();
+      assertThat(slot.reads().get(HashedKey.of(element), Integer.MAX_VALUE)).isNull();
     }
   }
 
@@ -83,8 +84,8 @@ class ColdKeysTest {
           keys -> IntStream.range(0, 2_000)
               .forEach(i -> keys.put(bytes("key" + i), Entry.string(new byte[200], 0))));
       bench.store().flush();
-      SlotState slot = bench.store().state(1, 7);
-      slot.reads.forgetAll();
+      SlotState slot = bench.store().slots().state(1, 7);
+      slot.reads().forgetAll();
       IntStream.range(0, 200).forEach(i -> ask(bench.store(), slot, i % 10));
 
       IntStream.range(10, 2_000).forEach(i -> ask(bench.store(), slot, i));
@@ -96,13 +97,13 @@ class ColdKeysTest {
   void aKeyThatIsReadAheadCountsAsAMissOnce() throws LogException {
     try (StoreBench bench = new StoreBench(directory)) {
       storedElement(bench);
-      SlotState slot = bench.store().state(1, 7);
+      SlotState slot = bench.store().slots().state(1, 7);
       RowCacheStats before = bench.store().stats().reads();
       ColdKeys cold = new ColdKeys(bench.store());
       cold.add(slot, HashedKey.of(Layout.meta(KEY)), true, List.of());
       cold.read().keep();
       for (int i = 0; i < 3; i++) {
-        assertThat(slot.reads.get(HashedKey.of(Layout.meta(KEY)), Integer.MAX_VALUE)).isNotNull();
+        assertThat(slot.reads().get(HashedKey.of(Layout.meta(KEY)), Integer.MAX_VALUE)).isNotNull();
       }
       RowCacheStats after = bench.store().stats().reads();
       assertThat(after.misses() - before.misses()).isEqualTo(1);
@@ -115,12 +116,12 @@ class ColdKeysTest {
   void onlyWhatRocksDbIsAskedCountsAsAMiss() throws LogException {
     try (StoreBench bench = new StoreBench(directory)) {
       storedElement(bench);
-      SlotState slot = bench.store().state(1, 7);
+      SlotState slot = bench.store().slots().state(1, 7);
       HashedKey key = HashedKey.of(Layout.meta(KEY));
       long before = bench.store().stats().reads().misses();
       assertThat(slot.known(key, Integer.MAX_VALUE, byte[]::new)).isNull();
       assertThat(bench.store().stats().reads().misses()).isEqualTo(before);
-      assertThat(slot.read(key, bench.store().base())).isNotNull();
+      assertThat(slot.read(key, bench.store().engine())).isNotNull();
       assertThat(bench.store().stats().reads().misses()).isEqualTo(before + 1);
     }
   }
@@ -128,13 +129,13 @@ class ColdKeysTest {
   /** As a command does. Returns whether the key was in memory. */
   private static boolean ask(Store store, SlotState slot, int number) {
     byte[] key = Layout.meta(bytes("key" + number));
-    if (slot.reads.get(HashedKey.of(key), Integer.MAX_VALUE) != null) {
+    if (slot.reads().get(HashedKey.of(key), Integer.MAX_VALUE) != null) {
       return true;
     }
     ColdKeys cold = new ColdKeys(store);
     cold.add(slot, HashedKey.of(key), true, List.of());
     cold.read().keep();
-    assertThat(slot.reads.get(HashedKey.of(key), Integer.MAX_VALUE)).isNotNull();
+    assertThat(slot.reads().get(HashedKey.of(key), Integer.MAX_VALUE)).isNotNull();
     return false;
   }
 
@@ -154,7 +155,7 @@ class ColdKeysTest {
       put(keys, "old");
     });
     bench.store().flush();
-    bench.store().state(1, 7).reads.forgetAll();
+    bench.store().slots().state(1, 7).reads().forgetAll();
     return Layout.element(made[0], NAME);
   }
 
@@ -164,5 +165,4 @@ class ColdKeysTest {
     assertThat(entry).isNotNull();
     keys.elements(entry.head().id()).put(NAME, bytes(value));
   }
-
 }

@@ -103,13 +103,13 @@ class ColdKeysTroubleTest {
     bench.run(1, 7, _ -> {});
     ColdKeys cold = new ColdKeys(bench.store());
     for (int i = 0; i < count; i++) {
-      cold.add(bench.store().state(1, 7), key(i), true, List.of());
+      cold.add(bench.store().slots().state(1, 7), key(i), true, List.of());
     }
     return cold;
   }
 
   private boolean isKept(int number) {
-    return bench.store().state(1, 7).reads.get(key(number), Integer.MAX_VALUE) != null;
+    return bench.store().slots().state(1, 7).reads().get(key(number), Integer.MAX_VALUE) != null;
   }
 
   private static HashedKey key(int number) {

@@ -337,12 +337,12 @@ class CollectionSimTest {
       int[] stripes = {bench.store().locks().stripe(1, 7)};
       bench.store().locks().lock(stripes);
       try {
-        SlotState slot = bench.store().state(1, 7);
+        SlotState slot = bench.store().slots().state(1, 7);
         byte[] from = {Layout.ELEMENT};
         byte[] to = {Layout.ELEMENT + 1};
         List<Long> used = heads(slot);
         try (SlotCursor cursor = new SlotCursor(new WorkMeter(InstantSource.system()), slot,
-            bench.store().base(), from, to)) {
+            bench.store().engine(), from, to)) {
           cursor.seek(from);
           while (cursor.next()) {
             assertThat(used).as(toString()).contains(ByteBuffer.wrap(cursor.key()).getLong(1));
@@ -356,7 +356,7 @@ class CollectionSimTest {
     private List<Long> heads(SlotState slot) {
       List<Long> used = new ArrayList<>();
       try (SlotCursor cursor = new SlotCursor(new WorkMeter(InstantSource.system()), slot,
-          bench.store().base(), Layout.META_FROM, Layout.META_TO)) {
+          bench.store().engine(), Layout.META_FROM, Layout.META_TO)) {
         cursor.seek(Layout.META_FROM);
         while (cursor.next()) {
           if (Layout.isCollection(cursor.value())) {
@@ -401,12 +401,12 @@ class CollectionSimTest {
       long old = collection(bench);
       bench.store().flush();
       long young = collection(bench);
-      assertThat(bench.store().state(1, 7).mayStore(old)).isTrue();
-      assertThat(bench.store().state(1, 7).mayStore(young)).isFalse();
+      assertThat(bench.store().slots().state(1, 7).mayStore(old)).isTrue();
+      assertThat(bench.store().slots().state(1, 7).mayStore(young)).isFalse();
       bench.crash(bench.disk.copy());
-      assertThat(bench.store().state(1, 7).mayStore(old)).isTrue();
+      assertThat(bench.store().slots().state(1, 7).mayStore(old)).isTrue();
       bench.store().flush();
-      assertThat(bench.store().state(1, 7).mayStore(young)).isTrue();
+      assertThat(bench.store().slots().state(1, 7).mayStore(young)).isTrue();
     }
   }
 

@@ -33,7 +33,7 @@ class ExpiryIndexTest {
     List<Long> times = new ArrayList<>();
     bench.run(1, 0, keys -> {
       try (SlotCursor cursor = new SlotCursor(WorkMeter.unbounded(), ((SlotView) keys).state(),
-          bench.store().base(), Layout.EXPIRY_FROM, Layout.EXPIRY_TO)) {
+          bench.store().engine(), Layout.EXPIRY_FROM, Layout.EXPIRY_TO)) {
         for (cursor.seek(Layout.EXPIRY_FROM); cursor.next();) {
           times.add(Layout.dueOf(cursor.key()));
         }

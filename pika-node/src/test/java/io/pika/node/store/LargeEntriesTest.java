@@ -64,13 +64,13 @@ class LargeEntriesTest {
   }
 
   private SlotState slot() {
-    return bench.store().state(1, 0);
+    return bench.store().slots().state(1, 0);
   }
 
   /** Few tries are taken while neighbours have not been worth reading. */
   private void readNeighbours(byte[] key, SlotRangeCache.Region region) {
-    while (!slot().ranges.read(key, region, slot(), bench.store().base())) {
-      assertThat(slot().flushing).isNull();
+    while (!slot().cacheRange(key, region, bench.store().engine())) {
+      assertThat(slot().flushing()).isNull();
     }
   }
 
@@ -78,11 +78,11 @@ class LargeEntriesTest {
   void straysAreDeletedSomeMegabytesAtATime() throws LogException {
     storeStrings(8, LARGE);
     OrphanedKeys begun = OrphanedKeys.begun(1, new Position(1, COUNT));
-    Replay.apply(bench.store(), slot(), new LogRecord.Put(Layout.STRAYS_KEY, begun.encode()));
+    bench.store().slots().apply(slot(), new LogRecord.Put(Layout.STRAYS_KEY, begun.encode()));
 
     bench.run(1, 0, keys -> ((SlotView) keys).expireDue(10, 1));
 
-    assertThat(OrphanedKeys.of(slot(), bench.store().base())).isNotNull()
+    assertThat(OrphanedKeys.of(slot(), bench.store().engine())).isNotNull()
         .satisfies(left -> assertThat(left.from()).isNotEqualTo(begun.from()));
   }
 
@@ -105,8 +105,8 @@ class LargeEntriesTest {
     readNeighbours(Layout.meta(name(COUNT / 2, 8)), SlotRangeCache.Region.HEADS);
 
     assertThat(allocatedBytes() - before).isLessThan(4 * LARGE);
-    assertThat(slot().ranges.knows(Layout.meta(name(COUNT / 2 - 2, 8)))).isFalse();
-    assertThat(slot().ranges.knows(Layout.meta(name(COUNT / 2 + 2, 8)))).isFalse();
+    assertThat(slot().ranges().knows(Layout.meta(name(COUNT / 2 - 2, 8)))).isFalse();
+    assertThat(slot().ranges().knows(Layout.meta(name(COUNT / 2 + 2, 8)))).isFalse();
   }
 
   @Test
@@ -115,7 +115,7 @@ class LargeEntriesTest {
 
     readNeighbours(Layout.META_FROM, SlotRangeCache.Region.HEADS);
 
-    assertThat(slot().ranges.knows(Layout.META_FROM)).isFalse();
+    assertThat(slot().ranges().knows(Layout.META_FROM)).isFalse();
   }
 
   @Test
@@ -128,16 +128,16 @@ class LargeEntriesTest {
     bench.store().flush();
     byte[] first = Layout.element(list[0], name(0, 8));
     readNeighbours(first, SlotRangeCache.Region.elements(list[0]));
-    assertThat(slot().ranges.knows(first)).isTrue();
+    assertThat(slot().ranges().knows(first)).isTrue();
     Memtable layer = new Memtable(Slabs.NONE);
     for (int i = 1; i < COUNT; i++) {
       layer.put(HashedKey.of(Layout.element(list[0], name(i, 8))), new byte[LARGE]);
     }
     long before = allocatedBytes();
 
-    slot().ranges.flushed(layer);
+    slot().ranges().flushed(layer);
 
     assertThat(allocatedBytes() - before).isLessThan(4 * LARGE);
-    assertThat(slot().ranges.knows(first)).isFalse();
+    assertThat(slot().ranges().knows(first)).isFalse();
   }
 }

@@ -58,7 +58,7 @@ class MemoryLoanTest implements MemoryLoan.Lender {
             64, Duration.ofHours(1), Duration.ofSeconds(30), 64 * MIB),
         Clock.systemUTC());
     loan = new MemoryLoan(store, SHARES, this);
-    slot = new SlotRowCache(store.reads(), SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
+    slot = new SlotRowCache(store.slots().rowCache(), SlotBloomFilter.unknown(new SlotBloomFilter.Room(0)));
   }
 
   @AfterEach
@@ -71,7 +71,7 @@ class MemoryLoanTest implements MemoryLoan.Lender {
     for (int i = 0; i < 60_000; i++) {
       slot.put(bytes("key:" + i), new byte[200], Integer.MAX_VALUE);
     }
-    return store.reads().stats().reservedBytes();
+    return store.slots().rowCache().stats().reservedBytes();
   }
 
   private void lookForLong() {
@@ -102,10 +102,10 @@ class MemoryLoanTest implements MemoryLoan.Lender {
 
     direct = 4 * MIB;
     loan.look();
-    assertThat(store.reads().stats().reservedBytes()).isBetween(4 * MIB, 5 * MIB);
+    assertThat(store.slots().rowCache().stats().reservedBytes()).isBetween(4 * MIB, 5 * MIB);
     heap = 4 * MIB;
     loan.look();
-    assertThat(store.reads().stats().reservedBytes()).isBetween(MIB, OWN);
+    assertThat(store.slots().rowCache().stats().reservedBytes()).isBetween(MIB, OWN);
 
     direct = 0;
     loan.look();

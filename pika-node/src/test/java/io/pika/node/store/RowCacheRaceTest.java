@@ -68,7 +68,7 @@ class RowCacheRaceTest {
         readAhead();
       }
       if (random.nextInt(200) == 0) {
-        store.reads().keepLent(random.nextBoolean() ? 0 : BUSY.lentBytes());
+        store.slots().rowCache().keepLent(random.nextBoolean() ? 0 : BUSY.lentBytes());
       }
       int[] stripes = {store.locks().stripe(1, slot)};
       store.locks().lock(stripes);
@@ -121,7 +121,7 @@ class RowCacheRaceTest {
 
     /** As if the read tier had forgotten the key, and not only its elements. */
     private @Nullable ColdKeys coldKey() {
-      SlotState state = store.state(1, slot);
+      SlotState state = store.slots().state(1, slot);
       byte[] key = Layout.meta(collection);
       if (state.isInLayers(HashedKey.of(key))) {
         return null;

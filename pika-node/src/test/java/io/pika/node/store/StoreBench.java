@@ -7,6 +7,9 @@ import io.pika.node.log.LogOptions;
 import io.pika.node.store.api.KeyFilter;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.engine.EngineVolume;
+import io.pika.node.store.rocksdb.RocksEngine;
+import io.pika.node.store.rocksdb.RocksMemoryVolume;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,9 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.Env;
-import org.rocksdb.RocksMemEnv;
 
 /** A store without threads, on disks in memory: nothing happens but what a test says. */
 public final class StoreBench implements AutoCloseable {
@@ -28,7 +28,7 @@ public final class StoreBench implements AutoCloseable {
       Duration.ZERO, 3000);
 
   private final Path directory;
-  private final @Nullable Env rocks;
+  private final EngineVolume volume;
   public CrashDisk disk = new CrashDisk();
   public long nowMs = 1000;
   private final StoreOptions options;
@@ -39,17 +39,17 @@ public final class StoreBench implements AutoCloseable {
   }
 
   public StoreBench(Path directory, StoreOptions options) {
-    this(directory, options, new RocksMemEnv(Env.getDefault()));
+    this(directory, options, new RocksMemoryVolume());
   }
 
   /** RocksDB's files are real ones. */
   public static StoreBench onFiles(Path directory, StoreOptions options) {
-    return new StoreBench(directory, options, null);
+    return new StoreBench(directory, options, RocksEngine::new);
   }
 
-  private StoreBench(Path directory, StoreOptions options, @Nullable Env rocks) {
+  StoreBench(Path directory, StoreOptions options, EngineVolume volume) {
     this.directory = directory;
-    this.rocks = rocks;
+    this.volume = volume;
     this.options = options;
     this.store = open();
   }
@@ -73,7 +73,7 @@ public final class StoreBench implements AutoCloseable {
 
   private Store open() {
     InstantSource clock = () -> Instant.ofEpochMilli(nowMs);
-    return Store.open(directory, options, clock, disk, rocks);
+    return Store.open(directory, options, clock, disk, path -> volume.open(path, options));
   }
 
   public Store store() {
@@ -132,8 +132,6 @@ public final class StoreBench implements AutoCloseable {
   @Override
   public void close() {
     store.abandon();
-    if (rocks != null) {
-      rocks.close();
-    }
+    volume.close();
   }
 }

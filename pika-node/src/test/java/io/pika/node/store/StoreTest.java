@@ -299,17 +299,17 @@ class StoreTest {
   void aSlotIsLookedForInRocksDbOnlyOnceItWasFlushed() throws LogException {
     try (Store store = open()) {
       put(store, 1, 0, "key", "value");
-      assertThat(store.state(1, 0).stored).isFalse();
+      assertThat(store.slots().state(1, 0).isStored()).isFalse();
       assertThat(has(store, 1, 0, "key")).isTrue();
       store.flush();
-      assertThat(store.state(1, 0).stored).isTrue();
+      assertThat(store.slots().state(1, 0).isStored()).isTrue();
       assertThat(has(store, 1, 0, "key")).isTrue();
       store.dropTable(1);
-      assertThat(store.state(1, 0).stored).isFalse();
+      assertThat(store.slots().state(1, 0).isStored()).isFalse();
       assertThat(has(store, 1, 0, "key")).isFalse();
     }
     try (Store store = open()) {
-      assertThat(store.state(1, 0).stored).isFalse();
+      assertThat(store.slots().state(1, 0).isStored()).isFalse();
     }
   }
 
@@ -318,12 +318,12 @@ class StoreTest {
     try (StoreBench bench = new StoreBench(directory)) {
       bench.run(1, 0, keys -> keys.put(bytes("lock"), Entry.string(bytes("mine"), 5000)));
       bench.run(1, 0, keys -> keys.delete(bytes("lock")));
-      assertThat(bench.store().state(1, 0).entriesInMemory()).isZero();
+      assertThat(bench.store().slots().state(1, 0).entriesInMemory()).isZero();
       bench.store().flush();
       put(bench.store(), 1, 0, "next", "one");
       bench.crash(bench.disk.copy());
       assertThat(bench.keys(1, 0)).containsExactly("next");
-      assertThat(bench.store().state(1, 0).index).isEqualTo(3);
+      assertThat(bench.store().slots().state(1, 0).index()).isEqualTo(3);
     }
   }
 
@@ -331,15 +331,15 @@ class StoreTest {
   void deletedRangesAreAwaitedAlsoAfterACrash() throws LogException {
     try (StoreBench bench = new StoreBench(directory)) {
       put(bench.store(), 1, 0, "key", "value");
-      SlotState slot = bench.store().state(1, 0);
-      assertThat(slot.isAwaited).isFalse();
+      SlotState slot = bench.store().slots().state(1, 0);
+      assertThat(slot.isFlushRequested()).isFalse();
       bench.run(1, 0, KeySpace::clear);
-      assertThat(slot.isAwaited).isTrue();
+      assertThat(slot.isFlushRequested()).isTrue();
       bench.crash(bench.disk.copy());
-      slot = bench.store().state(1, 0);
-      assertThat(slot.isAwaited).isTrue();
+      slot = bench.store().slots().state(1, 0);
+      assertThat(slot.isFlushRequested()).isTrue();
       bench.store().flush();
-      assertThat(slot.isAwaited).isFalse();
+      assertThat(slot.isFlushRequested()).isFalse();
     }
   }
 

@@ -8,6 +8,7 @@ import io.pika.node.log.LogException;
 import io.pika.node.store.SlotStatistics;
 import io.pika.node.store.api.KeyFilter;
 import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.KeyspaceCounters;
 import io.pika.node.store.api.ScanPage;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.TooMuchWorkException;
@@ -64,7 +65,7 @@ public final class RangeExecutor {
   /** Replies with the counts of keys, hits, misses and expired keys. */
   public void statistics(RangeTask task) {
     answer(task, () -> {
-      SlotStatistics.Lookups lookups = statistics.lookups(task.table(), task.from(), task.to());
+      KeyspaceCounters lookups = statistics.lookups(task.table(), task.from(), task.to());
       return Reply.array(Reply.of(executor.store().keys(task.table(), task.from(), task.to())),
           Reply.of(lookups.hits()), Reply.of(lookups.misses()), Reply.of(lookups.expiredKeys()));
     });

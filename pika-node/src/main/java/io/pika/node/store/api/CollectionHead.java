@@ -1,6 +1,5 @@
 package io.pika.node.store.api;
 
-import io.pika.node.store.format.Layout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record CollectionHead(long id, long size, byte[] own, @Nullable Cleanup cleanup) {
   private static final int FIXED_BYTES = 16;
+  private static final byte[] NO_CLEANUP = {};
 
   public CollectionHead(long id, long size, byte[] own) {
     this(id, size, own, null);
@@ -29,7 +29,7 @@ public record CollectionHead(long id, long size, byte[] own, @Nullable Cleanup c
   }
 
   byte[] encode() {
-    byte[] extra = cleanup == null ? Layout.NO_VALUE : cleanup.encode();
+    byte[] extra = cleanup == null ? NO_CLEANUP : cleanup.encode();
     return ByteBuffer.allocate(FIXED_BYTES + extra.length + own.length).putLong(id)
         .putLong(cleanup == null ? size : size | Long.MIN_VALUE).put(extra).put(own).array();
   }

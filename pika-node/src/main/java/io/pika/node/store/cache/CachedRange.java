@@ -92,15 +92,15 @@ public final class CachedRange {
     return new CachedRange(from, to, keys, values);
   }
 
-  byte[] from() {
+  public byte[] from() {
     return from;
   }
 
-  byte[] to() {
+  public byte[] to() {
     return to;
   }
 
-  int size() {
+  public int size() {
     return size;
   }
 
@@ -138,7 +138,7 @@ public final class CachedRange {
   /** Reads the range, also when it has to make room meanwhile. */
   public record Reader(CachedRange range, byte[] bytes, int[] ends) {
     /** The place of the first key at or after this one; the size if there is none. */
-    int ceiling(byte[] key) {
+    public int ceiling(byte[] key) {
       int low = 0;
       int high = range.size;
       while (low < high) {
@@ -162,11 +162,11 @@ public final class CachedRange {
       return place < range.size && compare(place, key) == 0 ? value(place) : null;
     }
 
-    byte[] key(int place) {
+    public byte[] key(int place) {
       return Arrays.copyOfRange(bytes, ends[2 * place], ends[2 * place + 1]);
     }
 
-    byte[] value(int place) {
+    public byte[] value(int place) {
       return Arrays.copyOfRange(bytes, ends[2 * place + 1], ends[2 * place + 2]);
     }
   }

@@ -43,7 +43,7 @@ public final class RowCache implements AutoCloseable {
   private long lentBytes;
   private final AtomicLong lives = new AtomicLong();
   /** Written by {@code LookAhead} and {@link #readAhead}, so that no compiler leaves out what it reads. */
-  public long seenAhead;
+  private long seenAhead;
 
   /**
    * @param ownBytes the bound; if it is too small for anything, nothing is kept
@@ -226,5 +226,10 @@ public final class RowCache implements AutoCloseable {
     for (RowCacheSegment segment : segments) {
       segment.close();
     }
+  }
+
+  /** Keeps the compiler from removing the prefetching reads that produced the sum. */
+  public void consumePrefetched(long sum) {
+    seenAhead = sum;
   }
 }

@@ -1,7 +1,7 @@
 package io.pika.node.store.cache;
 
+import io.pika.node.store.memory.RawMemory;
 import io.pika.node.store.memory.ReclamationGuard;
-import io.pika.node.store.slot.LookAhead;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -70,7 +70,7 @@ final class RowCacheChunks implements AutoCloseable {
     }
     Arena arena = Arena.ofShared();
     // With what is read ahead behind an entry that is not there any more.
-    MemorySegment chunk = arena.allocate((long) chunkBytes() + LookAhead.SHORT_BYTES, Long.BYTES);
+    MemorySegment chunk = arena.allocate((long) chunkBytes() + RawMemory.PREFETCH_BYTES, Long.BYTES);
     arenas[number] = arena;
     buffers[number] = chunk.asByteBuffer().order(ByteOrder.nativeOrder()).limit(chunkBytes());
     memory[number] = chunk.address();

@@ -4,7 +4,6 @@ import io.pika.node.store.api.RowCacheStats;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.RawMemory;
 import io.pika.node.store.memory.ReclamationGuard;
-import io.pika.node.store.slot.LookAhead;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -252,10 +251,10 @@ public final class RowCacheSegment implements AutoCloseable {
     if (whole && length >= 0 && (length & CUT) != 0) {
       return RowCache.NOWHERE;
     }
-    long last = address + Math.clamp(size(RawMemory.getInt(address)), HEADER_BYTES, LookAhead.SHORT_BYTES)
+    long last = address + Math.clamp(size(RawMemory.getInt(address)), HEADER_BYTES, RawMemory.PREFETCH_BYTES)
         - 1;
     long sum = RawMemory.getByte(last);
-    for (long line = address + LookAhead.LINE_BYTES; line < last; line += LookAhead.LINE_BYTES) {
+    for (long line = address + RawMemory.CACHE_LINE_BYTES; line < last; line += RawMemory.CACHE_LINE_BYTES) {
       sum += RawMemory.getByte(line);
     }
     return sum;

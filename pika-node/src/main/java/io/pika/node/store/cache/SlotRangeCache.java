@@ -1,12 +1,12 @@
 package io.pika.node.store.cache;
 
 import io.pika.node.store.api.Elements;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.EngineReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.KeyWords;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.memtable.MemtableCursor;
-import io.pika.node.store.rocksdb.RocksEngine;
-import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <li>It is read while no layer is being flushed. RocksDB then has nothing of the slot that changes.
  * <li>A layer that is flushed changes ranges in RocksDB. Until the slot lets go of it, it is looked at first, and then it is
  * merged into the ranges that it touches.
- * <li>What else is written to RocksDB of a slot comes with a new {@link SlotState}.
+ * <li>What else is written to RocksDB of a slot comes with a new {@code SlotState}.
  * </ol>
  */
 public final class SlotRangeCache {
@@ -90,7 +90,7 @@ public final class SlotRangeCache {
   }
 
   /** The range with a key, whether the key is there or not; null: none is known. */
-  CachedRange.@Nullable Reader with(byte[] key) {
+  public CachedRange.@Nullable Reader with(byte[] key) {
     return with(key, SEEK);
   }
 
@@ -109,14 +109,13 @@ public final class SlotRangeCache {
     return found != null && Layout.ORDER.compare(key, found.to()) < 0 ? found : null;
   }
 
-  /** The same for one key that is looked for, and not for what follows it; read if that is worth it. */
-  public CachedRange.@Nullable Reader around(byte[] key, Region region, SlotState slot, RocksEngine base) {
-    CachedRange.Reader known = with(key, FIND);
-    return known == null && read(key, region, slot, base) ? with(key, FIND) : known;
+  /** The same for one key that is looked for, and not for what follows it. */
+  public CachedRange.@Nullable Reader forLookup(byte[] key) {
+    return with(key, FIND);
   }
 
   /** The range with what lies right before a key. */
-  CachedRange.@Nullable Reader before(byte[] key) {
+  public CachedRange.@Nullable Reader before(byte[] key) {
     CachedRange found = keptAt(lower(key));
     return found != null && Layout.ORDER.compare(key, found.to()) <= 0 ? use(found, SEEK) : null;
   }
@@ -142,11 +141,8 @@ public final class SlotRangeCache {
     return range == null || range.isEvicted() ? null : range;
   }
 
-  /** Reads what lies around a key, and keeps it if it is not too large. False: it is not worth it, or not possible now. */
-  public boolean read(byte[] key, Region region, SlotState slot, RocksEngine base) {
-    if (slot.flushing != null) {
-      return false;
-    }
+  /** Reads what lies around a key, and keeps it if it is not too large. False: it is not worth it. Never call it during a flush of the slot. */
+  public boolean read(byte[] key, Region region, byte[] prefix, EngineReader engine) {
     if (credit < READ) {
       credit += cache.borrow(LOT);
     }
@@ -159,7 +155,7 @@ public final class SlotRangeCache {
     byte[] low = place == 0 ? region.from : later(ranges.get(place - 1).to(), region.from);
     byte[] high = place == ranges.size() ? region.to : earlier(ranges.get(place).from(), region.to);
     CachedRange range;
-    try (RocksEngine.Iteration rocks = base.iterate(slot.prefix, low, high)) {
+    try (EngineIterator rocks = engine.iterate(prefix, low, high)) {
       range = readAround(key, new Region(low, high, region.mostOfValue), rocks);
     }
     // Its bounds stay when it has to make room.
@@ -200,7 +196,7 @@ public final class SlotRangeCache {
     }
   }
 
-  private static CachedRange readAround(byte[] key, Region region, RocksEngine.Iteration rocks) {
+  private static CachedRange readAround(byte[] key, Region region, EngineIterator rocks) {
     byte[] from = firstOfNeighbours(key, region.from, rocks);
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
@@ -235,7 +231,7 @@ public final class SlotRangeCache {
   }
 
   /** Where to begin to read so that some lie before the key. */
-  private static byte[] firstOfNeighbours(byte[] key, byte[] low, RocksEngine.Iteration rocks) {
+  private static byte[] firstOfNeighbours(byte[] key, byte[] low, EngineIterator rocks) {
     if (Layout.ORDER.compare(low, key) >= 0) {
       return low;
     }

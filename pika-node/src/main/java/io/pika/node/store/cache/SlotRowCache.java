@@ -110,7 +110,7 @@ public final class SlotRowCache {
   }
 
   /** Brings what was written into the read tier, some keys together. */
-  private final class Flushed implements Memtable.Visitor<RuntimeException> {
+  private final class Flushed implements Memtable.Visitor {
     private static final int TOGETHER = 64;
     /** They are written over. */
     private static final BitSet NONE_READ = new BitSet();

@@ -2,6 +2,7 @@ package io.pika.node.store.flush;
 
 import io.pika.node.store.slot.SlotState;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,45 +16,47 @@ import org.jspecify.annotations.Nullable;
 final class DirtySlots {
   static final long NONE = Long.MAX_VALUE;
 
-  private final ArrayDeque<SlotState> slots = new ArrayDeque<>();
+  /** @param from no unflushed record of the slot precedes this log position */
+  record Queued(SlotState slot, long from, long sinceNanos) {}
+
+  private final ArrayDeque<Queued> slots = new ArrayDeque<>();
   private volatile long oldest = NONE;
 
   /** Before the append, under the slot's lock. @param end of the log. Returns whether it is the only one */
   synchronized boolean add(SlotState slot, LongSupplier end) {
-    slot.dirtyFrom = end.getAsLong();
-    slot.dirtySinceNanos = System.nanoTime();
-    slots.addLast(slot);
+    slots.addLast(new Queued(slot, end.getAsLong(), System.nanoTime()));
     refresh();
     return slots.size() == 1;
   }
 
   /** The first one, which is not here any more; null: there is none. */
-  synchronized @Nullable SlotState poll() {
-    SlotState first = slots.pollFirst();
+  synchronized @Nullable Queued poll() {
+    Queued first = slots.pollFirst();
     refresh();
     return first;
   }
 
   /** Before all others, whenever it came. */
-  synchronized void putFirst(SlotState slot) {
-    SlotState first = slots.peekFirst();
-    if (first != null) {
-      slot.dirtyFrom = Math.min(slot.dirtyFrom, first.dirtyFrom);
-    }
-    slots.addFirst(slot);
+  synchronized void putFirst(Queued queued) {
+    slots.addFirst(new Queued(queued.slot(), Math.min(queued.from(), oldest), queued.sinceNanos()));
     refresh();
   }
 
   /** One that is here goes before all others. */
   synchronized void hurry(SlotState slot) {
-    if (slots.remove(slot)) {
-      putFirst(slot);
+    for (Iterator<Queued> all = slots.iterator(); all.hasNext();) {
+      Queued queued = all.next();
+      if (queued.slot() == slot) {
+        all.remove();
+        putFirst(queued);
+        return;
+      }
     }
   }
 
   private void refresh() {
-    SlotState first = slots.peekFirst();
-    oldest = first == null ? NONE : first.dirtyFrom;
+    Queued first = slots.peekFirst();
+    oldest = first == null ? NONE : first.from();
   }
 
   /** Of all these slots no effect was appended before this position of the log; {@link #NONE}: there is no slot. */
@@ -66,14 +69,14 @@ final class DirtySlots {
     return slots.isEmpty() ? end.getAsLong() : oldest;
   }
 
-  /** Whether one of them is, see {@link SlotState#isAwaited}. */
+  /** Whether one of them is, see {@link SlotState#requestFlush}. */
   synchronized boolean isAwaited() {
-    return slots.stream().anyMatch(slot -> slot.isAwaited);
+    return slots.stream().anyMatch(queued -> queued.slot().isFlushRequested());
   }
 
   /** Since when the first one is here; {@link #NONE}: there is none. By {@link System#nanoTime}. */
   synchronized long sinceNanos() {
-    SlotState first = slots.peekFirst();
-    return first == null ? NONE : first.dirtySinceNanos;
+    Queued first = slots.peekFirst();
+    return first == null ? NONE : first.sinceNanos();
   }
 }

@@ -1,15 +1,17 @@
 package io.pika.node.store.flush;
 
 import io.pika.node.store.cache.SlotRowCache;
+import io.pika.node.store.compaction.GarbageSampler;
+import io.pika.node.store.compaction.TombstoneDensity;
+import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineRange;
+import io.pika.node.store.engine.StorageEngine;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.format.Layout.SlotHeader;
 import io.pika.node.store.memtable.Memtable;
-import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
 import java.util.List;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /**
  * Layers on their way to RocksDB.
@@ -32,30 +34,26 @@ record FlushRound(List<Part> parts, long position, long bytes) {
    * @param thinning told of each delete
    * @return where to go on
    */
-  int write(RocksEngine base, int from, long enough, TombstoneDensity thinning, GarbageSampler sampler) {
+  int write(StorageEngine engine, int from, long enough, TombstoneDensity thinning, GarbageSampler sampler) {
     int to = from;
-    try (WriteBatch batch = new WriteBatch(Math.clamp(bytes(from, from + 1), 0, MOST_RESERVED))) {
-      while (to < parts.size() && batch.getDataSize() < enough) {
-        if (!parts.get(to).slot().gone) {
+    try (EngineBatch batch = engine.newBatch(Math.clamp(bytes(from, from + 1), 0, MOST_RESERVED))) {
+      while (to < parts.size() && batch.bytes() < enough) {
+        if (!parts.get(to).slot().isGone()) {
           add(parts.get(to), batch, thinning, sampler);
         }
         to++;
       }
-      base.write(batch);
+      batch.commit();
       refreshReads(from, to);
       return to;
-    } catch (RocksDBException e) {
-      throw RocksEngine.trouble("a batch for RocksDB cannot be made", e);
     }
   }
 
   /** All parts are written. */
-  void end(RocksEngine base) {
-    try (WriteBatch batch = new WriteBatch()) {
+  void end(StorageEngine engine) {
+    try (EngineBatch batch = engine.newBatch()) {
       batch.put(Layout.APPLIED, Layout.position(position));
-      base.write(batch);
-    } catch (RocksDBException e) {
-      throw RocksEngine.trouble("a batch for RocksDB cannot be made", e);
+      batch.commit();
     }
   }
 
@@ -64,9 +62,8 @@ record FlushRound(List<Part> parts, long position, long bytes) {
     return parts.subList(from, to).stream().mapToLong(part -> part.layer().toldBytes()).sum();
   }
 
-  private static void add(Part part, WriteBatch batch, TombstoneDensity thinning, GarbageSampler sampler)
-      throws RocksDBException {
-    byte[] prefix = part.slot().prefix;
+  private static void add(Part part, EngineBatch batch, TombstoneDensity thinning, GarbageSampler sampler) {
+    byte[] prefix = part.slot().prefix();
     for (var range : part.layer().ranges().entrySet()) {
       batch.deleteRange(Layout.key(prefix, range.getKey()), Layout.key(prefix, range.getValue()));
     }
@@ -82,12 +79,12 @@ record FlushRound(List<Part> parts, long position, long bytes) {
     batch.put(Layout.key(prefix, Layout.HEADER_KEY), Layout.encode(part.header()));
   }
 
-  List<Compactor.Range> deletedRanges() {
-    List<Compactor.Range> deleted = new ArrayList<>();
+  List<EngineRange> deletedRanges() {
+    List<EngineRange> deleted = new ArrayList<>();
     for (Part part : parts) {
-      byte[] prefix = part.slot().prefix;
+      byte[] prefix = part.slot().prefix();
       part.layer().ranges().forEach((from, to) -> deleted
-          .add(new Compactor.Range(Layout.key(prefix, from), Layout.key(prefix, to))));
+          .add(new EngineRange(Layout.key(prefix, from), Layout.key(prefix, to))));
     }
     return deleted;
   }
@@ -95,8 +92,8 @@ record FlushRound(List<Part> parts, long position, long bytes) {
   /** What was written is known in the read tier. The layers are still looked at first: see {@link SlotRowCache}. */
   private void refreshReads(int from, int to) {
     for (Part part : parts.subList(from, to)) {
-      if (!part.slot().gone) {
-        part.slot().reads.flushed(part.moment(), part.layer());
+      if (!part.slot().isGone()) {
+        part.slot().reads().flushed(part.moment(), part.layer());
       }
     }
   }

@@ -3,9 +3,15 @@ package io.pika.node.store.flush;
 import io.pika.node.log.LogException;
 import io.pika.node.log.NodeLog;
 import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.compaction.Compactor;
+import io.pika.node.store.compaction.GarbageSampler;
+import io.pika.node.store.compaction.SpaceReclaimer;
+import io.pika.node.store.compaction.TombstoneDensity;
+import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.StorageEngine;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memtable.Memtable;
-import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.StripedLocks;
 import java.io.IOException;
@@ -22,8 +28,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +56,7 @@ public final class Flusher {
   private static final int INTERVALS_UNTIL_OLD = 10;
   private static final int TRIM_STEPS = 4;
 
-  private final RocksEngine base;
+  private final StorageEngine engine;
   private final Compactor compactor;
   private final SpaceReclaimer reclaimer;
   private final StripedLocks locks;
@@ -98,12 +102,12 @@ public final class Flusher {
     void finish() throws LogException;
   }
 
-  public Flusher(RocksEngine base, Compactor compactor, SpaceReclaimer reclaimer, StripedLocks locks,
+  public Flusher(StorageEngine engine, Compactor compactor, SpaceReclaimer reclaimer, StripedLocks locks,
       StoreOptions options,
       long applied,
       Prerequisite prerequisite) {
     this.prerequisite = prerequisite;
-    this.base = base;
+    this.engine = engine;
     this.compactor = compactor;
     this.reclaimer = reclaimer;
     this.locks = locks;
@@ -122,10 +126,10 @@ public final class Flusher {
 
   /** Before the append, under the slot's lock: a round that begins after the append then knows of the slot. */
   public void markDirty(SlotState slot, LongSupplier end) {
-    if (slot.dirty) {
+    if (slot.isDirty()) {
       return;
     }
-    slot.dirty = true;
+    slot.markDirty();
     if (dirty.add(slot, end)) {
       wake();
     }
@@ -142,12 +146,16 @@ public final class Flusher {
     }
   }
 
-  /** Under the slot's lock, when it has effects. One that has much alone does not wait until it is the oldest. */
-  public void hurryIfLarge(SlotState slot) {
-    Memtable layer = slot.active;
+  /** Under the slot's lock, after an append. Returns how much its memtable has grown, for {@link #grew}. */
+  public long takeGrowth(SlotState slot) {
+    long grown = slot.takeGrowth();
+    hurryIfLarge(slot);
+    return grown;
+  }
 
-    if (layer != null && !slot.hurried && layer.toldBytes() >= options.largeSlotBytes()) {
-      slot.hurried = true;
+  /** A large slot does not wait until it is the oldest. */
+  private void hurryIfLarge(SlotState slot) {
+    if (slot.markIfLarge(options.largeSlotBytes())) {
       dirty.hurry(slot);
       wanted = true;
       hurried = true;
@@ -190,15 +198,10 @@ public final class Flusher {
 
   /** A table's layers are forgotten; under the lock of rounds and those of all slots. */
   public void forget(SlotState slot) {
-    if (slot.active != null) {
-      room.grew(-slot.active.toldBytes());
-      slot.active.close();
+    long freed = slot.discard();
+    if (freed != 0) {
+      room.grew(-freed);
     }
-    slot.gone = true;
-    slot.reads.close();
-    slot.active = null;
-    // Its round has failed, and closes it when it is tried again.
-    slot.flushing = null;
   }
 
   private void run(NodeLog log) {
@@ -300,7 +303,7 @@ public final class Flusher {
     rounds.lock();
     try {
       if (written - durable >= options.logLagBytes()) {
-        flushBase();
+        flushEngine();
       }
       // Deleting all of it takes as long as writers need to use up their room: the next round may have to come in between.
       for (boolean hasTime = true; trimmed < durable && hasTime; hasTime = !isFull()) {
@@ -355,23 +358,24 @@ public final class Flusher {
     wanted = false;
     hurried = false;
     List<FlushRound.Part> parts = new ArrayList<>();
-    List<SlotState> left = new ArrayList<>();
+    List<DirtySlots.Queued> left = new ArrayList<>();
     long bytes = 0;
     long until = end.getAsLong();
     // At the very end is a slot whose append has failed.
     while (dirty.oldest() <= until && bytes < most) {
-      SlotState slot = dirty.poll();
-      if (slot == null) {
+      DirtySlots.Queued queued = dirty.poll();
+      if (queued == null) {
         break;
       }
+      SlotState slot = queued.slot();
       if (!locks.tryLock(slot, patienceNanos)) {
-        left.add(slot);
+        left.add(queued);
         continue;
       }
       try {
-        if (slot.flushing != null) {
+        if (slot.flushing() != null) {
           // Hurried back to the front while this round has its layer, which must be read until RocksDB has it.
-          left.add(slot);
+          left.add(queued);
           continue;
         }
         FlushRound.Part part = rotate(slot);
@@ -392,21 +396,11 @@ public final class Flusher {
 
   /** Under the slot's lock. Null: there is nothing. */
   private static FlushRound.@Nullable Part rotate(SlotState slot) {
-    slot.dirty = false;
-    slot.hurried = false;
-    slot.isAwaited = false;
-    Memtable layer = slot.active;
-    // Records whose effects have cancelled each other leave nothing but the header.
-    if (layer == null || slot.gone || layer.isEmpty() && slot.index == slot.storedIndex) {
-      return null;
-    }
-    slot.flushing = layer;
-    slot.active = null;
-    slot.rotations++;
-    return new FlushRound.Part(slot, layer, slot.header(), slot.reads.moment());
+    Memtable layer = slot.beginFlush();
+    return layer == null ? null : new FlushRound.Part(slot, layer, slot.header(), slot.reads().moment());
   }
 
-  private void leaveDirty(List<SlotState> left, LongSupplier end) {
+  private void leaveDirty(List<DirtySlots.Queued> left, LongSupplier end) {
     left.forEach(dirty::putFirst);
     incomplete = left.isEmpty() ? 0 : incomplete + 1;
     if (!left.isEmpty()) {
@@ -417,16 +411,16 @@ public final class Flusher {
 
   private void write(FlushRound round, BooleanSupplier canWait) {
     TombstoneDensity thinning = new TombstoneDensity();
-    GarbageSampler sampler = new GarbageSampler(base);
+    GarbageSampler sampler = new GarbageSampler(engine.maintenance());
     int at = 0;
     while (at < round.parts().size()) {
       int from = at;
       at = canWait.getAsBoolean()
-          ? inBackground(() -> round.write(base, from, SMALL_BATCH_BYTES, thinning, sampler))
-          : round.write(base, from, BATCH_BYTES, thinning, sampler);
+          ? inBackground(() -> round.write(engine, from, SMALL_BATCH_BYTES, thinning, sampler))
+          : round.write(engine, from, BATCH_BYTES, thinning, sampler);
       room.handedOn(round.bytes(from, at));
     }
-    round.end(base);
+    round.end(engine);
     compactor.offer(round.deletedRanges());
     compactor.offerThinned(thinning.end());
     sampler.bytesByTable().forEach(reclaimer::addGarbage);
@@ -459,10 +453,7 @@ public final class Flusher {
     if (!locks.tryLock(slot, patienceNanos)) {
       return false;
     }
-    slot.flushing = null;
-    slot.ranges.flushed(part.layer());
-    slot.stored = true;
-    slot.storedIndex = part.header().index();
+    slot.endFlush(part.layer(), part.header().index());
     locks.unlock(slot);
     part.layer().close();
     return true;
@@ -481,7 +472,7 @@ public final class Flusher {
   public void makeDurable(NodeLog log) throws IOException {
     rounds.lock();
     try {
-      flushBase();
+      flushEngine();
       trim(log, durable);
     } finally {
       rounds.unlock();
@@ -489,8 +480,8 @@ public final class Flusher {
   }
 
   /** Under the lock of rounds. What could have been trimmed since the time before goes with the first step. */
-  private void flushBase() {
-    base.flush();
+  private void flushEngine() {
+    engine.flush();
     trimmed = Math.max(durable, written - 2 * options.logLagBytes());
     durable = written;
   }
@@ -503,18 +494,16 @@ public final class Flusher {
 
   /** A drop's position matters while there are records of the table from before it in the log. */
   private void forgetDrops(long startPosition) {
-    try (RocksEngine.Iteration drops = base.iterate(Layout.DROPPED_FROM, Layout.DROPPED_TO);
-        WriteBatch batch = new WriteBatch()) {
+    try (EngineIterator drops = engine.iterate(Layout.DROPPED_FROM, Layout.DROPPED_TO);
+        EngineBatch batch = engine.newBatch()) {
       for (drops.seek(Layout.DROPPED_FROM); drops.valid(); drops.next()) {
         if (Layout.position(drops.value()) <= startPosition) {
           batch.delete(drops.key());
         }
       }
-      if (batch.count() > 0) {
-        base.write(batch);
+      if (!batch.isEmpty()) {
+        batch.commit();
       }
-    } catch (RocksDBException e) {
-      throw RocksEngine.trouble("a batch for RocksDB cannot be made", e);
     }
   }
 

@@ -1,3 +1,3 @@
-/** Flushes memtables, schedules compaction and stalls writes when the disk falls behind. */
+/** Flushes memtables to the storage engine, and stalls writes when it falls behind. */
 @org.jspecify.annotations.NullMarked
 package io.pika.node.store.flush;

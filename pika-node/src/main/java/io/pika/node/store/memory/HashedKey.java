@@ -10,9 +10,9 @@ public final class HashedKey {
   private final byte[] bytes;
   private final long hash;
   /** Where it was last in some {@code MemtableIndex}: a guess, which is checked. */
-  public int place = -1;
+  private int place = -1;
   /** Its whole value below the layers, which holds where none of them says anything; null: not known. See {@code SlotRowCache}. */
-  public byte @Nullable [] stored;
+  private byte @Nullable [] stored;
 
   public HashedKey(byte[] bytes, long hash) {
     this.bytes = bytes;
@@ -29,5 +29,21 @@ public final class HashedKey {
 
   public long hash() {
     return hash;
+  }
+
+  public int place() {
+    return place;
+  }
+
+  public void rememberPlace(int found) {
+    place = found;
+  }
+
+  public byte @Nullable [] stored() {
+    return stored;
+  }
+
+  public void rememberStored(byte @Nullable [] value) {
+    stored = value;
   }
 }

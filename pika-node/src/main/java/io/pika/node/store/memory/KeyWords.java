@@ -1,7 +1,6 @@
 package io.pika.node.store.memory;
 
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.slot.LookAhead;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -18,7 +17,7 @@ public final class KeyWords {
 
   /** Words for each of keys that lie far apart and share little: beyond the number of a collection, and into the name of its element. */
   private static final int WIDE = 3;
-  private static final int WORDS_IN_LINE = LookAhead.LINE_BYTES / Long.BYTES;
+  private static final int WORDS_IN_LINE = RawMemory.CACHE_LINE_BYTES / Long.BYTES;
 
   private final Keys keys;
   /** Words for each key. */

@@ -11,6 +11,10 @@ import java.lang.foreign.MemorySegment;
  * at within {@link ReclamationGuard}, where the checks of a {@link MemorySegment} would take longer than the reading.
  */
 public final class RawMemory {
+  public static final int CACHE_LINE_BYTES = 64;
+  /** How much of an entry is prefetched. The processor fetches the rest when it is read in sequence. */
+  public static final int PREFETCH_BYTES = 512;
+
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
   private RawMemory() {}

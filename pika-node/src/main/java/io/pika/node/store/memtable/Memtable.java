@@ -47,9 +47,9 @@ public final class Memtable {
       byte[] from) {}
 
   /** Is told of entries. */
-  public interface Visitor<E extends Exception> {
+  public interface Visitor {
     /** @param value may be {@link #DELETED} */
-    void entry(byte[] key, byte[] value) throws E;
+    void entry(byte[] key, byte[] value);
   }
 
   public boolean isEmpty() { return entries.isEmpty() && ranges.isEmpty(); }
@@ -106,7 +106,7 @@ public final class Memtable {
   }
 
   /** In the order of their keys. */
-  public <E extends Exception> void forEach(Visitor<E> visitor) throws E {
+  public void forEach(Visitor visitor) {
     EntryOrder order = entries.settledOrder();
     int position = 0;
     for (int at = order.at(position); at != MemtableEntries.NONE; at = order.at(position)) {

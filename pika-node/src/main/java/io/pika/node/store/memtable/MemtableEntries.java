@@ -71,7 +71,7 @@ public final class MemtableEntries {
   /** Changes that the order has seen since it was asked for. */
   private int changes;
   /** How often records have moved or gone. While it stays, their pages and addresses do. */
-  public int moves;
+  private int moves;
   /** Written so that no compiler leaves out what {@link #touch} reads. */
   int touched;
 
@@ -362,14 +362,14 @@ public final class MemtableEntries {
   /** Where a key is in the index, or would be. */
   private int place(HashedKey key) {
     int hash = (int) key.hash();
-    if (index.has(key.place, hash) && isAt(index.address(key.place), key.bytes())) {
-      return key.place;
+    if (index.has(key.place(), hash) && isAt(index.address(key.place()), key.bytes())) {
+      return key.place();
     }
     int place = index.search(hash, hash);
     while (index.address(place) != NONE && !isAt(index.address(place), key.bytes())) {
       place = index.search(hash, place + 1);
     }
-    key.place = place;
+    key.rememberPlace(place);
     return place;
   }
 
@@ -534,5 +534,10 @@ public final class MemtableEntries {
   private static int aligned(int bytes) {
     int unit = 1 << UNIT_SHIFT;
     return bytes + unit - 1 & -unit;
+  }
+
+  /** Changes whenever records move, which invalidates their addresses. */
+  public int moves() {
+    return moves;
   }
 }

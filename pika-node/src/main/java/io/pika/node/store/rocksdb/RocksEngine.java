@@ -2,21 +2,21 @@ package io.pika.node.store.rocksdb;
 
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreOptions;
-import io.pika.node.store.flush.Compactor;
+import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.EngineMaintenance;
+import io.pika.node.store.engine.EngineSnapshot;
+import io.pika.node.store.engine.StorageEngine;
 import io.pika.node.store.format.Layout;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
-import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
@@ -24,28 +24,19 @@ import org.rocksdb.IndexShorteningMode;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
-import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * RocksDB below the memory tier: one key space, no WAL. What is written is durable after {@link #flush}; before, a
- * crash leaves some prefix of the write batches, each wholly or not at all. Any thread. Its failures are
- * {@link StoreException}s of kind DISK.
- */
-public final class RocksEngine implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
-  public static final int BLOCK_BYTES = 4 << 10;
+/** The storage engine on a local RocksDB: one column family, with its write-ahead log turned off. */
+public final class RocksEngine implements StorageEngine {
+  static final int BLOCK_BYTES = 4 << 10;
   private static final int FILTER_BITS = 10;
   /** Who adds a member or a field asks whether it is there, and mostly it is not: a search in a full memtable takes microseconds. */
   private static final double MEMTABLE_FOR_FILTER = 0.02;
@@ -56,14 +47,9 @@ public final class RocksEngine implements AutoCloseable {
   /** Of the cache, if they need it: a block of them serves many keys. */
   private static final double CACHE_FOR_INDEXES = 0.8;
   /** Twice RocksDB's: they lie over all data of the level below, which is written anew for them. Look-ups ask their filters. */
-  private static final int FILES_BEFORE_COMPACTION = 8;
+  static final int FILES_BEFORE_COMPACTION = 8;
   /** RocksDB's. Else the level below takes as much as those files together: then a compaction of them writes little anew that has not changed. */
   private static final long LEAST_FIRST_LEVEL_BYTES = 256L << 20;
-  /** With more of them what is written waits, so long for each megabyte and each file. */
-  private static final int FILES_AT_EASE = 20;
-  private static final long BRAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(8);
-  /** For a slot with much, which goes in one batch: whoever writes holds up the next round of flushing. */
-  private static final long LONGEST_BRAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final int FILES_BEFORE_OWN_BRAKE = 80;
   private static final int LEVELS = 7;
   /**
@@ -79,78 +65,11 @@ public final class RocksEngine implements AutoCloseable {
   private static final long CACHE_SHARD_BYTES = 2 << 20;
   private static final int CACHE_SHARD_BITS_MAX = 6;
 
-  /** A position among keys, within bounds. One thread. */
-  public interface Iteration extends AutoCloseable {
-    /** To the first key at or after this one. */
-    void seek(byte[] key);
-
-    /** To the last key before this one. */
-    void seekBefore(byte[] key);
-
-    void next();
-
-    void previous();
-
-    /** False: behind the last key, or before the first one. */
-    boolean valid();
-
-    byte[] key();
-
-    byte[] value();
-
-    default int valueLength() {
-      return value().length;
-    }
-
-    /** So many bytes of it, or all. */
-    default byte[] value(int most) {
-      byte[] value = value();
-      return value.length <= most ? value : Arrays.copyOf(value, most);
-    }
-
-    @Override
-    void close();
-  }
-
-  /** Where RocksDB is known to have no keys. */
-  public static final Iteration NOTHING = new Iteration() {
-    @Override
-    public void seek(byte[] key) {}
-
-    @Override
-    public void seekBefore(byte[] key) {}
-
-    @Override
-    public void next() {}
-
-    @Override
-    public void previous() {}
-
-    @Override
-    public boolean valid() {
-      return false;
-    }
-
-    @Override
-    public byte[] key() {
-      throw new IllegalStateException("there is no key here");
-    }
-
-    @Override
-    public byte[] value() {
-      throw new IllegalStateException("there is no key here");
-    }
-
-    @Override
-    public void close() {}
-  };
-
   static {
     RocksLibrary.require();
   }
 
   private final List<AutoCloseable> natives = new ArrayList<>();
-  private final Path directory;
   private final WriteOptions unlogged;
   private final FlushOptions waiting;
   private final ReadOptions keeping;
@@ -158,6 +77,7 @@ public final class RocksEngine implements AutoCloseable {
   /** About: threads count without a guard. */
   private int readsOfMany;
   private final RocksDB db;
+  private final RocksMaintenance maintenance;
   private final Object flushing = new Object();
   /** Number of the newest write that a flush has made durable. */
   private long flushed = -1;
@@ -166,11 +86,13 @@ public final class RocksEngine implements AutoCloseable {
   private final Level0Probes probes = new Level0Probes();
   /** Of the level below level 0, at most. */
   private final long firstLevelBytes;
-  private volatile boolean compactsEarly;
+
+  public RocksEngine(Path directory, StoreOptions bounds) {
+    this(directory, bounds, null);
+  }
 
   /** @param env null: the operating system's files. Those of a simulation always take the same time, however busy the machine is. */
-  public RocksEngine(Path directory, StoreOptions bounds, @Nullable Env env) {
-    this.directory = directory;
+  RocksEngine(Path directory, StoreOptions bounds, @Nullable Env env) {
     isSimulated = env != null;
     firstLevelBytes = Math.max(LEAST_FIRST_LEVEL_BYTES, FILES_BEFORE_COMPACTION * bounds.memtableBytes());
     unlogged = own(new WriteOptions().setDisableWAL(true));
@@ -185,8 +107,9 @@ public final class RocksEngine implements AutoCloseable {
       db = RocksDB.open(options, directory.toString());
     } catch (RocksDBException e) {
       closeNatives();
-      throw trouble("RocksDB in " + directory + " cannot be opened", e);
+      throw failure("RocksDB in " + directory + " cannot be opened", e);
     }
+    maintenance = new RocksMaintenance(db, directory, passing, probes, firstLevelBytes);
   }
 
   /**
@@ -252,12 +175,13 @@ public final class RocksEngine implements AutoCloseable {
     return object;
   }
 
+  @Override
   public byte @Nullable [] get(byte[] key) {
     long before = System.nanoTime();
     try {
       return db.get(key);
     } catch (RocksDBException e) {
-      throw trouble("reading from RocksDB failed", e);
+      throw failure("reading from RocksDB failed", e);
     } finally {
       times.took(1, before, System.nanoTime());
       probes.count(1);
@@ -272,6 +196,7 @@ public final class RocksEngine implements AutoCloseable {
    *
    * @param buffer values are cut to its length
    */
+  @Override
   public List<byte @Nullable []> getSome(List<byte[]> keys, byte[] buffer, int enoughBytes) {
     ReadOptions options = ++readsOfMany % KEPT_EVERY == 0 ? keeping : passing;
     List<byte @Nullable []> values = new ArrayList<>(keys.size());
@@ -284,187 +209,81 @@ public final class RocksEngine implements AutoCloseable {
       }
       return values;
     } catch (RocksDBException e) {
-      throw trouble("reading from RocksDB failed", e);
+      throw failure("reading from RocksDB failed", e);
     } finally {
       times.took(Math.max(1, values.size()), before, System.nanoTime());
       probes.count(values.size());
     }
   }
 
-  /** For estimates: 0 if the key is absent or unreadable. */
-  public int storedLength(byte[] key) {
-    try {
-      return Math.max(0, db.get(passing, key, Layout.NO_VALUE));
-    } catch (RocksDBException e) {
-      return 0;
-    }
-  }
-
-  /** How long it takes lately to look for one key. */
+  @Override
   public long usualReadNanos() {
     return isSimulated ? SIMULATED_READ_NANOS : times.usualNanos();
   }
 
-  /** See {@link ReadLatency#mayStall}. */
+  @Override
   public boolean mayStall() {
     return !isSimulated && times.mayStall();
   }
 
-  /** May take its time while compactions are behind. */
-  public void write(WriteBatch batch) {
-    if (compactsEarly) {
-      compactEarly(false);
-    }
-    giveWay(batch.getDataSize());
+  @Override
+  public EngineBatch newBatch(int expectedBytes) {
+    return new RocksBatch(this, expectedBytes);
+  }
+
+  void write(WriteBatch batch) {
+    maintenance.beforeWrite(batch.getDataSize());
     try {
       db.write(unlogged, batch);
     } catch (RocksDBException e) {
-      throw trouble("writing to RocksDB failed", e);
+      throw failure("writing to RocksDB failed", e);
     }
   }
 
-  /**
-   * The more files wait for a compaction, the slower: so it settles where compactions keep up. RocksDB's own brake comes late and hard, and
-   * is only there if this one fails.
-   */
-  private void giveWay(long bytes) {
-    int files = filesToCompact();
-    if (files > FILES_AT_EASE) {
-      long pause = (files - FILES_AT_EASE) * bytes * BRAKE_NANOS / (1 << 20);
-      LockSupport.parkNanos(Math.min(pause, LONGEST_BRAKE_NANOS));
-    }
-  }
-
-  /** See {@link Level0Probes#whenMany}. */
-  public void whenMuchWasRead(Runnable listener) {
-    probes.whenMany(listener);
-  }
-
-  /** After that, by one thread. Does not wait for the compaction. */
-  public void compactIfReadsHavePaid() {
-    long bytes = Math.min(fileBytes(), firstLevelBytes);
-    if (probes.areEnough(filesToCompact(), bytes, directory.toFile().getUsableSpace())) {
-      compactEarly(true);
-    }
-  }
-
-  /** By RocksDB's own threads, which end with it. Until the next write. */
-  private synchronized void compactEarly(boolean early) {
-    compactsEarly = early;
-    setOptions(MutableColumnFamilyOptions.builder()
-        .setLevel0FileNumCompactionTrigger(early ? 1 : FILES_BEFORE_COMPACTION).build());
-  }
-
-  public void setOptions(MutableColumnFamilyOptions options) {
-    try {
-      db.setOptions(options);
-    } catch (RocksDBException e) {
-      // They hold all the same; nobody reads that file.
-      LOG.warn("RocksDB has not written down its options: {}", e.getMessage());
-    }
-  }
-
-  /** In level 0. */
-  int filesToCompact() {
-    try {
-      return Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
-    } catch (RocksDBException e) {
-      throw trouble("RocksDB does not say how many files it has", e);
-    }
+  @Override
+  public EngineMaintenance maintenance() {
+    return maintenance;
   }
 
   /** Returns when all that was written survives a power loss. Of several who wait for one flush, one makes the next. */
+  @Override
   public void flush() {
-    long written = newestWrite();
+    long written = maintenance.newestWrite();
     synchronized (flushing) {
       if (flushed >= written) {
         return;
       }
-      long covered = newestWrite();
+      long covered = maintenance.newestWrite();
       try {
         db.flush(waiting);
       } catch (RocksDBException e) {
-        throw trouble("flushing RocksDB failed", e);
+        throw failure("flushing RocksDB failed", e);
       }
       flushed = covered;
     }
   }
 
-  /** Frees the space of files that lie wholly in a range that was deleted by a batch before. */
-  public void deleteFiles(byte[] from, byte[] to) {
-    try {
-      db.deleteFilesInRanges(db.getDefaultColumnFamily(), List.of(from, to), false);
-    } catch (RocksDBException e) {
-      throw trouble("deleting a dropped table's files failed", e);
-    }
-  }
-
-  /** About how much of the files is keys and values of a range, deleted or not. A few seeks in indexes. */
-  public long fileBytes(Compactor.Range range) {
-    try (Slice from = new Slice(range.from()); Slice to = new Slice(range.to())) {
-      return db.getApproximateSizes(List.of(new Range(from, to)), SizeApproximationFlag.INCLUDE_FILES,
-          SizeApproximationFlag.INCLUDE_BLOB_FILES)[0];
-    }
-  }
-
-  public long fileBytes() {
-    return number("rocksdb.total-sst-files-size") + number("rocksdb.total-blob-file-size");
-  }
-
-  public long blobBytes() {
-    return number("rocksdb.live-blob-file-size");
-  }
-
-  /** Of the newest write. */
-  public long newestWrite() {
-    return db.getLatestSequenceNumber();
-  }
-
-  /** Whether a snapshot is open that does not see all that was written until then, and is owed what was deleted. */
-  public boolean hasSnapshotBefore(long write) {
-    long oldest = number("rocksdb.oldest-snapshot-sequence");
-    return oldest != 0 && oldest < write;
-  }
-
-  /**
-   * Rewrites the files that a range lies in without what is deleted; returns when it has, or was cancelled. Also those
-   * on the lowest level: they may have what was deleted with the mark that it is, from when a snapshot saw it.
-   */
-  public void compact(Compactor.Range range, CompactRangeOptions options) {
-    options.setExclusiveManualCompaction(false)
-        .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
-    try {
-      db.compactRange(db.getDefaultColumnFamily(), range.from(), range.to(), options);
-    } catch (RocksDBException e) {
-      throw trouble("compacting failed", e);
-    }
-  }
-
-  /** Iterates over [from, to). */
-  public Iteration iterate(byte[] from, byte[] to) {
-    return iterate(Layout.NO_VALUE, from, to);
-  }
-
-  /** The same over keys that begin with a prefix, which all keys that are given and taken here are without. */
-  public Iteration iterate(byte[] prefix, byte[] from, byte[] to) {
+  @Override
+  public EngineIterator iterate(byte[] prefix, byte[] from, byte[] to) {
     return new RocksIteration(prefix, from, to, new ReadOptions());
   }
 
-  /** What is there now. Close it, before this. */
-  public Snapshot snapshot() {
-    return new Snapshot(db.getSnapshot());
+  @Override
+  public EngineSnapshot snapshot(byte[] prefix) {
+    return new RocksSnapshot(prefix);
   }
 
-  /** Not closed while an iteration begins. */
-  public final class Snapshot implements AutoCloseable {
-    private final org.rocksdb.Snapshot rocks;
+  private final class RocksSnapshot implements EngineSnapshot {
+    private final Snapshot rocks = db.getSnapshot();
+    private final byte[] prefix;
 
-    private Snapshot(org.rocksdb.Snapshot rocks) {
-      this.rocks = rocks;
+    private RocksSnapshot(byte[] prefix) {
+      this.prefix = prefix;
     }
 
     /** What it passes is not to crowd the block cache: it is read once. */
-    public Iteration iterate(byte[] prefix, byte[] from, byte[] to) {
+    @Override
+    public EngineIterator iterate(byte[] from, byte[] to) {
       return new RocksIteration(prefix, from, to,
           new ReadOptions().setSnapshot(rocks).setFillCache(false));
     }
@@ -476,15 +295,7 @@ public final class RocksEngine implements AutoCloseable {
     }
   }
 
-  public long number(String property) {
-    try {
-      return db.getLongProperty(property);
-    } catch (RocksDBException e) {
-      return 0;
-    }
-  }
-
-  public static StoreException trouble(String what, RocksDBException e) {
+  static StoreException failure(String what, RocksDBException e) {
     return new StoreException(StoreException.Kind.DISK, what + ": " + e.getMessage(), e);
   }
 
@@ -505,7 +316,7 @@ public final class RocksEngine implements AutoCloseable {
     }
   }
 
-  private final class RocksIteration implements Iteration {
+  private final class RocksIteration implements EngineIterator {
     private final byte[] prefix;
     private final Slice low;
     private final Slice high;
@@ -554,7 +365,7 @@ public final class RocksEngine implements AutoCloseable {
         rocks.status();
         return false;
       } catch (RocksDBException e) {
-        throw trouble("reading from RocksDB failed", e);
+        throw failure("reading from RocksDB failed", e);
       }
     }
 
@@ -577,7 +388,7 @@ public final class RocksEngine implements AutoCloseable {
     @Override
     public byte[] value(int most) {
       if (most > Layout.HEAD_BYTES) {
-        return Iteration.super.value(most);
+        return EngineIterator.super.value(most);
       }
       byte[] head = new byte[most];
       int length = rocks.value(head);

@@ -82,7 +82,7 @@ public final class DueSlots {
     return taken;
   }
 
-  public synchronized void forget(int table) {
+  synchronized void forget(int table) {
     queue.removeIf(due -> due.table() == table);
     bySlot.keySet().removeIf(which -> which.table() == table);
   }

@@ -67,7 +67,7 @@ public final class HeavyKeys {
     if (weight >= LEAST_BYTES
         && (before == null
             || Long.numberOfLeadingZeros(weight(before)) > Long.numberOfLeadingZeros(weight))) {
-      note(slot.table, slot.slot, key, weight);
+      note(slot.table(), slot.slot(), key, weight);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.pika.node.store.slot;
 
 import io.pika.node.store.cache.RowCache;
+import io.pika.node.store.memory.RawMemory;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.memtable.MemtableEntries;
 import io.pika.node.store.memtable.MemtableIndex;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * a branch that it has guessed wrong.
  */
 public final class LookAhead {
-  public static final int LINE_BYTES = 64;
-  /** Of longer entries the processor fetches the rest when it reads them from the start on. */
-  public static final int SHORT_BYTES = 512;
   /** What a key needs, as bits: its whole value; a look below the layers. */
   private static final byte VALUE = 1;
   private static final byte STORED = 2;
@@ -109,9 +107,9 @@ public final class LookAhead {
 
   /** Returns of how many keys RocksDB may have more than is in memory. */
   public int run() {
-    touchLayers(slot -> slot.active, true);
+    touchLayers(SlotState::active, true);
     if (missing > 0) {
-      touchLayers(slot -> slot.flushing, false);
+      touchLayers(SlotState::flushing, false);
       touchReadTier();
     }
     return missing;
@@ -153,7 +151,7 @@ public final class LookAhead {
         hits++;
       }
     }
-    reads.seenAhead = sum + touchRecords(found, foundAt, hits);
+    reads.consumePrefetched(sum + touchRecords(found, foundAt, hits));
   }
 
   private static long touchRecords(byte[][] pages, int[] offsets, int count) {
@@ -163,7 +161,7 @@ public final class LookAhead {
     }
     for (int i = 0; i < count; i++) {
       byte[] page = pages[i];
-      int last = Math.min(MemtableEntries.recordBytes(page, offsets[i]), 3 * LINE_BYTES) - 1;
+      int last = Math.min(MemtableEntries.recordBytes(page, offsets[i]), 3 * RawMemory.CACHE_LINE_BYTES) - 1;
       sum += page[offsets[i] + last / 3] + page[offsets[i] + last - last / 3] + page[offsets[i] + last];
     }
     return sum;
@@ -177,7 +175,7 @@ public final class LookAhead {
       int key = wanted[i];
       if ((needs[key] & STORED) != 0) {
         asked[count] = key;
-        tierHashes[count] = RowCache.hash(slots[key].reads.life(), hashes[key]);
+        tierHashes[count] = RowCache.hash(slots[key].reads().life(), hashes[key]);
         whole.set(count++, (needs[key] & VALUE) != 0);
       }
     }
@@ -185,7 +183,7 @@ public final class LookAhead {
     missing = 0;
     for (int i = 0; i < nowhere; i++) {
       int key = asked[wanted[i]];
-      if (slots[key].reads.mayBeStored(hashes[key])) {
+      if (slots[key].reads().mayBeStored(hashes[key])) {
         wanted[missing++] = key;
       }
     }

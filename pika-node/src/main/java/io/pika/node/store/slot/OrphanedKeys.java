@@ -1,9 +1,9 @@
 package io.pika.node.store.slot;
 
 import io.pika.node.history.Position;
+import io.pika.node.store.engine.EngineReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
-import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.proxy.routing.SlotHash;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -29,8 +29,8 @@ public record OrphanedKeys(int slots, Position since, byte[] from) {
   }
 
   /** Null: all keys of the slot are its own. Under its lock. */
-  public static @Nullable OrphanedKeys of(SlotState slot, RocksEngine base) {
-    byte[] found = slot.read(HashedKey.of(Layout.STRAYS_KEY), base);
+  public static @Nullable OrphanedKeys of(SlotState slot, EngineReader engine) {
+    byte[] found = slot.read(HashedKey.of(Layout.STRAYS_KEY), engine);
     return found == null ? null : decode(found);
   }
 

@@ -1,11 +1,12 @@
 package io.pika.node.store.slot;
 
-import io.pika.node.store.cache.CachingIterator;
 import io.pika.node.store.cache.SlotRangeCache;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.engine.EngineSnapshot;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.memtable.MemtableCursor;
-import io.pika.node.store.rocksdb.RocksEngine;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ public final class SlotCursor implements AutoCloseable {
   private final SlotState slot;
   private final MemtableCursor active;
   private final MemtableCursor flushing;
-  private final RocksEngine.Iteration base;
+  private final EngineIterator base;
   private byte @Nullable [] activeNext;
   private byte @Nullable [] flushingNext;
   private byte @Nullable [] baseNext;
@@ -32,39 +33,40 @@ public final class SlotCursor implements AutoCloseable {
   private byte[] key = Layout.NO_VALUE;
   private byte[] value = Layout.NO_VALUE;
 
-  public SlotCursor(WorkMeter meter, SlotState slot, RocksEngine base, byte[] from, byte[] to) {
-    this(meter, slot, from, to, slot.stored ? base.iterate(slot.prefix, from, to) : RocksEngine.NOTHING);
+  public SlotCursor(WorkMeter meter, SlotState slot, EngineReader base, byte[] from, byte[] to) {
+    this(meter, slot, from, to,
+        slot.isStored() ? base.iterate(slot.prefix(), from, to) : EngineIterator.EMPTY);
   }
 
   /** Slot-relative keys. @param to exclusive */
   public record Bounds(byte[] from, byte[] to) {}
 
   /** Over elements of one collection. Most are small and young: RocksDB need not be asked, nor given an iterator to make. */
-  public static SlotCursor ofElements(WorkMeter meter, SlotState slot, RocksEngine base, long collection,
+  public static SlotCursor ofElements(WorkMeter meter, SlotState slot, EngineReader base, long collection,
       Bounds bounds) {
     return new SlotCursor(meter, slot, bounds.from, bounds.to, slot.mayStore(collection)
         ? new CachingIterator(slot, base, bounds, SlotRangeCache.Region.elements(collection))
-        : RocksEngine.NOTHING);
+        : EngineIterator.EMPTY);
   }
 
   /** Over keys. The values of strings are not all there. */
-  public static SlotCursor ofHeads(WorkMeter meter, SlotState slot, RocksEngine base) {
+  public static SlotCursor ofHeads(WorkMeter meter, SlotState slot, EngineReader base) {
     Bounds all = new Bounds(Layout.META_FROM, Layout.META_TO);
     return new SlotCursor(meter, slot, all.from, all.to,
-        slot.stored
+        slot.isStored()
             ? new CachingIterator(slot, base, all, SlotRangeCache.Region.HEADS)
-            : RocksEngine.NOTHING);
+            : EngineIterator.EMPTY);
   }
 
-  public SlotCursor(WorkMeter meter, SlotState slot, RocksEngine.Snapshot base, byte[] from, byte[] to) {
-    this(meter, slot, from, to, slot.stored ? base.iterate(slot.prefix, from, to) : RocksEngine.NOTHING);
+  public SlotCursor(WorkMeter meter, SlotState slot, EngineSnapshot snapshot, byte[] from, byte[] to) {
+    this(meter, slot, from, to, slot.isStored() ? snapshot.iterate(from, to) : EngineIterator.EMPTY);
   }
 
-  private SlotCursor(WorkMeter meter, SlotState slot, byte[] from, byte[] to, RocksEngine.Iteration base) {
+  private SlotCursor(WorkMeter meter, SlotState slot, byte[] from, byte[] to, EngineIterator base) {
     this.meter = meter;
     this.slot = slot;
-    this.active = new MemtableCursor(slot.active, from, to);
-    this.flushing = new MemtableCursor(slot.flushing, from, to);
+    this.active = new MemtableCursor(slot.active(), from, to);
+    this.flushing = new MemtableCursor(slot.flushing(), from, to);
     this.base = base;
   }
 
@@ -95,7 +97,7 @@ public final class SlotCursor implements AutoCloseable {
   /** They stand in the way of all who walk here, until they have gone to RocksDB and been compacted there. */
   private void passedDeleted() {
     if (++deleted == MANY_DELETED) {
-      slot.isAwaited = true;
+      slot.requestFlush();
     }
   }
 
@@ -148,8 +150,8 @@ public final class SlotCursor implements AutoCloseable {
   }
 
   private byte @Nullable [] coveredTo(byte[] at) {
-    byte[] end = slot.active == null ? null : slot.active.coveredTo(at);
-    return end == null && slot.flushing != null ? slot.flushing.coveredTo(at) : end;
+    byte[] end = slot.active() == null ? null : slot.active().coveredTo(at);
+    return end == null && slot.flushing() != null ? slot.flushing().coveredTo(at) : end;
   }
 
   private void readBase() {
@@ -157,7 +159,7 @@ public final class SlotCursor implements AutoCloseable {
   }
 
   /** To the last key before this one; false: there is none. Moves downwards: seek before next. */
-  public boolean previous(byte[] bound) {
+  boolean previous(byte[] bound) {
     byte[] found = before(bound);
     if (found == null) {
       return false;
@@ -190,8 +192,8 @@ public final class SlotCursor implements AutoCloseable {
 
   /** How far down nothing can be, because a layer's deleted range lies there; null: the key is in none. */
   private byte @Nullable [] coveredFrom(byte[] at) {
-    byte[] rangeFrom = rangeFrom(slot.active, at);
-    rangeFrom = rangeFrom == null ? rangeFrom(slot.flushing, at) : rangeFrom;
+    byte[] rangeFrom = rangeFrom(slot.active(), at);
+    rangeFrom = rangeFrom == null ? rangeFrom(slot.flushing(), at) : rangeFrom;
     if (rangeFrom == null) {
       return null;
     }

@@ -2,20 +2,21 @@ package io.pika.node.store.slot;
 
 import io.pika.node.history.Digest;
 import io.pika.node.history.History;
-import io.pika.node.store.Batch;
 import io.pika.node.store.api.KeyListener;
+import io.pika.node.store.api.KeyspaceCounters;
 import io.pika.node.store.api.WriteTotals;
 import io.pika.node.store.cache.CachedRange;
 import io.pika.node.store.cache.RowCache;
 import io.pika.node.store.cache.SlotRangeCache;
 import io.pika.node.store.cache.SlotRowCache;
+import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.format.CollectionIds;
 import io.pika.node.store.format.FullSyncState;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.format.Layout.SlotHeader;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memory.Slabs;
 import io.pika.node.store.memtable.Memtable;
-import io.pika.node.store.rocksdb.RocksEngine;
 import java.lang.ref.WeakReference;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -26,28 +27,28 @@ public final class SlotState {
   /** More than the entry of a collection has. */
   private static final int SHORT_ENTRY_BYTES = 256;
 
-  public final int table;
-  public final int slot;
-  public final byte[] prefix;
+  private final int table;
+  private final int slot;
+  private final byte[] prefix;
   /** No other state of this slot has or had it, in this process or before. */
-  public final long life;
-  public final FullSyncState copied;
+  private final long life;
+  private final FullSyncState copied;
   private final Slabs slabs;
 
   /** Of the newest record, with what a batch has made and not yet appended. */
-  public long epoch;
-  public long index;
-  public long keys;
-  public long digest;
-  public History history;
+  private long epoch;
+  private long index;
+  private long keys;
+  private long digest;
+  private History history;
   /** Of all records that were made here, not followed, since this object is there; the same of those in the log is read without the lock. */
-  public long madeBytes;
+  private long madeBytes;
   private long loggedBytes;
   private volatile long loggedRecords;
   /** End of the newest frame in the log with a record of this slot; what a read of the slot waits for. */
-  public long position;
+  private long position;
   /** No key expires before; may be too early, never too late. {@link #NEVER}: nothing is known to be due. */
-  public long nextDueMs = NEVER;
+  private long nextDueMs = NEVER;
   /**
    * The index of expiry has no entry before this one, but the marks of all that were deleted, to step over one by one until RocksDB has compacted them. Holds
    * for the epoch at which the leader has looked: what a follower is sent does not move it.
@@ -56,41 +57,39 @@ public final class SlotState {
   private long firstExpiryEpoch;
 
   /** What the read tier has of what RocksDB has. */
-  public final SlotRowCache reads;
+  private final SlotRowCache reads;
   /** The same in order, of places where neighbours were read. */
-  public final SlotRangeCache ranges;
+  private final SlotRangeCache ranges;
 
   /** Effects since the last rotation; null: none. */
-  public @Nullable Memtable active;
+  private @Nullable Memtable active;
   /** Effects that are on their way to RocksDB, older than the active ones; null: none. */
-  public @Nullable Memtable flushing;
+  private @Nullable Memtable flushing;
   /** RocksDB may have keys of the slot. Until then nobody needs to look there: a seek in a slot without keys ends at the
    * neighbours', whose values may be huge. */
-  public boolean stored;
+  private boolean stored;
   /** How often the flusher has taken its layer. */
-  public int rotations;
+  private int rotations;
   /** Index of the newest record that RocksDB has effects of, as far as they are not in memory too. */
-  public long storedIndex;
+  private long storedIndex;
   /** It is in the flusher's queue, or about to be rotated. */
-  public boolean dirty;
+  private boolean dirty;
   /** The flusher has been told that the slot alone has much. */
-  public boolean hurried;
+  private boolean hurried;
   /** Its active layer should go to RocksDB soon: it has a deleted range, which frees space, or is in the way of an image or of walks. Read without the lock. */
-  public volatile boolean isAwaited;
+  private volatile boolean flushRequested;
   /** See {@code SlotStatistics}. */
-  public long hits;
-  public long misses;
-  public long expiredKeys;
-  /** What {@code DirtySlots} knows of it, under its guard. */
-  public long dirtyFrom;
-  public long dirtySinceNanos;
+  private long hits;
+  private long misses;
+  private long expiredKeys;
   /** The table was dropped: nothing of it goes to RocksDB any more. */
-  public boolean gone;
+  private boolean gone;
   /** Held by {@link WatchLogs}; null: nobody watched the slot. */
   private @Nullable WeakReference<WatchLog> watchLog;
+  private @Nullable KeyListener listener;
 
   /** @param stored what RocksDB has of the slot; null: nothing */
-  public SlotState(int table, int slot, byte[] prefix, long life, SlotRowCache reads, SlotRangeCache ranges,
+  SlotState(int table, int slot, byte[] prefix, long life, SlotRowCache reads, SlotRangeCache ranges,
       Slabs slabs,
       @Nullable SlotHeader stored) {
     SlotHeader header = stored == null ? SlotHeader.NONE : stored;
@@ -111,8 +110,132 @@ public final class SlotState {
     this.copied = header.copied();
   }
 
+  public int table() {
+    return table;
+  }
+
+  public int slot() {
+    return slot;
+  }
+
+  public byte[] prefix() {
+    return prefix;
+  }
+
+  public long life() {
+    return life;
+  }
+
+  public FullSyncState copied() {
+    return copied;
+  }
+
+  public long epoch() {
+    return epoch;
+  }
+
+  public long index() {
+    return index;
+  }
+
+  public long keys() {
+    return keys;
+  }
+
+  public long digest() {
+    return digest;
+  }
+
+  public History history() {
+    return history;
+  }
+
+  public long position() {
+    return position;
+  }
+
+  public SlotRowCache reads() {
+    return reads;
+  }
+
+  public SlotRangeCache ranges() {
+    return ranges;
+  }
+
+  /**
+   * The slot's counters at the start of a batch. The batch's view of the slot extends it, which saves an allocation
+   * per slot and batch.
+   */
+  public abstract static class RollbackPoint {
+    private final SlotState state;
+    private final long epoch;
+    private final long index;
+    private final long keys;
+    private final long digest;
+    private final History history;
+    private final long madeBytes;
+
+    protected RollbackPoint(SlotState state) {
+      this.state = state;
+      epoch = state.epoch;
+      index = state.index;
+      keys = state.keys;
+      digest = state.digest;
+      history = state.history;
+      madeBytes = state.madeBytes;
+    }
+
+    public final boolean hasRecord() {
+      return state.index != index;
+    }
+
+    /** The records since this point are in the log, which now ends at the given position. */
+    public final void logged(long end) {
+      state.logged((int) (state.index - index), end);
+    }
+
+    public final void restore() {
+      state.epoch = epoch;
+      state.index = index;
+      state.keys = keys;
+      state.digest = digest;
+      state.history = history;
+      state.madeBytes = madeBytes;
+    }
+  }
+
+  /** A command has ended with a record, which is not in the log yet. */
+  public void recordCreated(long recordEpoch, int checksum, long bytes) {
+    advance(recordEpoch, checksum);
+    madeBytes += bytes;
+  }
+
+  /** The effects of a record that is already in the log were applied. */
+  public void recordApplied(long recordEpoch, int checksum, long keyCount) {
+    advance(recordEpoch, checksum);
+    keys = keyCount;
+  }
+
+  /** The log has a record of this slot in the frame that ends here. */
+  public void appendedAt(long frameEnd) {
+    position = frameEnd;
+  }
+
+  public void keyAdded() {
+    keys++;
+  }
+
+  public void keyRemoved() {
+    keys--;
+  }
+
+  /** After a rollback, or after all keys were deleted. */
+  public void resetKeyCount(long count) {
+    keys = count;
+  }
+
   /** One more record. Also one without effects leaves a layer, with which the header is flushed. */
-  public void advance(long recordEpoch, int checksum) {
+  private void advance(long recordEpoch, int checksum) {
     writable();
     index++;
     digest = Digest.after(digest, checksum);
@@ -127,7 +250,7 @@ public final class SlotState {
    *
    * @param end of the log behind it
    */
-  public void logged(int records, long end) {
+  private void logged(int records, long end) {
     position = end;
     loggedBytes = madeBytes;
     loggedRecords += records;
@@ -157,8 +280,9 @@ public final class SlotState {
     return log;
   }
 
-  /** Null: nobody. */
-  public @Nullable KeyListener listener;
+  public void listen(KeyListener replacement) {
+    listener = replacement;
+  }
 
   /** Whether anybody has to be told which keys are {@linkplain #touch written}. */
   public boolean isObserved() {
@@ -182,6 +306,38 @@ public final class SlotState {
     if (log != null) {
       log.touched(WatchLog.hash(collection), index + 1);
     }
+  }
+
+  public void countLookups(int found, int missed) {
+    hits += found;
+    misses += missed;
+  }
+
+  public void countExpiredKey() {
+    expiredKeys++;
+  }
+
+  public KeyspaceCounters counters() {
+    return new KeyspaceCounters(hits, misses, expiredKeys);
+  }
+
+  public void resetCounters() {
+    hits = 0;
+    misses = 0;
+    expiredKeys = 0;
+  }
+
+  /** Returns whether this is earlier than any expiry scheduled so far. */
+  boolean scheduleExpiry(long atMs) {
+    if (atMs >= nextDueMs) {
+      return false;
+    }
+    nextDueMs = atMs;
+    return true;
+  }
+
+  public void clearExpirySchedule() {
+    nextDueMs = NEVER;
   }
 
   public byte[] firstExpiry(long atEpoch) {
@@ -223,6 +379,81 @@ public final class SlotState {
     return active == null ? 0 : active.takeGrowth();
   }
 
+  public @Nullable Memtable active() {
+    return active;
+  }
+
+  public @Nullable Memtable flushing() {
+    return flushing;
+  }
+
+  public int rotations() {
+    return rotations;
+  }
+
+  public boolean isStored() { return stored; }
+
+  public boolean isDirty() { return dirty; }
+
+  public boolean isGone() { return gone; }
+
+  public boolean isFlushRequested() { return flushRequested; }
+
+  public void markDirty() {
+    dirty = true;
+  }
+
+  public void requestFlush() {
+    flushRequested = true;
+  }
+
+  /** Returns true once per memtable, when it has reached the threshold. */
+  public boolean markIfLarge(long thresholdBytes) {
+    if (active == null || hurried || active.toldBytes() < thresholdBytes) {
+      return false;
+    }
+    hurried = true;
+    return true;
+  }
+
+  /** Freezes the active memtable, which stays readable until {@link #endFlush}. Returns null if there is nothing to flush. */
+  public @Nullable Memtable beginFlush() {
+    dirty = false;
+    hurried = false;
+    flushRequested = false;
+    // Records whose effects cancel each other out still need their header flushed.
+    if (active == null || gone || active.isEmpty() && index == storedIndex) {
+      return null;
+    }
+    flushing = active;
+    active = null;
+    rotations++;
+    return flushing;
+  }
+
+  /** The engine has the frozen memtable, and with it all records up to the index. The caller closes the memtable. */
+  public void endFlush(Memtable flushed, long flushedIndex) {
+    flushing = null;
+    ranges.flushed(flushed);
+    stored = true;
+    storedIndex = flushedIndex;
+  }
+
+  /** Retires this state without flushing it. Returns the write buffer bytes freed. */
+  public long discard() {
+    long freed = 0;
+    if (active != null) {
+      freed = active.toldBytes();
+      active.close();
+    }
+    gone = true;
+    reads.close();
+    active = null;
+    // A frozen memtable belongs to a failed flush, whose retry closes it.
+    flushing = null;
+    return freed;
+  }
+
   public int entriesInMemory() {
     return (active == null ? 0 : active.size())
         + (flushing == null ? 0 : flushing.size());
@@ -252,9 +483,9 @@ public final class SlotState {
   }
 
   /** Whether a key is there, asked past all caches: for assertions. */
-  public boolean has(byte[] key, RocksEngine base) {
+  public boolean has(byte[] key, EngineReader engine) {
     byte[] found = find(key);
-    return found == null ? stored && base.get(Layout.key(prefix, key)) != null : found != Memtable.DELETED;
+    return found == null ? stored && engine.get(Layout.key(prefix, key)) != null : found != Memtable.DELETED;
   }
 
   /** Whether a layer says anything of a key, be it that it is deleted. */
@@ -280,7 +511,7 @@ public final class SlotState {
     byte[] known = find(key, Layout.HEAD_BYTES);
     if (known == null && stored) {
       known = reads.get(key, SHORT_ENTRY_BYTES);
-      key.stored = known != null && known.length < SHORT_ENTRY_BYTES ? known : null;
+      key.rememberStored(known != null && known.length < SHORT_ENTRY_BYTES ? known : null);
     }
     return known == Memtable.DELETED || known == RowCache.ABSENT ? null : known;
   }
@@ -290,11 +521,16 @@ public final class SlotState {
    * whose index is in its number; of one that RocksDB has not got yet, or that is still on its way, all is in memory.
    */
   public boolean mayStore(long collection) {
-    return stored && Batch.madeBy(collection) <= storedIndex;
+    return stored && CollectionIds.recordIndex(collection) <= storedIndex;
+  }
+
+  /** Caches the neighbours of a key. Returns false if that does not pay, or a flush may be changing them. */
+  public boolean cacheRange(byte[] key, SlotRangeCache.Region region, EngineReader engine) {
+    return flushing == null && ranges.read(key, region, prefix, engine);
   }
 
   /** The value of an element as it is now, or so many bytes of it at least; null: there is none. */
-  public byte @Nullable [] readElement(long collection, HashedKey key, RocksEngine base, int most) {
+  public byte @Nullable [] readElement(long collection, HashedKey key, EngineReader engine, int most) {
     byte[] found = find(key, most);
     if (found != null) {
       return found == Memtable.DELETED ? null : found;
@@ -309,44 +545,47 @@ public final class SlotState {
     SlotRangeCache.Region region = SlotRangeCache.Region.elements(collection);
     // A filter errs for one new member in some hundred, and to read neighbours takes as long as a hundred commands.
     if (reads.isFiltered() && !ranges.knows(key.bytes())) {
-      byte[] read = readStored(key, base, most);
+      byte[] read = readStored(key, engine, most);
       if (read != null) {
-        ranges.read(key.bytes(), region, this, base);
+        cacheRange(key.bytes(), region, engine);
       }
       return read;
     }
-    CachedRange.Reader around = ranges.around(key.bytes(), region, this, base);
-    return around == null ? readStored(key, base, most) : around.value(key.bytes());
+    CachedRange.Reader around = ranges.forLookup(key.bytes());
+    if (around == null && cacheRange(key.bytes(), region, engine)) {
+      around = ranges.forLookup(key.bytes());
+    }
+    return around == null ? readStored(key, engine, most) : around.value(key.bytes());
   }
 
   /** The value of a key as it is now; null: there is none. */
-  public byte @Nullable [] read(HashedKey key, RocksEngine base) {
-    return read(key, base, Integer.MAX_VALUE);
+  public byte @Nullable [] read(HashedKey key, EngineReader engine) {
+    return read(key, engine, Integer.MAX_VALUE);
   }
 
   /** The same, perhaps without what lies behind the head of an entry: for those who write over it. */
-  public byte @Nullable [] readHead(HashedKey key, RocksEngine base) {
-    return read(key, base, Layout.HEAD_BYTES);
+  public byte @Nullable [] readHead(HashedKey key, EngineReader engine) {
+    return read(key, engine, Layout.HEAD_BYTES);
   }
 
-  private byte @Nullable [] read(HashedKey key, RocksEngine base, int most) {
+  private byte @Nullable [] read(HashedKey key, EngineReader engine, int most) {
     byte[] found = find(key, most);
     if (found != null) {
       return found == Memtable.DELETED ? null : found;
     }
-    return stored ? readBelow(key, base, most) : null;
+    return stored ? readBelow(key, engine, most) : null;
   }
 
-  private byte @Nullable [] readBelow(HashedKey key, RocksEngine base, int most) {
-    byte[] known = key.stored == null ? reads.get(key, most) : key.stored;
+  private byte @Nullable [] readBelow(HashedKey key, EngineReader engine, int most) {
+    byte[] known = key.stored() == null ? reads.get(key, most) : key.stored();
     if (known != null) {
       return known == RowCache.ABSENT ? null : known;
     }
-    return readStored(key, base, most);
+    return readStored(key, engine, most);
   }
 
-  private byte @Nullable [] readStored(HashedKey key, RocksEngine base, int most) {
-    byte[] read = base.get(Layout.key(prefix, key.bytes()));
+  private byte @Nullable [] readStored(HashedKey key, EngineReader engine, int most) {
+    byte[] read = engine.get(Layout.key(prefix, key.bytes()));
     reads.put(key.bytes(), read, most);
     return read;
   }

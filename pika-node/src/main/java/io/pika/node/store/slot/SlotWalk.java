@@ -1,7 +1,8 @@
 package io.pika.node.store.slot;
 
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.EngineReader;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.rocksdb.RocksEngine;
 import org.jspecify.annotations.Nullable;
 
 /** The slots of a part of a table that may have keys, ascending, without making any. One thread, no lock. */
@@ -9,18 +10,18 @@ public final class SlotWalk implements AutoCloseable {
   private final int table;
   private final int to;
   private final @Nullable TableSlots memory;
-  private final RocksEngine base;
-  private RocksEngine.@Nullable Iteration stored;
+  private final EngineReader engine;
+  private @Nullable EngineIterator stored;
   private int at;
   /** The next slot in RocksDB that is not below {@link #at}; past the end: none. */
   private int baseNext = -1;
 
-  public SlotWalk(int table, int from, int to, @Nullable TableSlots memory, RocksEngine base) {
+  SlotWalk(int table, int from, int to, @Nullable TableSlots memory, EngineReader engine) {
     this.table = table;
     this.at = from;
     this.to = to;
     this.memory = memory;
-    this.base = base;
+    this.engine = engine;
   }
 
   /** The next slot; -1: there is none. */
@@ -35,7 +36,7 @@ public final class SlotWalk implements AutoCloseable {
   private int nextStored() {
     if (baseNext < at) {
       if (stored == null) {
-        stored = base.iterate(Layout.prefix(table, at), Layout.prefix(table, to + 1));
+        stored = engine.iterate(Layout.prefix(table, at), Layout.prefix(table, to + 1));
       }
       stored.seek(Layout.prefix(table, at));
       baseNext = stored.valid() ? Layout.slotOf(stored.key()) : Integer.MAX_VALUE;

@@ -1,7 +1,8 @@
 package io.pika.node.store.slot;
 
 import io.pika.node.store.api.ElementSnapshot;
-import io.pika.node.store.rocksdb.RocksEngine;
+import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.engine.EngineSnapshot;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -25,7 +26,7 @@ public final class Snapshots {
   private static final long RESTED_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long CLOSE_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final RocksEngine base;
+  private final EngineReader engine;
   private final long maxBytes;
   private final LongSupplier nanoTime;
   private final Set<TakenSnapshot> open = new HashSet<>();
@@ -33,18 +34,18 @@ public final class Snapshots {
   private long abandoned;
 
   /** @param maxBytes of effects that all snapshots keep; a single one may keep more */
-  public Snapshots(RocksEngine base, long maxBytes, LongSupplier nanoTime) {
-    this.base = base;
+  public Snapshots(EngineReader engine, long maxBytes, LongSupplier nanoTime) {
+    this.engine = engine;
     this.maxBytes = maxBytes;
     this.nanoTime = nanoTime;
   }
 
   /** Under the slot's lock. Null: there are too many already. @param to slot-relative, exclusive, as {@code from} */
   public @Nullable ElementSnapshot take(SlotState slot, byte[] from, byte[] to, long collection) {
-    if (!hasRoom(slot.table)) {
+    if (!hasRoom(slot.table())) {
       return null;
     }
-    RocksEngine.Snapshot below = base.snapshot();
+    EngineSnapshot below = engine.snapshot(slot.prefix());
     TakenSnapshot taken;
     try {
       taken = new TakenSnapshot(this, kept(slot, from, to), below, collection);
@@ -91,15 +92,15 @@ public final class Snapshots {
 
     private Kept(SlotState part, SlotState slot, byte[] from, byte[] to) {
       this.part = part;
-      this.life = slot.life;
-      this.index = slot.index;
+      this.life = slot.life();
+      this.index = slot.index();
       this.from = from;
       this.to = to;
       this.bytes = part.bytesInMemory();
     }
 
     private boolean isOf(SlotState slot, byte[] otherFrom, byte[] otherTo) {
-      return life == slot.life && index == slot.index && users > 0 && Arrays.equals(from, otherFrom)
+      return life == slot.life() && index == slot.index() && users > 0 && Arrays.equals(from, otherFrom)
           && Arrays.equals(to, otherTo);
     }
   }

@@ -98,10 +98,10 @@ public final class StripedLocks {
   }
 
   public boolean tryLock(SlotState slot, long nanos) {
-    return tryLock(stripe(slot.table, slot.slot), nanos);
+    return tryLock(stripe(slot.table(), slot.slot()), nanos);
   }
 
   public void unlock(SlotState slot) {
-    locks[stripe(slot.table, slot.slot)].unlock();
+    locks[stripe(slot.table(), slot.slot())].unlock();
   }
 }

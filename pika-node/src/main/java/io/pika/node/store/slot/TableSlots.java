@@ -6,10 +6,11 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The touched slots of one table, by number. Any thread; an entry once made stays until it is made anew. */
-public final class TableSlots {
+final class TableSlots {
   private volatile AtomicReferenceArray<SlotState> slots = new AtomicReferenceArray<>(1);
 
-  public @Nullable SlotState find(int slot) {
+  @Nullable
+  SlotState find(int slot) {
     AtomicReferenceArray<SlotState> now = slots;
     return slot < now.length() ? now.get(slot) : null;
   }
@@ -20,7 +21,7 @@ public final class TableSlots {
   }
 
   /** Under the slot's lock, so that a slot is not made twice. Takes the place of the one before. */
-  public SlotState make(int slot, IntFunction<SlotState> maker) {
+  SlotState make(int slot, IntFunction<SlotState> maker) {
     SlotState made = maker.apply(slot);
     synchronized (this) {
       AtomicReferenceArray<SlotState> now = slots;
@@ -37,7 +38,7 @@ public final class TableSlots {
     return made;
   }
 
-  public void forEach(Consumer<SlotState> action) {
+  void forEach(Consumer<SlotState> action) {
     AtomicReferenceArray<SlotState> now = slots;
     for (int i = 0; i < now.length(); i++) {
       SlotState slot = now.get(i);
@@ -47,16 +48,16 @@ public final class TableSlots {
     }
   }
 
-  public int count() {
+  int count() {
     int[] count = new int[1];
     forEach(slot -> count[0]++);
     return count[0];
   }
 
   /** Whether a slot has ever been written, as far as is known without its lock. */
-  public boolean hasRecords() {
+  boolean hasRecords() {
     boolean[] found = new boolean[1];
-    forEach(slot -> found[0] |= slot.index != 0);
+    forEach(slot -> found[0] |= slot.index() != 0);
     return found[0];
   }
 }

@@ -1,10 +1,9 @@
 package io.pika.node.store.slot;
 
-import io.pika.node.store.SlotElements;
 import io.pika.node.store.api.ElementSnapshot;
 import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.engine.EngineSnapshot;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.rocksdb.RocksEngine;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class TakenSnapshot implements ElementSnapshot {
   private final Snapshots all;
   private final SlotState part;
-  private final RocksEngine.Snapshot base;
+  private final EngineSnapshot base;
   private final long collection;
   private final Snapshots.Kept kept;
   private boolean reading;
@@ -28,7 +27,7 @@ final class TakenSnapshot implements ElementSnapshot {
   private @Nullable Rested rested;
   private volatile long readAtNanos;
 
-  TakenSnapshot(Snapshots all, Snapshots.Kept kept, RocksEngine.Snapshot base, long collection) {
+  TakenSnapshot(Snapshots all, Snapshots.Kept kept, EngineSnapshot base, long collection) {
     this.all = all;
     this.kept = kept;
     this.part = kept.part;
@@ -38,7 +37,7 @@ final class TakenSnapshot implements ElementSnapshot {
   }
 
   int table() {
-    return part.table;
+    return part.table();
   }
 
   /** Effects that it keeps, perhaps together with others. */
@@ -96,11 +95,11 @@ final class TakenSnapshot implements ElementSnapshot {
 
   private ElementWalk walk(Direction direction, byte[] from, byte @Nullable [] to) {
     byte[] low = Layout.element(collection, from);
-    byte[] high = SlotElements.bound(collection, to);
+    byte[] high = ElementWalks.bound(collection, to);
     SlotCursor cursor = new SlotCursor(WorkMeter.unbounded(), part, base, low, high);
     return direction == Direction.UP
-        ? SlotElements.upwards(cursor, low)
-        : SlotElements.downwards(cursor, high);
+        ? ElementWalks.upwards(cursor, low)
+        : ElementWalks.downwards(cursor, high);
   }
 
   private synchronized @Nullable Rested beginReading() {

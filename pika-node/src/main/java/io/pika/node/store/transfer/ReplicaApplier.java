@@ -8,7 +8,6 @@ import io.pika.node.log.LogRecord;
 import io.pika.node.log.LogSearch.Slot;
 import io.pika.node.log.RecordBuffer;
 import io.pika.node.log.RecordHeader;
-import io.pika.node.store.Replay;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.format.Layout.SlotHeader;
@@ -72,7 +71,7 @@ public final class ReplicaApplier {
 
     void judge(Store store, Fence fence) {
       try {
-        SlotState state = store.state(end.slot.table(), end.slot.slot());
+        SlotState state = store.slots().state(end.slot.table(), end.slot.slot());
         slot = state;
         outcome = fence.admits(end.slot, end.epoch) ? judge(state) : Outcome.STALE;
       } catch (TableGoneException e) {
@@ -81,8 +80,8 @@ public final class ReplicaApplier {
     }
 
     private Outcome judge(SlotState state) {
-      Position newest = new Position(state.epoch, state.index);
-      long digest = state.digest;
+      Position newest = new Position(state.epoch(), state.index());
+      long digest = state.digest();
       for (LogRecord record : records) {
         if (record.index() != newest.index() + 1 || record.epoch() < newest.epoch()) {
           return Outcome.OUT_OF_ORDER;
@@ -105,7 +104,7 @@ public final class ReplicaApplier {
     int[] stripes = {store.locks().stripe(slot.table(), slot.slot())};
     store.locks().lock(stripes);
     try {
-      SlotHeader header = store.peek(slot.table(), slot.slot());
+      SlotHeader header = store.slots().peek(slot.table(), slot.slot());
       return new SlotPosition(new Position(header.epoch(), header.index()), header.digest(), header.history(),
           header.copied().logPosition(), store.log().endPosition());
     } finally {
@@ -131,7 +130,7 @@ public final class ReplicaApplier {
     int[] stripes = {store.locks().stripe(slot.table(), slot.slot())};
     store.locks().lock(stripes);
     try {
-      SlotHeader header = store.peek(slot.table(), slot.slot());
+      SlotHeader header = store.slots().peek(slot.table(), slot.slot());
       boolean promised = header.epoch() <= epoch && promise.getAsBoolean();
       return new Promised(new Position(header.epoch(), header.index()), header.digest(),
           !header.copied().whole(), promised);
@@ -197,14 +196,13 @@ public final class ReplicaApplier {
     for (Part part : taken) {
       SlotState slot = state(part);
       for (LogRecord record : part.records) {
-        record.effects().forEach(effect -> Replay.apply(store, slot, effect));
-        slot.advance(record.epoch(), record.checksum());
-        slot.keys = record.keys();
+        record.effects().forEach(effect -> store.slots().apply(slot, effect));
+        slot.recordApplied(record.epoch(), record.checksum(), record.keys());
       }
-      slot.position = position;
-      grown += store.takeGrowth(slot);
+      slot.appendedAt(position);
+      grown += store.flusher().takeGrowth(slot);
     }
-    store.tierGrew(grown, position);
+    store.flusher().grew(grown, position);
     return position;
   }
 

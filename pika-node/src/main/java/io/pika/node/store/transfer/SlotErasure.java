@@ -50,7 +50,7 @@ public final class SlotErasure {
       return 0;
     }
     if (!marked.isEmpty()) {
-      store.base().flush();
+      store.engine().flush();
       end(store, marked);
     }
     return marked.size();
@@ -72,7 +72,7 @@ public final class SlotErasure {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
-      SlotHeader header = store.peek(table, slot);
+      SlotHeader header = store.slots().peek(table, slot);
       return (header.index() > 0 || !header.copied().whole()) && leave.toDelete(slot, header.epoch());
     } finally {
       store.locks().unlock(stripes);
@@ -89,7 +89,7 @@ public final class SlotErasure {
         LOG.debug("A slot that was being deleted is copied, or its table is dropped: {}", e.getMessage());
       }
     }
-    store.base().flush();
+    store.engine().flush();
     empty.forEach((each, header) -> {
       try {
         each.open(header);

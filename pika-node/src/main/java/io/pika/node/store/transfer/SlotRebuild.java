@@ -9,16 +9,14 @@ import io.pika.node.store.api.SlotSummary;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreException.Kind;
 import io.pika.node.store.api.TableGoneException;
-import io.pika.node.store.flush.Compactor;
+import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineRange;
 import io.pika.node.store.format.FullSyncState;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.format.Layout.SlotHeader;
-import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.node.store.slot.SlotState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /**
  * Makes a slot anew from another node's contents of it. Why a crash at any instant leaves it in copy, or whole:
@@ -28,7 +26,7 @@ import org.rocksdb.WriteBatch;
  * <li>That write has the log's position, up to where the log is synced before. What the log has of the slot up to there is of what was
  * here before, and no recovery applies it again, whatever its epoch and index.
  * <li>Contents go straight to RocksDB. They are too many for the write tier, and nothing of them counts yet. They are not ingested as
- * files: those would have large values beside the keys, which is what {@link RocksEngine} avoids.
+ * files: those would have large values beside the keys, which is what {@code RocksEngine} avoids.
  * <li>One write has the new header and ends the state in copy. RocksDB keeps writes in their order, so whoever finds it finds all
  * contents. It is durable before the slot takes a record, so the log never has records that go on from what was lost.
  * </ol>
@@ -69,7 +67,7 @@ public final class SlotRebuild {
   public static @Nullable SlotRebuild begin(Store store, int table, int slot, Leave leave) {
     SlotRebuild rebuild = mark(store, table, slot, leave);
     if (rebuild != null) {
-      store.base().flush();
+      store.engine().flush();
     }
     return rebuild;
   }
@@ -107,16 +105,16 @@ public final class SlotRebuild {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
-      SlotState before = store.anyState(table, slot);
-      if (!leave.toDelete(before.epoch)) {
+      SlotState before = store.slots().anyState(table, slot);
+      if (!leave.toDelete(before.epoch())) {
         return Mark.REFUSED;
       }
-      if (before.position > synced) {
+      if (before.position() > synced) {
         return Mark.MOVED;
       }
       SlotHeader inCopy = SlotHeader.NONE.with(new FullSyncState(false, synced, 0));
-      erase(store, before.prefix, inCopy);
-      return new Mark(store.replaceState(before, inCopy), false);
+      erase(store, before.prefix(), inCopy);
+      return new Mark(replaceState(store, before, inCopy), false);
     } finally {
       store.locks().unlock(stripes);
     }
@@ -125,15 +123,13 @@ public final class SlotRebuild {
   private static void erase(Store store, byte[] prefix, SlotHeader inCopy) {
     byte[] from = Layout.key(prefix, Layout.DATA_FROM);
     byte[] to = Layout.key(prefix, Layout.DATA_TO);
-    try (WriteBatch batch = new WriteBatch()) {
+    try (EngineBatch batch = store.engine().newBatch()) {
       batch.deleteRange(from, to);
       batch.put(Layout.key(prefix, Layout.HEADER_KEY), Layout.encode(inCopy));
-      Replay.name(store.base(), batch, inCopy.copied().logPosition());
-      store.base().write(batch);
-    } catch (RocksDBException e) {
-      throw RocksEngine.trouble("a batch for RocksDB cannot be made", e);
+      Replay.name(store.engine(), batch, inCopy.copied().logPosition());
+      batch.commit();
     }
-    store.compactor().offer(List.of(new Compactor.Range(from, to)));
+    store.compactor().offer(List.of(new EngineRange(from, to)));
   }
 
   /** What is known of where a slot's contents came from. */
@@ -141,7 +137,7 @@ public final class SlotRebuild {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
-      return store.anyState(table, slot).copied;
+      return store.slots().anyState(table, slot).copied();
     } finally {
       store.locks().unlock(stripes);
     }
@@ -160,7 +156,7 @@ public final class SlotRebuild {
   public void write(List<SlotEntry> entries) {
     byte[] before = last;
     long count = keys;
-    try (WriteBatch batch = new WriteBatch()) {
+    try (EngineBatch batch = store.engine().newBatch()) {
       for (SlotEntry entry : entries) {
         if (!belongsBehind(before, entry.key())) {
           throw new IllegalArgumentException("an entry of a copy is out of order, or none of a slot's");
@@ -168,11 +164,9 @@ public final class SlotRebuild {
         before = entry.key();
         count += entry.key()[0] == Layout.META ? 1 : 0;
         strays |= entry.key()[0] == Layout.STRAYS;
-        batch.put(Layout.key(slot.prefix, entry.key()), entry.value());
+        batch.put(Layout.key(slot.prefix(), entry.key()), entry.value());
       }
       write(batch);
-    } catch (RocksDBException e) {
-      throw RocksEngine.trouble("a batch for RocksDB cannot be made", e);
     }
     last = before;
     keys = count;
@@ -180,22 +174,20 @@ public final class SlotRebuild {
 
   /** Changes what was written, in any order: what has become of the copied slot since. */
   void change(List<LogRecord.Effect> effects) {
-    try (WriteBatch batch = new WriteBatch()) {
+    try (EngineBatch batch = store.engine().newBatch()) {
       for (LogRecord.Effect effect : effects) {
         switch (effect) {
           case LogRecord.Put put -> {
             strays |= put.key()[0] == Layout.STRAYS;
-            batch.put(Layout.key(slot.prefix, put.key()), put.value());
+            batch.put(Layout.key(slot.prefix(), put.key()), put.value());
           }
-          case LogRecord.Delete delete -> batch.delete(Layout.key(slot.prefix, delete.key()));
-          case LogRecord.DeleteRange range -> batch.deleteRange(Layout.key(slot.prefix, range.from()),
-              Layout.key(slot.prefix, range.to()));
+          case LogRecord.Delete delete -> batch.delete(Layout.key(slot.prefix(), delete.key()));
+          case LogRecord.DeleteRange range -> batch.deleteRange(Layout.key(slot.prefix(), range.from()),
+              Layout.key(slot.prefix(), range.to()));
           case LogRecord.DropTable drop -> throw new IllegalStateException("a drop in a record of one slot");
         }
       }
       write(batch);
-    } catch (RocksDBException e) {
-      throw RocksEngine.trouble("a batch for RocksDB cannot be made", e);
     }
   }
 
@@ -207,22 +199,22 @@ public final class SlotRebuild {
   }
 
   /** The table is not dropped meanwhile: that would leave behind what is written here after. */
-  private void write(WriteBatch batch) {
+  private void write(EngineBatch batch) {
     store.flusher().lockRounds();
     try {
       checkCurrent();
-      store.base().write(batch);
+      batch.commit();
     } finally {
       store.flusher().unlockRounds();
     }
   }
 
   private void checkCurrent() {
-    int[] stripes = {store.locks().stripe(slot.table, slot.slot)};
+    int[] stripes = {store.locks().stripe(slot.table(), slot.slot())};
     store.locks().lock(stripes);
     try {
-      if (!store.isCurrent(slot)) {
-        throw TableGoneException.inCopy(slot.table, slot.slot);
+      if (!store.slots().isCurrent(slot)) {
+        throw TableGoneException.inCopy(slot.table(), slot.slot());
       }
     } finally {
       store.locks().unlock(stripes);
@@ -237,7 +229,7 @@ public final class SlotRebuild {
    */
   public void finish(SlotSummary summary) {
     SlotHeader header = writeHeader(summary);
-    store.base().flush();
+    store.engine().flush();
     open(header);
   }
 
@@ -245,12 +237,10 @@ public final class SlotRebuild {
     if (summary.keys() != keys && !strays) {
       throw new IllegalArgumentException("the copy has " + keys + " keys of " + summary.keys());
     }
-    SlotHeader header = SlotHeader.of(summary, slot.copied.done(summary.newest().index()));
-    try (WriteBatch batch = new WriteBatch()) {
-      batch.put(Layout.key(slot.prefix, Layout.HEADER_KEY), Layout.encode(header));
+    SlotHeader header = SlotHeader.of(summary, slot.copied().done(summary.newest().index()));
+    try (EngineBatch batch = store.engine().newBatch()) {
+      batch.put(Layout.key(slot.prefix(), Layout.HEADER_KEY), Layout.encode(header));
       write(batch);
-    } catch (RocksDBException e) {
-      throw RocksEngine.trouble("a batch for RocksDB cannot be made", e);
     }
     return header;
   }
@@ -258,17 +248,22 @@ public final class SlotRebuild {
   /** Behind {@link #writeHeader}, which must be durable. */
   void open(SlotHeader header) {
     store.flusher().lockRounds();
-    int[] stripes = {store.locks().stripe(slot.table, slot.slot)};
+    int[] stripes = {store.locks().stripe(slot.table(), slot.slot())};
     store.locks().lock(stripes);
     try {
-      if (!store.isCurrent(slot)) {
-        throw TableGoneException.inCopy(slot.table, slot.slot);
+      if (!store.slots().isCurrent(slot)) {
+        throw TableGoneException.inCopy(slot.table(), slot.slot());
       }
-      store.replaceState(slot, header);
+      replaceState(store, slot, header);
     } finally {
       store.locks().unlock(stripes);
       store.flusher().unlockRounds();
     }
-    store.findDue(slot.table, slot.slot);
+    store.slots().findDue(slot.table(), slot.slot());
+  }
+
+  private static SlotState replaceState(Store store, SlotState before, SlotHeader header) {
+    store.flusher().forget(before);
+    return store.slots().replace(before, header);
   }
 }

@@ -7,7 +7,6 @@ import io.pika.node.history.Position;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogRecord;
 import io.pika.node.log.RecordBuffer;
-import io.pika.node.store.Replay;
 import io.pika.node.store.SlotImage;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.SlotEntry;
@@ -73,7 +72,7 @@ public final class SplitChild implements AutoCloseable {
     this.originState = originState;
     this.slot = slot;
     this.slots = 2 * Integer.highestOneBit(slot);
-    this.prefix = Layout.prefix(originState.table, slot);
+    this.prefix = Layout.prefix(originState.table(), slot);
     this.image = image;
     this.rebuild = rebuild;
     this.progress = new Progress(image.summary(), 0, false);
@@ -109,7 +108,7 @@ public final class SplitChild implements AutoCloseable {
     int stripe = store.locks().stripe(table, slot);
     store.locks().lock(stripe);
     try {
-      return store.state(table, slot);
+      return store.slots().state(table, slot);
     } finally {
       store.locks().unlock(stripe);
     }
@@ -119,7 +118,7 @@ public final class SplitChild implements AutoCloseable {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
-      return OrphanedKeys.of(store.state(table, slot), store.base());
+      return OrphanedKeys.of(store.slots().state(table, slot), store.engine());
     } finally {
       store.locks().unlock(stripes);
     }
@@ -143,11 +142,11 @@ public final class SplitChild implements AutoCloseable {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
-      SlotHeader header = store.peek(table, slot);
+      SlotHeader header = store.slots().peek(table, slot);
       if (!header.copied().whole() || header.index() == 0) {
         return null;
       }
-      OrphanedKeys strays = OrphanedKeys.of(store.state(table, slot), store.base());
+      OrphanedKeys strays = OrphanedKeys.of(store.slots().state(table, slot), store.engine());
       return strays != null && strays.since().equals(header.summary().newest()) ? header.summary() : null;
     } finally {
       store.locks().unlock(stripes);
@@ -246,7 +245,7 @@ public final class SplitChild implements AutoCloseable {
       } else if (!(effect instanceof LogRecord.DeleteRange) && isOwn(key)) {
         Boolean there = known.put(Bytes.of(key), effect instanceof LogRecord.Put);
         boolean was = there == null
-            ? !emptied && store.base().get(Layout.key(prefix, key)) != null
+            ? !emptied && store.engine().get(Layout.key(prefix, key)) != null
             : there;
         more += (effect instanceof LogRecord.Put ? 1 : 0) - (was ? 1 : 0);
       }
@@ -256,7 +255,7 @@ public final class SplitChild implements AutoCloseable {
 
   /** To be called now and then by who waits for records. */
   public void checkOrigin() throws GapException {
-    if (state(store, originState.table, originState.slot) != originState) {
+    if (state(store, originState.table(), originState.slot()) != originState) {
       throw new GapException("its origin was replaced");
     }
   }
@@ -279,13 +278,13 @@ public final class SplitChild implements AutoCloseable {
     int[] stripes = {store.locks().stripe(table, origin)};
     store.locks().lock(stripes);
     try {
-      SlotState state = store.state(table, origin);
+      SlotState state = store.slots().state(table, origin);
       Progress now = progress;
       if (now.closed) {
         return true;
       }
-      if (!leave.getAsBoolean() || now.summary.newest().index() != state.index
-          || now.summary.digest() != state.digest) {
+      if (!leave.getAsBoolean() || now.summary.newest().index() != state.index()
+          || now.summary.digest() != state.digest()) {
         return false;
       }
       writeEnd(state, epoch, now.own);
@@ -298,19 +297,18 @@ public final class SplitChild implements AutoCloseable {
   }
 
   private void writeEnd(SlotState state, long epoch, long own) throws LogException {
-    OrphanedKeys strays = OrphanedKeys.begun(slot, new Position(epoch, state.index + 1));
+    OrphanedKeys strays = OrphanedKeys.begun(slot, new Position(epoch, state.index() + 1));
     LogRecord.Put put = new LogRecord.Put(Layout.STRAYS_KEY, strays.encode());
     RecordBuffer record = new RecordBuffer();
-    record.begin(state.table, state.slot, epoch, state.index + 1, store.nowMs());
+    record.begin(state.table(), state.slot(), epoch, state.index() + 1, store.nowMs());
     record.put(put.key(), put.value());
-    int checksum = record.end(state.keys - own);
+    int checksum = record.end(state.keys() - own);
     store.markDirty(state);
     long position = store.log().append(record);
-    Replay.apply(store, state, put);
-    state.advance(epoch, checksum);
-    state.keys -= own;
-    state.position = position;
-    store.tierGrew(store.takeGrowth(state), position);
+    store.slots().apply(state, put);
+    state.recordApplied(epoch, checksum, state.keys() - own);
+    state.appendedAt(position);
+    store.flusher().grew(store.flusher().takeGrowth(state), position);
   }
 
   /**
@@ -329,7 +327,7 @@ public final class SplitChild implements AutoCloseable {
     for (SplitChild twin : twins) {
       headers.put(twin, twin.writeHeader());
     }
-    store.base().flush();
+    store.engine().flush();
     headers.forEach((twin, header) -> twin.rebuild.open(header));
   }
 
@@ -340,7 +338,7 @@ public final class SplitChild implements AutoCloseable {
     int[] stripes = {store.locks().stripe(table, origin)};
     store.locks().lock(stripes);
     try {
-      SlotHeader there = store.peek(table, origin);
+      SlotHeader there = store.slots().peek(table, origin);
       if (!now.closed || !there.summary().newest().equals(now.summary.newest())
           || there.digest() != now.summary.digest()) {
         throw new GapException("its origin was replaced");

@@ -75,7 +75,7 @@ class FlusherTest {
       assertThatThrownBy(() -> set(bench, 1, "refused", 1)).isInstanceOf(LogException.class);
       bench.store().flusher().goOn(bench.store().log());
 
-      assertThat(bench.store().state(TABLE, 1).dirty).isFalse();
+      assertThat(bench.store().slots().state(TABLE, 1).isDirty()).isFalse();
     }
   }
 

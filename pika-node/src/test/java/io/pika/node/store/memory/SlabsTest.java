@@ -92,7 +92,7 @@ class SlabsTest {
     try (
         StoreBench bench = new StoreBench(directory, new StoreOptions(StoreBench.TINY_LOG, 16 << 20, 3_000, 0,
             1 << 20, 1 << 20, 64, Duration.ZERO, Duration.ZERO, 1 << 30))) {
-      Slabs slabs = bench.store().slabs();
+      Slabs slabs = bench.store().slots().slabs();
       bench.run(1, 0, SlabsTest::fill);
       assertThat(slabs.takenBytes()).isGreaterThan(20_000);
       bench.store().flush();

@@ -131,7 +131,7 @@ class EntryOrderTest {
 
   private static List<byte[]> keys(Memtable layer) {
     List<byte[]> keys = new ArrayList<>();
-    layer.<RuntimeException>forEach((key, value) -> keys.add(key));
+    layer.forEach((key, value) -> keys.add(key));
     return keys;
   }
 }

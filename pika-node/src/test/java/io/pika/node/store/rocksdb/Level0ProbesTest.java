@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.node.log.LogException;
 import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.StorageEngine;
 import io.pika.node.store.format.Layout;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,17 +48,17 @@ class Level0ProbesTest {
   @Test
   void filesThatAreOnlyReadAreCompactedAndLaterOnesWaitAgain(@TempDir Path directory) throws LogException {
     try (StoreBench bench = new StoreBench(directory)) {
-      RocksEngine base = bench.store().base();
+      StorageEngine engine = bench.store().engine();
       bench.store().compactor().start(bench.store()::flush);
       flushFiles(bench, 3);
       Awaitility.await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(1)).until(() -> {
-        try (RocksEngine.Iteration all = base.iterate(Layout.tableFrom(1), Layout.tableFrom(2))) {
+        try (EngineIterator all = engine.iterate(Layout.tableFrom(1), Layout.tableFrom(2))) {
           IntStream.range(0, 1000).forEach(_ -> all.seek(Layout.tableFrom(1)));
         }
-        return base.filesToCompact() == 0;
+        return maintenance(bench).filesToCompact() == 0;
       });
       flushFiles(bench, 3);
-      assertThat(base.number("rocksdb.compaction-pending")).isZero();
+      assertThat(maintenance(bench).number("rocksdb.compaction-pending")).isZero();
       assertThat(bench.keys(1, 0)).containsExactly("key");
     }
   }
@@ -65,8 +67,12 @@ class Level0ProbesTest {
     for (int i = 0; i < files; i++) {
       bench.run(1, 0, keys -> keys.put(bytes("key"), Entry.string(bytes("value"), 0)));
       bench.store().flush();
-      bench.store().base().flush();
+      bench.store().engine().flush();
     }
-    assertThat(bench.store().base().filesToCompact()).isEqualTo(files);
+    assertThat(maintenance(bench).filesToCompact()).isEqualTo(files);
+  }
+
+  private static RocksMaintenance maintenance(StoreBench bench) {
+    return (RocksMaintenance) bench.store().engine().maintenance();
   }
 }

@@ -42,7 +42,7 @@ class SlotErasureSimTest {
       switch (random.nextInt(10)) {
         case 0 -> erase();
         case 1 -> bench.store().flush();
-        case 2 -> bench.store().base().flush();
+        case 2 -> bench.store().engine().flush();
         case 3 -> crash();
         default -> write(random.nextInt(SLOTS));
       }

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pika.node.log.LogException;
 import io.pika.node.store.SlotImage;
+import io.pika.node.store.Store;
 import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.SlotEntry;
 import io.pika.node.store.api.TableGoneException;
-import io.pika.node.store.flush.Compactor;
+import io.pika.node.store.engine.EngineMaintenance;
+import io.pika.node.store.engine.EngineRange;
 import io.pika.node.store.format.Layout;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -124,11 +126,9 @@ class SlotRebuildSimTest {
       switch (random.nextInt(14)) {
         case 0 -> source.store().flush();
         case 1 -> target.store().flush();
-        case 2 -> source.store().base().flush();
+        case 2 -> source.store().engine().flush();
         case 3 -> write(target, BYSTANDER, 10);
-        case 4 -> source.store().base().compact(
-            new Compactor.Range(Layout.tableFrom(TABLE), Layout.tableFrom(TABLE + 1)),
-            new org.rocksdb.CompactRangeOptions());
+        case 4 -> compact(source.store());
         case 5 -> source.nowMs += random.nextInt(20);
         case 6 -> {
           if (random.nextInt(3) == 0) {
@@ -268,5 +268,12 @@ class SlotRebuildSimTest {
       }
     }
     assertThat(crashes).isGreaterThan(SEEDS);
+  }
+
+  private static void compact(Store store) {
+    EngineRange table = new EngineRange(Layout.tableFrom(TABLE), Layout.tableFrom(TABLE + 1));
+    try (EngineMaintenance.Compaction compaction = store.engine().maintenance().newCompaction(table)) {
+      compaction.run();
+    }
   }
 }

@@ -265,7 +265,7 @@ class SplitChildSimTest {
         batch.expireDue(10);
         batch.end();
         batch.commit();
-        return OrphanedKeys.of(bench.store().state(TABLE, slot), bench.store().base()) == null;
+        return OrphanedKeys.of(bench.store().slots().state(TABLE, slot), bench.store().engine()) == null;
       } finally {
         bench.store().locks().unlock(stripes);
       }

@@ -1,4 +1,9 @@
-package io.pika.node.store.flush;
+package io.pika.node.store.compaction;
+
+import static io.pika.node.store.StoreBench.bytes;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogOptions;
@@ -12,6 +17,9 @@ import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineRange;
+import io.pika.node.store.engine.StorageEngine;
 import io.pika.node.store.rocksdb.RocksEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,11 +37,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.WriteBatch;
-import static io.pika.node.store.StoreBench.bytes;
-import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Space of deleted data comes back by itself, measured in real files; one megabyte here stands for 64. */
 class CompactorTest {
@@ -83,7 +86,8 @@ class CompactorTest {
         elements.delete(bytes("element" + i));
       }
       assertThat(count(slot, "big")).isEqualTo(500);
-      assertThat(store.state(0, 1).isAwaited).as("a walk has passed thousands that are deleted").isTrue();
+      assertThat(store.slots().state(0, 1).isFlushRequested())
+          .as("a walk has passed thousands that are deleted").isTrue();
     });
     store.flush();
     await().untilAsserted(() -> assertThat(baseBytes()).isLessThan(before / 3));
@@ -121,19 +125,19 @@ class CompactorTest {
 
   @Test
   void whatIsWantedIsCompactedThoughNothingCanBeFlushed(@TempDir Path other) throws Exception {
-    try (RocksEngine base = new RocksEngine(other, SMALL, null); WriteBatch batch = new WriteBatch()) {
+    try (StorageEngine engine = new RocksEngine(other, SMALL); EngineBatch batch = engine.newBatch()) {
       batch.put(bytes("k"), bytes("v"));
-      base.write(batch);
-      base.flush();
+      batch.commit();
+      engine.flush();
       batch.delete(bytes("k"));
-      base.write(batch);
-      Compactor compactor = new Compactor(base, MEMTABLE);
+      batch.commit();
+      Compactor compactor = new Compactor(engine.maintenance(), MEMTABLE);
       compactor.start(() -> {
         throw new StoreException(StoreException.Kind.DISK, "the log is broken", new IllegalStateException());
       });
       try {
-        compactor.want(new Compactor.Range(bytes("a"), bytes("z")));
-        await().untilAsserted(() -> assertThat(base.fileBytes()).isZero());
+        compactor.want(new EngineRange(bytes("a"), bytes("z")));
+        await().untilAsserted(() -> assertThat(engine.maintenance().fileBytes()).isZero());
       } finally {
         compactor.stop();
       }
@@ -142,9 +146,9 @@ class CompactorTest {
 
   @Test
   void aThinnedRangeIsCompactedThoughItsNeighbourIsNotWorthIt(@TempDir Path other) throws Exception {
-    try (RocksEngine base = new RocksEngine(other, SMALL, null);
-        WriteBatch puts = new WriteBatch();
-        WriteBatch deletes = new WriteBatch()) {
+    try (StorageEngine engine = new RocksEngine(other, SMALL);
+        EngineBatch puts = engine.newBatch();
+        EngineBatch deletes = engine.newBatch()) {
       Random random = new Random(1);
       for (int i = 0; i < ELEMENTS; i++) {
         byte[] value = new byte[VALUE_BYTES];
@@ -153,19 +157,20 @@ class CompactorTest {
         puts.put(bytes("b" + i), Arrays.copyOf(value, VALUE_BYTES / 5));
         deletes.delete(bytes("b" + i));
       }
-      base.write(puts);
-      base.flush();
-      base.write(deletes);
-      base.flush();
-      Compactor.Range thinned = new Compactor.Range(bytes("b"), bytes("c"));
-      long before = base.fileBytes(thinned);
-      Compactor compactor = new Compactor(base, MEMTABLE);
+      puts.commit();
+      engine.flush();
+      deletes.commit();
+      engine.flush();
+      EngineRange thinned = new EngineRange(bytes("b"), bytes("c"));
+      long before = engine.maintenance().fileBytes(thinned);
+      Compactor compactor = new Compactor(engine.maintenance(), MEMTABLE);
       compactor.start(() -> {});
       try {
         compactor
-            .offerThinned(List.of(new Compactor.Thinned(new Compactor.Range(bytes("a"), bytes("b")), 256),
+            .offerThinned(List.of(new Compactor.Thinned(new EngineRange(bytes("a"), bytes("b")), 256),
                 new Compactor.Thinned(thinned, ELEMENTS)));
-        await().untilAsserted(() -> assertThat(base.fileBytes(thinned)).isLessThan(before / 10));
+        await()
+            .untilAsserted(() -> assertThat(engine.maintenance().fileBytes(thinned)).isLessThan(before / 10));
       } finally {
         compactor.stop();
       }

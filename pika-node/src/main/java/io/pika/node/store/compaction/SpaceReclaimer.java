@@ -1,14 +1,15 @@
-package io.pika.node.store.flush;
+package io.pika.node.store.compaction;
 
-import io.pika.node.store.Store;
 import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.engine.EngineMaintenance;
+import io.pika.node.store.engine.EngineMaintenance.BlobCollection;
+import io.pika.node.store.engine.EngineRange;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.rocksdb.RocksEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.rocksdb.MutableColumnFamilyOptions;
+import java.util.function.LongSupplier;
 
 /**
  * Frees the disk space that RocksDB and the log would keep until more is written. The compactor's thread runs it once per flush interval.
@@ -26,8 +27,9 @@ public final class SpaceReclaimer {
   /** A burst is over when the last interval added less than this share of the log since the last checkpoint. */
   private static final int QUIET_SHARE = 16;
 
-  private final Store store;
-  private final RocksEngine base;
+  private final Checkpoints checkpoints;
+  private final Compactor compactor;
+  private final EngineMaintenance maintenance;
   /** Less garbage than this is left to RocksDB. */
   private final long minBytes;
   /** Estimated bytes by table. Any thread adds to it. */
@@ -37,28 +39,18 @@ public final class SpaceReclaimer {
   private long restsUntilNanos = System.nanoTime();
   private BlobCollection blobCollection = BlobCollection.DEFAULT;
 
-  private enum BlobCollection {
-    /** While a compaction only has to find the garbage. */
-    OFF(0, 1),
-    /** RocksDB's defaults. */
-    DEFAULT(0.25, 1), FORCED(1, 0.1);
+  /** The store's log position, its size on disk, and the flush that trims the log. */
+  public record Checkpoints(LongSupplier logEnd, LongSupplier diskBytes, Runnable flush) {}
 
-    final double ageCutoff;
-    final double forceThreshold;
-
-    BlobCollection(double ageCutoff, double forceThreshold) {
-      this.ageCutoff = ageCutoff;
-      this.forceThreshold = forceThreshold;
-    }
-  }
-
-  public SpaceReclaimer(Store store, RocksEngine base, StoreOptions options) {
-    this.store = store;
-    this.base = base;
+  public SpaceReclaimer(Checkpoints checkpoints, Compactor compactor, EngineMaintenance maintenance,
+      StoreOptions options) {
+    this.checkpoints = checkpoints;
+    this.compactor = compactor;
+    this.maintenance = maintenance;
     this.minBytes = Math.min(options.deadBytes() / 8, MAX_IGNORED_BYTES);
   }
 
-  void addGarbage(int table, long bytes) {
+  public void addGarbage(int table, long bytes) {
     garbage.merge(table, bytes, Long::sum);
   }
 
@@ -72,41 +64,40 @@ public final class SpaceReclaimer {
     if (System.nanoTime() - restsUntilNanos >= 0) {
       compact();
     }
-    long dead = base.number("rocksdb.live-blob-file-garbage-size");
-    collectBlobs(dead >= Math.max(minBytes, base.blobBytes() / GARBAGE_SHARE)
+    long dead = maintenance.blobGarbageBytes();
+    collectBlobs(dead >= Math.max(minBytes, maintenance.blobBytes() / GARBAGE_SHARE)
         ? BlobCollection.FORCED
         : BlobCollection.DEFAULT);
   }
 
   private void checkpointAfterBurst() {
-    long end = store.log().endPosition();
+    long end = checkpoints.logEnd.getAsLong();
     long recent = end - lastLogEnd;
     long burst = end - checkpointLogEnd;
     lastLogEnd = end;
     // Deletes take little room in the log, so a short burst counts too.
     boolean ended = burst >= minBytes / 256 && recent <= Math.min(minBytes, burst / QUIET_SHARE);
-    if (ended && store.diskBytes() >= 2 * minBytes) {
+    if (ended && checkpoints.diskBytes.getAsLong() >= 2 * minBytes) {
       checkpointLogEnd = end;
-      store.flush();
+      checkpoints.flush.run();
     }
   }
 
   private void compact() throws InterruptedException {
-    // RocksDB measures ranges in whole blocks, so it may overlook the blobs that one block refers to.
-    long overlooked = base.blobBytes()
-        / Math.max(1, base.number("rocksdb.live-sst-files-size") / RocksEngine.BLOCK_BYTES);
-    List<Compactor.Range> ranges = new ArrayList<>(store.compactor().takePending(minBytes - overlooked));
+    long overlooked = maintenance.rangeErrorBytes();
+    List<EngineRange> ranges = new ArrayList<>(compactor.takePending(minBytes - overlooked));
     for (int table : List.copyOf(garbage.keySet())) {
-      Compactor.Range range = new Compactor.Range(Layout.tableFrom(table), Layout.tableFrom(table + 1));
+      EngineRange range = new EngineRange(Layout.tableFrom(table), Layout.tableFrom(table + 1));
       long bytes = garbage.getOrDefault(table, 0L);
-      if (bytes >= minBytes && bytes >= base.fileBytes(range) / GARBAGE_SHARE) {
+      if (bytes >= minBytes && bytes >= maintenance.fileBytes(range) / GARBAGE_SHARE) {
         garbage.remove(table);
         ranges.add(range);
       }
     }
     if (!ranges.isEmpty()) {
+      // This compaction only has to find the garbage.
       collectBlobs(BlobCollection.OFF);
-      long workNanos = store.compactor().compactNow(ranges);
+      long workNanos = compactor.compactNow(ranges);
       restsUntilNanos = System.nanoTime() + REST_PER_WORK * workNanos;
     }
   }
@@ -118,8 +109,7 @@ public final class SpaceReclaimer {
   private void collectBlobs(BlobCollection wanted) {
     if (wanted != blobCollection) {
       blobCollection = wanted;
-      base.setOptions(MutableColumnFamilyOptions.builder().setBlobGarbageCollectionAgeCutoff(wanted.ageCutoff)
-          .setBlobGarbageCollectionForceThreshold(wanted.forceThreshold).build());
+      maintenance.collectBlobs(wanted);
     }
   }
 }

@@ -1,8 +1,8 @@
-package io.pika.node.store.flush;
+package io.pika.node.store.compaction;
 
+import io.pika.node.store.engine.EngineMaintenance;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memtable.Memtable;
-import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.node.store.slot.SlotState;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,13 +11,13 @@ import java.util.TreeMap;
  * Estimates, per table, the stored bytes that one flush makes obsolete. A delete does not know the size of its value, so a sample of the keys is
  * looked up in RocksDB before the flush writes them: all of the first ones, then ever fewer. One thread at a time.
  */
-final class GarbageSampler {
+public final class GarbageSampler {
   private static final int KEYS_PER_STRIDE = 32;
   private static final int MAX_STRIDE = 512;
   /** Larger writes cause enough compactions by themselves. */
   private static final int SMALL_VALUE_BYTES = 1 << 10;
 
-  private final RocksEngine base;
+  private final EngineMaintenance maintenance;
   private final Map<Integer, Long> bytesByTable = new TreeMap<>();
   private final Stride deletes = new Stride();
   private final Stride puts = new Stride();
@@ -37,24 +37,24 @@ final class GarbageSampler {
     }
   }
 
-  GarbageSampler(RocksEngine base) {
-    this.base = base;
+  public GarbageSampler(EngineMaintenance maintenance) {
+    this.maintenance = maintenance;
   }
 
   /** @param value the new value, or {@link Memtable#DELETED} */
-  void replacing(SlotState slot, byte[] key, byte[] value) {
+  public void replacing(SlotState slot, byte[] key, byte[] value) {
     if (key[0] == Layout.EXPIRY || value.length > SMALL_VALUE_BYTES) {
       return;
     }
     boolean deleted = value == Memtable.DELETED;
     int weight = (deleted ? deletes : puts).next();
-    long stored = weight == 0 ? 0 : base.storedLength(Layout.key(slot.prefix, key));
+    long stored = weight == 0 ? 0 : maintenance.storedLength(Layout.key(slot.prefix(), key));
     if (stored > (deleted ? 0 : 2 * SMALL_VALUE_BYTES)) {
-      bytesByTable.merge(slot.table, weight * stored, Long::sum);
+      bytesByTable.merge(slot.table(), weight * stored, Long::sum);
     }
   }
 
-  Map<Integer, Long> bytesByTable() {
+  public Map<Integer, Long> bytesByTable() {
     return bytesByTable;
   }
 }

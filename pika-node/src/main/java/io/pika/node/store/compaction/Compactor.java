@@ -1,8 +1,10 @@
-package io.pika.node.store.flush;
+package io.pika.node.store.compaction;
 
 import io.pika.node.store.api.StoreException;
+import io.pika.node.store.engine.EngineMaintenance;
+import io.pika.node.store.engine.EngineMaintenance.Compaction;
+import io.pika.node.store.engine.EngineRange;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.rocksdb.RocksEngine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,7 +17,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.CompactRangeOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,33 +49,28 @@ public final class Compactor {
   private static final long SNAPSHOT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long SNAPSHOT_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /** Keys of RocksDB. @param to exclusive */
-  public record Range(byte[] from, byte[] to) {
-    static final Comparator<Range> BY_START = Comparator.comparing(Range::from, Layout.ORDER);
-  }
-
   /** A range in which so many keys were deleted, one by one. */
-  record Thinned(Range range, long deletes) {}
+  public record Thinned(EngineRange range, long deletes) {}
 
-  private record Sized(Range range, long bytes) {}
+  private record Sized(EngineRange range, long bytes) {}
 
-  private final RocksEngine base;
+  private final EngineMaintenance maintenance;
   private final long worthBytes;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition work = lock.newCondition();
   /** Guarded by the lock, as the four below. */
-  private List<Range> offered = new ArrayList<>();
+  private List<EngineRange> offered = new ArrayList<>();
   private List<Thinned> offeredThinned = new ArrayList<>();
-  private List<Range> wanted = new ArrayList<>();
-  private @Nullable CompactRangeOptions running;
+  private List<EngineRange> wanted = new ArrayList<>();
+  private @Nullable Compaction running;
   /** The thread is at what was wanted. */
   private boolean isAsked;
   private volatile boolean stopped;
   private volatile boolean wasMuchRead;
 
   /** Those that are not worth it yet; of the thread, as the three below. */
-  private List<Range> pending = new ArrayList<>();
+  private List<EngineRange> pending = new ArrayList<>();
   private List<Thinned> pendingThinned = List.of();
   /** Some of these are worth it, and only wait for their turn. */
   private boolean hasMoreThinned;
@@ -85,14 +81,14 @@ public final class Compactor {
   private long reclaimedAtNanos = System.nanoTime();
 
   /** @param worthBytes what is dead must be so much, as it lies in files, before anything is compacted */
-  public Compactor(RocksEngine base, long worthBytes) {
-    this.base = base;
+  public Compactor(EngineMaintenance maintenance, long worthBytes) {
+    this.maintenance = maintenance;
     this.worthBytes = worthBytes;
   }
 
   /** @param flush brings to RocksDB what was deleted until now, for who wants a compaction */
   public void start(Runnable flush) {
-    base.whenMuchWasRead(this::muchWasRead);
+    maintenance.onManyReads(this::muchWasRead);
     thread = Thread.ofPlatform().name("store-compactor").daemon().start(() -> run(flush));
   }
 
@@ -107,9 +103,9 @@ public final class Compactor {
   }
 
   /** On the compactor's thread: removes the deleted ranges that were too small to compact at once, if they add up to the given size. */
-  List<Range> takePending(long minBytes) {
-    List<Range> ranges = pending;
-    if (ranges.stream().mapToLong(base::fileBytes).sum() < minBytes) {
+  List<EngineRange> takePending(long minBytes) {
+    List<EngineRange> ranges = pending;
+    if (ranges.stream().mapToLong(maintenance::fileBytes).sum() < minBytes) {
       return List.of();
     }
     pending = new ArrayList<>();
@@ -117,7 +113,7 @@ public final class Compactor {
   }
 
   /** On the compactor's thread. Returns the nanoseconds spent compacting. */
-  long compactNow(List<Range> ranges) throws InterruptedException {
+  long compactNow(List<EngineRange> ranges) throws InterruptedException {
     awaitOlderSnapshots();
     long before = System.nanoTime();
     ranges.forEach(this::compact);
@@ -135,7 +131,7 @@ public final class Compactor {
   }
 
   /** These ranges are deleted in RocksDB. Does nothing but take note. */
-  public void offer(Collection<Range> deleted) {
+  public void offer(Collection<EngineRange> deleted) {
     if (deleted.isEmpty()) {
       return;
     }
@@ -149,7 +145,7 @@ public final class Compactor {
   }
 
   /** The deletes are in RocksDB. Does nothing but take note. */
-  void offerThinned(List<Thinned> thinned) {
+  public void offerThinned(List<Thinned> thinned) {
     lock.lock();
     try {
       offeredThinned
@@ -161,7 +157,7 @@ public final class Compactor {
   }
 
   /** Somebody wants this range to be compacted, whatever is in it. False: too many wait already. */
-  public boolean want(Range range) {
+  public boolean want(EngineRange range) {
     lock.lock();
     try {
       if (wanted.size() >= MOST_RANGES) {
@@ -187,7 +183,7 @@ public final class Compactor {
   private void run(Runnable flush) {
     while (!stopped) {
       try {
-        List<Range> next = awaitWork(flush);
+        List<EngineRange> next = awaitWork(flush);
         if (!next.isEmpty()) {
           awaitOlderSnapshots();
         }
@@ -199,7 +195,7 @@ public final class Compactor {
         }
         if (wasMuchRead && !stopped) {
           wasMuchRead = false;
-          base.compactIfReadsHavePaid();
+          maintenance.compactForReads();
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -213,9 +209,9 @@ public final class Compactor {
   }
 
   /** What is to be compacted now; may be nothing. */
-  private List<Range> awaitWork(Runnable flush) throws InterruptedException {
-    List<Range> asked;
-    List<Range> deleted = List.of();
+  private List<EngineRange> awaitWork(Runnable flush) throws InterruptedException {
+    List<EngineRange> asked;
+    List<EngineRange> deleted = List.of();
     lock.lock();
     try {
       isAsked = false;
@@ -284,14 +280,14 @@ public final class Compactor {
   /** The files at both ends of a range are written anew too. */
   private boolean isWorthIt(Thinned thinned) {
     return thinned.deletes() > 0
-        && thinned.deletes() * BYTES_FOR_A_DELETE >= base.fileBytes(thinned.range()) + worthBytes;
+        && thinned.deletes() * BYTES_FOR_A_DELETE >= maintenance.fileBytes(thinned.range()) + worthBytes;
   }
 
   /** What a snapshot still sees would only be written anew: those from before now are waited for, within reason. */
   private void awaitOlderSnapshots() throws InterruptedException {
-    long now = base.newestWrite();
+    long now = maintenance.newestWrite();
     long deadline = System.nanoTime() + SNAPSHOT_PATIENCE_NANOS;
-    while (base.hasSnapshotBefore(now) && System.nanoTime() - deadline < 0) {
+    while (maintenance.hasSnapshotBefore(now) && System.nanoTime() - deadline < 0) {
       lock.lock();
       try {
         if (stopped) {
@@ -308,16 +304,16 @@ public final class Compactor {
   }
 
   /** All that is pending with these, if it is worth it together. */
-  private List<Range> worthIt(List<Range> deleted) {
+  private List<EngineRange> worthIt(List<EngineRange> deleted) {
     pending.addAll(deleted);
     // A range within one block has no apparent size, yet it may refer to large blobs.
-    boolean hasBlobs = base.blobBytes() > 0;
+    boolean hasBlobs = maintenance.blobBytes() > 0;
     List<Sized> sized = joined(pending.stream().map(range -> new Thinned(range, 0)).toList()).stream()
-        .map(Thinned::range).map(range -> new Sized(range, base.fileBytes(range)))
+        .map(Thinned::range).map(range -> new Sized(range, maintenance.fileBytes(range)))
         .filter(each -> each.bytes() > 0 || hasBlobs)
         .sorted(Comparator.comparingLong(Sized::bytes).reversed())
         .limit(MOST_RANGES).toList();
-    List<Range> known = sized.stream().map(Sized::range).toList();
+    List<EngineRange> known = sized.stream().map(Sized::range).toList();
     boolean worth = sized.stream().mapToLong(Sized::bytes).sum() >= worthBytes;
     pending = worth ? new ArrayList<>() : new ArrayList<>(known);
     return worth ? known : List.of();
@@ -325,7 +321,7 @@ public final class Compactor {
 
   private List<Thinned> joined(List<Thinned> ranges) {
     List<Thinned> joined = new ArrayList<>();
-    for (Thinned next : ranges.stream().sorted(Comparator.comparing(Thinned::range, Range.BY_START))
+    for (Thinned next : ranges.stream().sorted(Comparator.comparing(Thinned::range, EngineRange.BY_START))
         .toList()) {
       Thinned both = joined.isEmpty() ? null : joined(joined.getLast(), next);
       if (both == null) {
@@ -345,34 +341,32 @@ public final class Compactor {
     byte[] to = Layout.ORDER.compare(next.range().to(), last.range().to()) > 0
         ? next.range().to()
         : last.range().to();
-    Thinned both = new Thinned(new Range(last.range().from(), to), last.deletes() + next.deletes());
+    Thinned both = new Thinned(new EngineRange(last.range().from(), to), last.deletes() + next.deletes());
     boolean overlap = Layout.ORDER.compare(next.range().from(), last.range().to()) < 0;
-    if (!overlap && base.fileBytes(both.range()) > MOST_JOINED_BYTES) {
+    if (!overlap && maintenance.fileBytes(both.range()) > MOST_JOINED_BYTES) {
       return null;
     }
     return isWorthIt(both) || !isWorthIt(last) && !isWorthIt(next) ? both : null;
   }
 
-  private boolean isNear(Range last, Range next) {
+  private boolean isNear(EngineRange last, EngineRange next) {
     return Layout.ORDER.compare(next.from(), last.to()) <= 0
-        || base.fileBytes(new Range(last.to(), next.from())) <= BETWEEN_BYTES;
+        || maintenance.fileBytes(new EngineRange(last.to(), next.from())) <= BETWEEN_BYTES;
   }
 
-  private void compact(Range range) {
-    try (CompactRangeOptions options = new CompactRangeOptions()) {
-      // rocksdbjni makes the flag when it is first set, and a compaction that has begun without one never looks at it.
-      options.setCanceled(false);
+  private void compact(EngineRange range) {
+    try (Compaction compaction = maintenance.newCompaction(range)) {
       lock.lock();
       try {
         if (stopped) {
           return;
         }
-        running = options;
+        running = compaction;
       } finally {
         lock.unlock();
       }
       try {
-        base.compact(range, options);
+        compaction.run();
       } finally {
         lock.lock();
         running = null;
@@ -388,7 +382,7 @@ public final class Compactor {
       stopped = true;
       work.signal();
       if (running != null) {
-        running.setCanceled(true);
+        running.cancel();
       }
     } finally {
       lock.unlock();

@@ -1,4 +1,4 @@
-package io.pika.node.store.flush;
+package io.pika.node.store.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -40,7 +40,8 @@ class SpaceReclaimerTest {
     try (Store store = Store.open(directory, OPTIONS, InstantSource.system())) {
       write(store, 2, keys / 10, (slot, i) -> slot.put(key(i), entry(i, valueBytes)));
       write(store, 1, keys, (slot, i) -> slot.put(key(i), entry(i, valueBytes)));
-      await().atMost(Duration.ofMinutes(1)).until(() -> store.base().fileBytes() > TABLE_BYTES);
+      await().atMost(Duration.ofMinutes(1))
+          .until(() -> store.engine().maintenance().fileBytes() > TABLE_BYTES);
       switch (removal) {
         case DELETE -> write(store, 1, keys, (slot, i) -> slot.delete(key(i)));
         case SHRINK -> write(store, 1, keys, (slot, i) -> slot.put(key(i), entry(i, 10)));

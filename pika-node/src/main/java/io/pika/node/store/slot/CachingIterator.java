@@ -1,21 +1,22 @@
-package io.pika.node.store.cache;
+package io.pika.node.store.slot;
 
+import io.pika.node.store.cache.CachedRange;
+import io.pika.node.store.cache.SlotRangeCache;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.EngineReader;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.rocksdb.RocksEngine;
-import io.pika.node.store.slot.SlotCursor;
-import io.pika.node.store.slot.SlotState;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A position among the keys that RocksDB has of one slot, slot-relative: in a {@link CachedRange} where one is known or worth
  * reading, else in RocksDB. Under the slot's lock.
  */
-public final class CachingIterator implements RocksEngine.Iteration {
+final class CachingIterator implements EngineIterator {
   /** A long walk is not to fill the cache with what it passes. */
   private static final int MOST_READ = 2;
 
   private final SlotState slot;
-  private final RocksEngine base;
+  private final EngineReader engine;
   private final SlotCursor.Bounds bounds;
   private final SlotRangeCache.Region region;
   private int read;
@@ -25,12 +26,12 @@ public final class CachingIterator implements RocksEngine.Iteration {
   /** Places of the range within the bounds. */
   private int first;
   private int end;
-  private RocksEngine.@Nullable Iteration rocks;
+  private @Nullable EngineIterator rocks;
 
-  public CachingIterator(SlotState slot, RocksEngine base, SlotCursor.Bounds bounds,
+  CachingIterator(SlotState slot, EngineReader engine, SlotCursor.Bounds bounds,
       SlotRangeCache.Region region) {
     this.slot = slot;
-    this.base = base;
+    this.engine = engine;
     this.bounds = bounds;
     this.region = region;
   }
@@ -39,9 +40,9 @@ public final class CachingIterator implements RocksEngine.Iteration {
   public void seek(byte[] key) {
     byte[] at = key;
     do {
-      CachedRange.Reader found = slot.ranges.with(at);
+      CachedRange.Reader found = slot.ranges().with(at);
       if (found == null && readAround(at)) {
-        found = slot.ranges.with(at);
+        found = slot.ranges().with(at);
       }
       enter(found);
       if (found == null) {
@@ -57,9 +58,9 @@ public final class CachingIterator implements RocksEngine.Iteration {
   public void seekBefore(byte[] key) {
     byte[] at = key;
     do {
-      CachedRange.Reader found = slot.ranges.before(at);
+      CachedRange.Reader found = slot.ranges().before(at);
       if (found == null && readAround(at)) {
-        found = slot.ranges.before(at);
+        found = slot.ranges().before(at);
       }
       enter(found);
       if (found == null) {
@@ -82,15 +83,15 @@ public final class CachingIterator implements RocksEngine.Iteration {
   }
 
   private boolean readAround(byte[] key) {
-    boolean done = read < MOST_READ && slot.ranges.read(key, region, slot, base);
+    boolean done = read < MOST_READ && slot.cacheRange(key, region, engine);
     read += done ? 1 : 0;
     return done;
   }
 
-  private RocksEngine.Iteration rocks() {
-    RocksEngine.Iteration known = rocks;
+  private EngineIterator rocks() {
+    EngineIterator known = rocks;
     if (known == null) {
-      known = base.iterate(slot.prefix, bounds.from(), bounds.to());
+      known = engine.iterate(slot.prefix(), bounds.from(), bounds.to());
       rocks = known;
     }
     return known;

@@ -1,5 +1,6 @@
-package io.pika.node.store.flush;
+package io.pika.node.store.compaction;
 
+import io.pika.node.store.engine.EngineRange;
 import io.pika.node.store.format.Layout;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,7 +10,7 @@ import java.util.List;
  * Notes where many keys are deleted one by one, as a flush goes over them in order: in a collection, among a slot's keys, in its index of expiry. Until RocksDB has
  * compacted such a range, every walk steps over all that was there.
  */
-final class TombstoneDensity {
+public final class TombstoneDensity {
   private static final int LEAST_DELETES = 256;
   /** Of a key. A range need not be exact. */
   private static final int KEPT_BYTES = 64;
@@ -21,7 +22,7 @@ final class TombstoneDensity {
   private long deletes;
 
   /** @param slotPrefix the same array for all keys of a slot */
-  void deleted(byte[] slotPrefix, byte[] key) {
+  public void deleted(byte[] slotPrefix, byte[] key) {
     if (slotPrefix != prefix || !Layout.areOfOneRegion(first, key)) {
       endRange();
       prefix = slotPrefix;
@@ -31,7 +32,7 @@ final class TombstoneDensity {
     deletes++;
   }
 
-  List<Compactor.Thinned> end() {
+  public List<Compactor.Thinned> end() {
     endRange();
     return found;
   }
@@ -41,7 +42,7 @@ final class TombstoneDensity {
       byte[] to = Arrays.copyOf(last, KEPT_BYTES + 1);
       to[KEPT_BYTES] = (byte) 0xff;
       byte[] from = Arrays.copyOf(first, Math.min(first.length, KEPT_BYTES));
-      found.add(new Compactor.Thinned(new Compactor.Range(Layout.key(prefix, from), Layout.key(prefix, to)),
+      found.add(new Compactor.Thinned(new EngineRange(Layout.key(prefix, from), Layout.key(prefix, to)),
           deletes));
     }
     deletes = 0;

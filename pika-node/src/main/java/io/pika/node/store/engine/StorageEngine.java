@@ -1,0 +1,26 @@
+package io.pika.node.store.engine;
+
+/**
+ * The ordered key-value engine below the write buffer. It needs no write-ahead log, because the store replays the
+ * node log. A crash must leave a prefix of the committed batches, each whole, including all that {@link #flush}
+ * covered.
+ *
+ * <p>Thread-safe. Failures are {@link io.pika.node.store.api.StoreException}s of kind DISK.
+ */
+public interface StorageEngine extends EngineReader, AutoCloseable {
+  /** @param expectedBytes a capacity hint */
+  EngineBatch newBatch(int expectedBytes);
+
+  default EngineBatch newBatch() {
+    return newBatch(0);
+  }
+
+  /** Blocks until all committed batches would survive a power loss. */
+  void flush();
+
+  EngineMaintenance maintenance();
+
+  /** Does not flush: unflushed batches may be lost, as in a crash. */
+  @Override
+  void close();
+}
