@@ -18,6 +18,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.pika.core.model.NodeInfo;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Event loops, the kinds of channel that go with them and where buffers come from. Who made the group shuts it down; a node may share
@@ -72,6 +73,11 @@ public record PeerTransport(EventLoopGroup group, Class<? extends SocketChannel>
       return new PeerTransport(
           FairUringLoop.group(threads, factory),
           IoUringSocketChannel.class, IoUringServerSocketChannel.class, ByteBufAllocator.DEFAULT);
+    }
+    if (!Epoll.isAvailable() && "Linux".equals(System.getProperty("os.name"))) {
+      LoggerFactory.getLogger(PeerTransport.class).warn(
+          "using the slower NIO transport, because epoll is unavailable on {}: {}",
+          System.getProperty("os.arch"), String.valueOf(Epoll.unavailabilityCause()));
     }
     return Epoll.isAvailable()
         ? new PeerTransport(
