@@ -43,8 +43,8 @@ final class Training {
       1);
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   /** First of the ports that are tried; they are apart by more than a cluster of one node uses. */
-  private static final int FIRST_BASE = 21_000;
-  private static final int LAST_BASE = 29_000;
+  private static final int FIRST_BASE = 6_500;
+  private static final int LAST_BASE = 7_900;
   private static final int STEP = 100;
   /** What a start and its first clients need. More would be compiled at each start before it serves. */
   private static final List<String> REQUESTS = List.of("PING", "SET greeting hello", "GET greeting",

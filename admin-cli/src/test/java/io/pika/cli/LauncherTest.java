@@ -227,6 +227,28 @@ class LauncherTest {
         .isEqualTo(1);
     assertThat(project.resolve("maven.log")).content().contains("-Dit.test=ServerlessHistoryIT",
         "-Dpika.soak=true", "-Dpika.faults=5 verify");
+    pika(Map.of(), "soak", "77");
+    assertThat(project.resolve("maven.log")).content().contains("-Dpika.seeds=77", "-Dpika.storage.seeds=77");
+  }
+
+  @Test
+  void cliKeepsMachineCodeOutOfItsCacheInTrainingAndAtRunTime() throws Exception {
+    jdk("jdk-25", "25");
+    String options = "[-XX:+UnlockDiagnosticVMOptions]\n[-XX:-AOTAdapterCaching]";
+    assertThat(pika(Map.of(), "status").text()).contains(options);
+    assertThat(pika(Map.of(), "import").text()).contains(options);
+    assertThat(project.resolve("target/training.log")).content().contains(options);
+  }
+
+  @Test
+  void packageIsRefusedWithoutTheConsole() throws Exception {
+    jdk("jdk-25", "25");
+    Files.writeString(
+        Files.createDirectories(project.resolve("dashboard-web/target")).resolve("without-console"),
+        "npm is missing");
+    Run run = pika(Map.of(), "package");
+    assertThat(run.text()).contains("a package needs the console, but npm is missing");
+    assertThat(run.exitCode()).isEqualTo(1);
   }
 
   /** Also fakes the installers, so that nothing is installed on this machine. */

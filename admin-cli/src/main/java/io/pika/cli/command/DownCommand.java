@@ -31,28 +31,28 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "down", mixinStandardHelpOptions = true, description = {
-    "Stop the cluster on this machine, or some processes of it. Data stays, unless --purge deletes it.",
-    "A process that does not stop in time is ended the hard way; what was acknowledged is in its log."}, footer = {
-        "", "Examples:", "  ./pika down                stop all of it",
-        "  ./pika down node-2         stop one;"
-            + " ./pika up starts it again",
-        "  ./pika down node-2 --kill  what if it crashed?",
-        "  ./pika down --purge        stop and delete, after asking"})
+    "Stop the local cluster or some of its processes.",
+    "Data is kept unless you give --purge. A process that does not stop in time is killed; it recovers acknowledged writes from its log."}, footer = {
+        "", "Examples:",
+        "  ./pika down                stop all processes",
+        "  ./pika down node-2         stop one; ./pika up restarts it",
+        "  ./pika down node-2 --kill  simulate a crash",
+        "  ./pika down --purge        stop and delete the cluster"})
 final class DownCommand implements Callable<Integer> {
   private final Surroundings surroundings;
 
   @Parameters(paramLabel = "PROCESS", arity = "0..*", description = "manager, node-1, gateway-1, compute-1, ... Default: all. A running manager replaces a stopped compute node.") private List<String> names = List
       .of();
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "The cluster's directory. Default: .pika in the checkout, or PIKA_DIR.") private @Nullable Path dir;
+  @Option(names = "--dir", paramLabel = "DIR", description = "Local cluster directory. Default: PIKA_DIR, else .pika in the checkout, or ~/.pika for a package.") private @Nullable Path dir;
 
-  @Option(names = "--purge", description = "Delete data, logs and settings too. Asks before it does.") private boolean purge;
+  @Option(names = "--purge", description = "Also delete data, logs and settings, after confirmation.") private boolean purge;
 
-  @Option(names = {"-y", "--yes"}, description = "Do not ask.") private boolean yes;
+  @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.") private boolean yes;
 
-  @Option(names = "--kill", description = "End the processes at once, as a crash would (kill -9).") private boolean kill;
+  @Option(names = "--kill", description = "Send SIGKILL instead of SIGTERM.") private boolean kill;
 
-  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "30", description = "How long a process may take to stop before it is killed. Default: ${DEFAULT-VALUE}.") private int timeoutSeconds;
+  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "30", description = "Time to wait before killing a process. Default: ${DEFAULT-VALUE}.") private int timeoutSeconds;
 
   @Spec
   @SuppressWarnings("NullAway.Init") // picocli
@@ -92,6 +92,9 @@ final class DownCommand implements Callable<Integer> {
       if (purge) {
         cluster.dir().purge();
         screen.hint("deleted " + cluster.dir().root());
+        description.map(ClusterDir.Description::etcd)
+            .ifPresent(etcd -> screen.hint("its metadata remains in etcd; to delete it: etcdctl --endpoints "
+                + etcd.endpoints() + " del --prefix " + etcd.prefix()));
         description.map(ClusterDir.Description::serverless)
             .filter(setup -> !setup.hasSameStore(ServerlessSetup.DEFAULT))
             .ifPresent(setup -> screen

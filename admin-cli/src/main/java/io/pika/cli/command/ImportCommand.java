@@ -61,7 +61,7 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(names = "--password-file", paramLabel = "FILE", description = "File with the table's password. Default: PIKA_TABLE_PASSWORD.") private @Nullable Path passwordFile;
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "The local cluster's directory. Default: .pika in the checkout, or PIKA_DIR.") private @Nullable Path dir;
+  @Option(names = "--dir", paramLabel = "DIR", description = "Local cluster directory. Default: PIKA_DIR, else .pika in the checkout, or ~/.pika for a package.") private @Nullable Path dir;
 
   @Option(names = "--db", paramLabel = "N", description = "Source database. 'all' merges every database into one key space. Default: the database in the source URL, or 0.") private @Nullable String database;
 

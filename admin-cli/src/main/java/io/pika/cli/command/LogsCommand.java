@@ -23,9 +23,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "logs", mixinStandardHelpOptions = true, description = "Show what the processes of the local cluster wrote.", footer = {
-    "", "Examples:", "  ./pika logs                    the last lines of every process",
-    "  ./pika logs node-1 -n 200", "  ./pika logs manager -f         go on showing, until Ctrl-C"})
+@Command(name = "logs", mixinStandardHelpOptions = true, description = {
+    "Show the logs of the local cluster."}, footer = {"", "Examples:",
+        "  ./pika logs                  the last lines of every log",
+        "  ./pika logs node-1 -n 200",
+        "  ./pika logs manager -f       follow until Ctrl-C"})
 final class LogsCommand implements Callable<Integer> {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(250);
 
@@ -34,12 +36,12 @@ final class LogsCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PROCESS", arity = "0..1", description = "manager, node-1, gateway-1, compute-1, ... Default: all.") private @Nullable String name;
 
   @Option(names = {"-n",
-      "--lines"}, paramLabel = "N", defaultValue = "20", description = "How many lines of each. Default: ${DEFAULT-VALUE}.") private int lines;
+      "--lines"}, paramLabel = "N", defaultValue = "20", description = "Lines per process. Default: ${DEFAULT-VALUE}.") private int lines;
 
   @Option(names = {"-f",
-      "--follow"}, description = "Go on with what is written from now on.") private boolean follow;
+      "--follow"}, description = "Keep printing new lines.") private boolean follow;
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "The cluster's directory. Default: .pika in the checkout, or PIKA_DIR.") private @Nullable Path dir;
+  @Option(names = "--dir", paramLabel = "DIR", description = "Local cluster directory. Default: PIKA_DIR, else .pika in the checkout, or ~/.pika for a package.") private @Nullable Path dir;
 
   @Spec
   @SuppressWarnings("NullAway.Init") // picocli

@@ -10,7 +10,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +35,7 @@ final class ManagerOptions {
   @Option(names = "--ca-file", paramLabel = "FILE", description = "PEM file of CA certificates for verifying TLS connections. Default: PIKA_CA_FILE, then Java's trust store.")
   @Nullable Path caFile;
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "The local cluster's directory. Default: .pika in the"
-      + " checkout, or PIKA_DIR.")
+  @Option(names = "--dir", paramLabel = "DIR", description = "Local cluster directory. Default: PIKA_DIR, else .pika in the checkout, or ~/.pika for a package.")
   @Nullable Path dir;
 
   @Spec(Spec.Target.MIXEE)
@@ -74,10 +72,7 @@ final class ManagerOptions {
       addresses = Stream.of(fromEnvironment.split(",")).map(each -> URI.create(each.strip())).toList();
     }
     if (addresses.isEmpty()) {
-      Optional<ClusterDir.Description> cluster = local.description();
-      int port = cluster.map(ClusterDir.Description::ports).orElse(new Ports(Ports.DEFAULT_BASE))
-          .managerRest();
-      return List.of(URI.create("http://127.0.0.1:" + port));
+      return local.description().orElse(new ClusterDir.Description(1, Ports.DEFAULT_BASE)).managerUrls();
     }
     for (URI address : addresses) {
       boolean http = "http".equals(address.getScheme()) || "https".equals(address.getScheme());

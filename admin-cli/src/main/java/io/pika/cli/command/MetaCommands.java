@@ -44,9 +44,9 @@ final class MetaCommands implements Runnable {
     @Option(names = "--set", paramLabel = "NAME=VALUE", description = "Override a setting, such as store=etcd. Repeatable.") private List<String> settings = List
         .of();
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "The local cluster's directory. Default: .pika in the checkout, or PIKA_DIR.") private @Nullable Path dir;
+    @Option(names = "--dir", paramLabel = "DIR", description = "Local cluster directory. Default: PIKA_DIR, else .pika in the checkout, or ~/.pika for a package.") private @Nullable Path dir;
 
-    private List<String> arguments(Surroundings surroundings) {
+    private List<String> arguments(Surroundings surroundings) throws IOException {
       List<String> arguments = new ArrayList<>();
       Path file = config;
       if (file == null) {
@@ -54,6 +54,8 @@ final class MetaCommands implements Runnable {
         Member manager = new Member.Manager();
         file = local.settings(manager);
         arguments.addAll(List.of("--set", "dir=" + local.data(manager)));
+        local.description().map(ClusterDir.Description::etcd).ifPresent(etcd -> etcd.settings()
+            .forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value))));
       }
       if (Files.exists(file) || config != null) {
         arguments.addAll(List.of("--config", file.toString()));
@@ -129,7 +131,7 @@ final class MetaCommands implements Runnable {
     List<String> command = new ArrayList<>(List.of(surroundings.java().toString(), "-Xmx1g",
         "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED",
         "--sun-misc-unsafe-memory-access=allow", "-cp",
-        surroundings.home().resolve("target/dist/lib") + "/*", "io.pika.manager.MetadataMain"));
+        surroundings.programs().libraries() + "/*", "io.pika.manager.MetadataMain"));
     command.addAll(what);
     command.addAll(arguments);
     return new ProcessBuilder(command).inheritIO().start().waitFor();

@@ -26,13 +26,14 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** A rolling restart. The manager does each node as a job of its own; what is between them is done here. */
 @Command(name = "restart", mixinStandardHelpOptions = true, description = {
-    "Restart the nodes, then the managers, one after the other, while clients go on: for an upgrade, or new settings.",
-    "Others lead a node's slots while it is away, and the next node's turn comes when it is back with all its data. Where one"
-        + " does not come back, the rest stays as it is; the same command goes on then.",
-    "Compute nodes are replaced: each active serverless table is suspended, and wakes on a new process with its next command.",
-    "Processes of ./pika up are started again from the newest build; others by what looks after them, such as systemd."}, footer = {
-        "", "Examples:", "  ./pika restart --dry-run      whose clients would have to wait",
-        "  ./pika restart                everything", "  ./pika restart 3              only node 3"})
+    "Restart the nodes and then the managers, one at a time.",
+    "Use it to apply an upgrade or new settings. Each node transfers leadership first, and must be back in sync before the next one restarts. If a node does not return, the restart stops; run the command again to continue.",
+    "Active serverless tables are suspended, and wake on new compute processes.",
+    "Processes of the local cluster are started from the current build. Others need a supervisor such as systemd."}, footer = {
+        "", "Examples:",
+        "  ./pika restart --dry-run     list the slots that would pause",
+        "  ./pika restart               all nodes and managers",
+        "  ./pika restart 3             only node 3"})
 final class RestartCommand implements Callable<Integer> {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
   private static final List<Column> PLAN = List.of(Column.number("node", "node"),
@@ -44,15 +45,14 @@ final class RestartCommand implements Callable<Integer> {
   @Mixin private ManagerOptions manager = new ManagerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
 
-  @Parameters(paramLabel = "NODE", arity = "0..*", description = "Only these nodes, by their numbers, and no manager. Default: all.") private List<Integer> nodes = List
+  @Parameters(paramLabel = "NODE", arity = "0..*", description = "Restart only the nodes with these ids, and no manager. Default: all.") private List<Integer> nodes = List
       .of();
 
-  @Option(names = "--accept-pause", description = "Also when a node has the only copy of some slots: their clients wait until it is"
-      + " back, and get errors when that takes longer than request-timeout.") private boolean acceptPause;
+  @Option(names = "--accept-pause", description = "Also restart a node whose slots have too few other replicas. Their clients wait, and get errors after request-timeout.") private boolean acceptPause;
 
-  @Option(names = "--dry-run", description = "Show whose clients would have to wait, and do nothing.") private boolean dryRun;
+  @Option(names = "--dry-run", description = "List the slots that would pause, without restarting anything.") private boolean dryRun;
 
-  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "300", description = "How long to wait for each process. Default: ${DEFAULT-VALUE}.") private int timeoutSeconds;
+  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "300", description = "Maximum time to wait for each process. Default: ${DEFAULT-VALUE}.") private int timeoutSeconds;
 
   RestartCommand(Surroundings surroundings) {
     this.surroundings = surroundings;
@@ -83,6 +83,9 @@ final class RestartCommand implements Callable<Integer> {
       if (nodes.isEmpty()) {
         new ComputeRenewal(api, progress, Duration.ofSeconds(timeoutSeconds)).renewAll();
         restartManagers(api, progress);
+        if (revival.isPresent()) {
+          revival.get().restartRemainingManagers(progress, Duration.ofSeconds(timeoutSeconds));
+        }
       }
     } finally {
       close(revival);

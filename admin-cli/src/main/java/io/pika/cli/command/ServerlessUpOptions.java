@@ -16,7 +16,7 @@ final class ServerlessUpOptions {
   private static final Pattern ENDPOINT = Pattern.compile("https?://[^/?#@\\s]+(/[^?#@\\s]*)?");
 
   @Option(names = "--serverless", description = "Also run what serverless tables need: WAL and storage on the first three nodes, a gateway on the"
-      + " base port, and a compute pool. Remembered, like the next three options.") private boolean serverless;
+      + " base port, and a compute pool. Remembered, like --object-store, --s3-endpoint and --pool.") private boolean serverless;
 
   @Option(names = "--object-store", paramLabel = "DIR|s3://BUCKET/PREFIX", description = "Where serverless tables are stored. S3 credentials come"
       + " from the standard AWS chain, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: objects in the cluster's directory.") private @Nullable String objectStore;

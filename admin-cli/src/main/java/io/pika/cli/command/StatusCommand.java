@@ -26,8 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "status", mixinStandardHelpOptions = true, description = {
-    "Show the cluster: its processes on this machine, and what the manager knows of the nodes.",
-    "The exit code is 0 when everything serves, 3 when no manager answers, 1 when something else does not serve."})
+    "Show the local processes and the state of all nodes.",
+    "Exits with 0 if the cluster is healthy, 3 if no manager answers, and 1 otherwise."})
 final class StatusCommand implements Callable<Integer> {
   private static final List<Column> PROCESSES = List.of(Column.of("process", "process"),
       Column.number("node", "node"),
@@ -64,6 +64,7 @@ final class StatusCommand implements Callable<Integer> {
       status.set("nodes", api.get("/nodes").path("nodes"));
       status.set("failover", api.get("/failover"));
       description.ifPresent(cluster -> nameNodes(cluster, processes, status.path("nodes")));
+      description.filter(cluster -> cluster.etcd() != null).ifPresent(cluster -> nameLeader(cluster, status));
     } catch (ApiException silent) {
       show(screen, status);
       throw silent;
@@ -108,6 +109,12 @@ final class StatusCommand implements Callable<Integer> {
         }));
   }
 
+  private static void nameLeader(ClusterDir.Description cluster, ObjectNode status) {
+    String url = status.path("cluster").path("manager").asString("");
+    cluster.managers().stream().filter(each -> url.endsWith(":" + cluster.ports().main(each)))
+        .forEach(leader -> status.put("leadingManager", leader.name()));
+  }
+
   private String since(Instant start) {
     return Cells.duration(Duration.between(start, clock.instant()));
   }
@@ -123,6 +130,9 @@ final class StatusCommand implements Callable<Integer> {
               + cluster.path("softwareVersion").asString("") + ", " + cluster.path("tables").asString("")
               + " tables, "
               + cluster.path("keys").asString("") + " keys");
+          if (status.has("leadingManager")) {
+            screen.say("leading manager: " + status.path("leadingManager").asString());
+          }
           screen.say("");
         }
         if (!status.path("processes").isEmpty()) {

@@ -44,6 +44,10 @@ public record Surroundings(Screen screen, Map<String, String> environment, Path 
   }
 
   LocalCluster cluster(ClusterDir dir) {
-    return new LocalCluster(dir, new Programs(home, java, environment.getOrDefault("PATH", "")));
+    return new LocalCluster(dir, programs());
+  }
+
+  Programs programs() {
+    return new Programs(home, java, environment.getOrDefault("PATH", ""));
   }
 }

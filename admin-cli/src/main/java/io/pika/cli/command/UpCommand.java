@@ -2,6 +2,7 @@ package io.pika.cli.command;
 
 import io.pika.cli.api.ApiException;
 import io.pika.cli.local.ClusterDir;
+import io.pika.cli.local.EtcdSetup;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.Member;
@@ -27,30 +28,32 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 @Command(name = "up", mixinStandardHelpOptions = true, description = {
-    "Start a cluster on this machine: a manager and some nodes, each a process of its own.",
-    "Where one runs already, only what is missing of it is started. The processes go on when the terminal is"
-        + " closed; ./pika down stops them."}, footer = {"", "Examples:",
-            "  ./pika up                            a manager and three nodes, data in .pika",
-            "  ./pika up --serverless               also a gateway and a compute pool",
-            "  ./pika up --serverless --object-store s3://bucket/pika",
-            "  ./pika up --nodes 5                  also adds nodes to a cluster that runs",
-            "  ./pika up --dir /tmp/b --base-port 9420     a second cluster beside the first"})
+    "Start a local cluster and wait until it is ready.",
+    "If the cluster exists, only its missing processes are started. They run in the background until ./pika down."}, footer = {
+        "", "Examples:",
+        "  ./pika up                    one manager and three nodes",
+        "  ./pika up --serverless       also a gateway and a compute pool",
+        "  ./pika up --nodes 5          also adds nodes to a running cluster",
+        "  ./pika up --serverless --object-store s3://bucket/pika",
+        "  ./pika up --etcd http://127.0.0.1:2379 --managers 3",
+        "  ./pika up --dir /tmp/second --base-port 9420"})
 final class UpCommand implements Callable<Integer> {
   private static final int DEFAULT_NODES = 3;
   private static final double NANOS = 1e9;
 
   private final Surroundings surroundings;
 
-  @Option(names = "--nodes", paramLabel = "N", description = "How many nodes. Default: as many as there are, or 3.") private @Nullable Integer nodes;
+  @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes. Default: the current number, or 3.") private @Nullable Integer nodes;
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "Where data, logs and settings are. Default: .pika in the checkout, or PIKA_DIR.") private @Nullable Path dir;
+  @Option(names = "--dir", paramLabel = "DIR", description = "Local cluster directory. Default: PIKA_DIR, else .pika in the checkout, or ~/.pika for a package.") private @Nullable Path dir;
 
-  @Option(names = "--base-port", paramLabel = "PORT", description = "Clients connect to node n at PORT + n; other ports follow: PORT + 80 is the manager's REST API."
-      + " Default: as it was, or 9220.") private @Nullable Integer basePort;
+  @Option(names = "--base-port", paramLabel = "PORT", description = "All ports are derived from this one: node N listens on PORT + N, the console on PORT + 80. Default: the current value, or 9220.") private @Nullable Integer basePort;
 
-  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "180", description = "How long to wait until all serve. Default: ${DEFAULT-VALUE}.") private int timeoutSeconds;
+  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "180", description = "Maximum time to wait for the cluster. Default: ${DEFAULT-VALUE}.") private int timeoutSeconds;
 
   @Mixin private final ServerlessUpOptions serverless = new ServerlessUpOptions();
+
+  @Mixin private final EtcdUpOptions etcd = new EtcdUpOptions();
 
   @Spec
   @SuppressWarnings("NullAway.Init") // picocli
@@ -72,9 +75,9 @@ final class UpCommand implements Callable<Integer> {
       }
       List<Member.Fixed> missing = cluster.missing(description);
       if (missing.isEmpty()) {
-        screen.hint("the cluster runs already; looking whether it serves");
+        screen.hint("the cluster is already running; checking that it is ready");
       } else if (missing.size() < description.members().size()) {
-        screen.hint("the cluster runs already but for "
+        screen.hint("the cluster is already running; starting "
             + missing.stream().map(Member::name).collect(Collectors.joining(", ")));
       }
       try (Progress progress = new Progress(screen)) {
@@ -113,7 +116,12 @@ final class UpCommand implements Callable<Integer> {
     if (found.isPresent()) {
       checkChange(cluster, found.get(), wantedNodes, wantedBase);
     }
-    return new ClusterDir.Description(wantedNodes, wantedBase, setup);
+    EtcdSetup store = found.isPresent() ? etcd.keep(found.get()) : etcd.create();
+    if (setup != null && store != null && store.managers() > 1) {
+      throw usage(
+          "--serverless needs a single manager: several managers cannot share the local compute pool");
+    }
+    return new ClusterDir.Description(wantedNodes, wantedBase, setup, store);
   }
 
   private void checkChange(LocalCluster cluster, ClusterDir.Description found, int wantedNodes,
@@ -160,6 +168,8 @@ final class UpCommand implements Callable<Integer> {
     Ports ports = description.ports();
     String where = dir == null ? "" : " --dir " + dir;
     screen.say("");
+    screen.say("Console: " + description.managerUrls().getFirst() + " (log in with the token in "
+        + cluster.dir().adminToken() + ")");
     if (description.serverless() == null) {
       suggestClassic(description, where);
     } else {

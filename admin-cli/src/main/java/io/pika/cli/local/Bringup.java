@@ -51,7 +51,10 @@ public final class Bringup implements AutoCloseable {
         .filter(member -> member instanceof Member.Numbered && !Files.exists(cluster.dir().data(member)))
         .skip(1).toList();
     for (Member.Fixed member : members) {
-      if (!deferred.contains(member)) {
+      // The first leader writes the admin token, which the CLI reads from the first manager's directory.
+      boolean standby = member instanceof Member.Manager(int number) && number > 1
+          && !Files.exists(cluster.dir().adminToken());
+      if (!deferred.contains(member) && !standby) {
         startIfMissing(member);
       }
     }
@@ -102,7 +105,7 @@ public final class Bringup implements AutoCloseable {
   }
 
   public void awaitDefaultTable() throws IOException, LocalTrouble, InterruptedException {
-    Member.Fixed first = description.members().get(1);
+    Member.Fixed first = description.members().get(description.managers().size());
     Optional<String> reply = probe.redis(mainPort(first), "DBSIZE");
     while (reply.isEmpty() || !reply.get().startsWith(":")) {
       failIfEnded();

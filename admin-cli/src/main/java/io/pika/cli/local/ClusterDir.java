@@ -5,6 +5,7 @@ import io.pika.core.process.LocalFiles;
 import io.pika.core.process.LogTail;
 import io.pika.core.process.ProcessDirectory;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -25,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The directory of a local cluster:
  *
  * <pre>
- * cluster.json       how many nodes, which ports, the serverless options
+ * cluster.json       how many nodes, which ports, the serverless and etcd options
  * cluster.secret     what the processes share, mode 600
  * etc/NAME.yaml      settings of each process, yours to edit
  * logs/NAME.log      what each process writes
@@ -38,22 +40,39 @@ import tools.jackson.databind.json.JsonMapper;
 public record ClusterDir(Path root) {
   private static final JsonMapper JSON = JsonMapper.builder().build();
   private static final int SECRET_BYTES = 32;
-  private static final String OWN_NAMES = "cluster\\.json|cluster\\.secret|etc|logs|run|manager|(node|gateway|compute)-\\d+|cluster\\.lock";
+  private static final String OWN_NAMES = "cluster\\.json|cluster\\.secret|etc|logs|run|manager|(manager|node|gateway|compute)-\\d+|cluster\\.lock";
 
   /**
    * @param nodes their numbers are 1 to this
    * @param serverless null without serverless tables; the file then stays at version 1, which earlier releases read
+   * @param etcd null with the embedded metadata store; needs version 3
    */
   public record Description(int formatVersion, int nodes, int basePort,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServerlessSetup serverless) {
-    static final int FORMAT_VERSION = 2;
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServerlessSetup serverless,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EtcdSetup etcd) {
+    static final int FORMAT_VERSION = 3;
 
     public Description(int nodes, int basePort) {
       this(nodes, basePort, null);
     }
 
     public Description(int nodes, int basePort, @Nullable ServerlessSetup serverless) {
-      this(serverless == null ? 1 : FORMAT_VERSION, nodes, basePort, serverless);
+      this(nodes, basePort, serverless, null);
+    }
+
+    public Description(int nodes, int basePort, @Nullable ServerlessSetup serverless,
+        @Nullable EtcdSetup etcd) {
+      this(etcd != null ? FORMAT_VERSION : serverless != null ? 2 : 1, nodes, basePort, serverless, etcd);
+    }
+
+    public List<Member.Manager> managers() {
+      return IntStream.rangeClosed(1, etcd == null ? 1 : etcd.managers()).mapToObj(Member.Manager::new)
+          .toList();
+    }
+
+    public List<URI> managerUrls() {
+      return managers().stream().map(manager -> URI.create("http://127.0.0.1:" + ports().main(manager)))
+          .toList();
     }
 
     public Ports ports() {
@@ -62,8 +81,7 @@ public record ClusterDir(Path root) {
 
     /** In the order in which they are started. */
     public List<Member.Fixed> members() {
-      List<Member.Fixed> members = new ArrayList<>();
-      members.add(new Member.Manager());
+      List<Member.Fixed> members = new ArrayList<>(managers());
       for (int number = 1; number <= nodes; number++) {
         boolean storage = serverless != null && number <= ServerlessSetup.STORAGE_NODES;
         members.add(storage ? new Member.StorageNode(number) : new Member.Node(number));
@@ -175,9 +193,9 @@ public record ClusterDir(Path root) {
       members.add(Member.Compute.ANY);
     }
     for (Member member : members) {
-      writeIfMissing(settings(member), "# Settings of " + member.name() + ", one \"name: value\" to a line;"
-          + " docs/settings.md lists them.\n# Directories, ports and the secret come from ./pika up and win over"
-          + " this file. Changes hold from the next start.\n");
+      writeIfMissing(settings(member), "# Settings of " + member.name() + ", one \"name: value\" per line."
+          + " docs/settings.md lists them.\n# ./pika up overrides directories, ports and the secret."
+          + " Changes apply at the next start.\n");
     }
     LocalFiles.replace(root.resolve("cluster.json"),
         JSON.writerWithDefaultPrettyPrinter().writeValueAsString(description) + "\n");

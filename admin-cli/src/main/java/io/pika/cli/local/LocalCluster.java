@@ -4,7 +4,6 @@ import io.pika.cli.api.ManagerApi;
 import io.pika.core.process.LocalFiles;
 import io.pika.core.process.LocalProcess;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -73,7 +72,7 @@ public final class LocalCluster {
 
   /** The API of this cluster's manager, which has been started at least once. */
   public ManagerApi api(ClusterDir.Description cluster) throws IOException {
-    return new ManagerApi(List.of(URI.create("http://127.0.0.1:" + cluster.ports().managerRest())),
+    return new ManagerApi(cluster.managerUrls(),
         Files.readString(dir.adminToken()).strip(), null);
   }
 

@@ -19,10 +19,15 @@ public sealed interface Member {
     }
   }
 
-  record Manager() implements Fixed {
+  /** Numbers start at 1. The first manager's name has none. */
+  record Manager(int number) implements Fixed {
+    public Manager() {
+      this(1);
+    }
+
     @Override
     public String name() {
-      return "manager";
+      return number == 1 ? "manager" : "manager-" + number;
     }
   }
 

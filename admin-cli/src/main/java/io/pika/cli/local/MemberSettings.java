@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The settings that a local cluster decides for its processes. They override the processes' settings files. */
 final class MemberSettings {
@@ -12,10 +13,11 @@ final class MemberSettings {
   static SortedMap<String, Object> of(Member member, ClusterDir dir, ClusterDir.Description cluster) {
     SortedMap<String, Object> settings = new TreeMap<>(Map.of("cluster-secret-file", dir.secret()));
     Ports ports = cluster.ports();
-    String manager = "127.0.0.1:" + ports.managerRpc();
+    String manager = cluster.managers().stream().map(each -> "127.0.0.1:" + ports.rpc(each))
+        .collect(Collectors.joining(","));
     settings.putAll(switch (member) {
-      case Member.Manager() ->
-        Map.of("dir", dir.data(member), "port", ports.managerRest(), "rpc-port", ports.managerRpc(),
+      case Member.Manager self ->
+        Map.of("dir", dir.data(member), "port", ports.main(self), "rpc-port", ports.rpc(self),
             "default-table", "yes", "min-nodes", nodesToWaitFor(dir, cluster));
       case Member.Numbered node ->
         Map.of("name", node.name(), "dir", dir.data(node), "port", ports.client(node.number()),
@@ -23,6 +25,10 @@ final class MemberSettings {
             manager);
       case Member.Compute(_) -> Map.of("manager", manager);
     });
+    EtcdSetup etcd = cluster.etcd();
+    if (etcd != null && member instanceof Member.Manager) {
+      settings.putAll(etcd.settings());
+    }
     ServerlessSetup setup = cluster.serverless();
     if (setup != null) {
       settings.putAll(serverless(member, dir, ports, setup));
@@ -33,7 +39,7 @@ final class MemberSettings {
   private static Map<String, ?> serverless(Member member, ClusterDir dir, Ports ports,
       ServerlessSetup setup) {
     return switch (member) {
-      case Member.Manager() -> Map.of("provisioner", "local", "provisioner-dir", dir.root(),
+      case Member.Manager _ -> Map.of("provisioner", "local", "provisioner-dir", dir.root(),
           "provisioner-command-file", dir.computeCommand(), "pool-size", setup.pool());
       case Member.StorageNode(int number) ->
         Map.of("roles", "data,wal,storage", "service-port", ports.service(number),

@@ -48,12 +48,26 @@ public record Ports(int base) {
 
   /** The port that users connect to. */
   public int main(Member.Fixed member) {
-    return member instanceof Member.Numbered node ? client(node.number()) : managerRest();
+    return switch (member) {
+      case Member.Numbered node -> client(node.number());
+      case Member.Manager manager -> rest(manager);
+    };
   }
 
   /** The port of {@code /ready}. */
   public int health(Member.Fixed member) {
-    return member instanceof Member.Numbered node ? admin(node.number()) : managerRest();
+    return switch (member) {
+      case Member.Numbered node -> admin(node.number());
+      case Member.Manager manager -> rest(manager);
+    };
+  }
+
+  private int rest(Member.Manager manager) {
+    return managerRest() + 2 * (manager.number() - 1);
+  }
+
+  int rpc(Member.Manager manager) {
+    return managerRpc() + 2 * (manager.number() - 1);
   }
 
   public int managerRest() {
@@ -68,9 +82,9 @@ public record Ports(int base) {
   public Map<String, Integer> of(Member.Fixed member) {
     Map<String, Integer> ports = new LinkedHashMap<>();
     switch (member) {
-      case Member.Manager() -> {
-        ports.put("REST", managerRest());
-        ports.put("nodes", managerRpc());
+      case Member.Manager manager -> {
+        ports.put("REST", rest(manager));
+        ports.put("nodes", rpc(manager));
       }
       case Member.Numbered node -> {
         ports.put("clients", client(node.number()));

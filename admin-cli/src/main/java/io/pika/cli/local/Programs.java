@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * How the programs of this checkout are called.
+ * How the programs of this checkout or package are called.
  *
- * @param home the project's root: {@code target/dist/lib} and {@code etc/jvm} are in it
+ * @param home the root of the checkout or of the unpacked package
  * @param java the {@code java} to run them with
  * @param path where to look for other programs, the environment's PATH
  * @param cache what makes starts fast
@@ -29,7 +29,17 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
   private static final long LARGE_HEAP_BYTES = 1L << 30;
 
   public Programs(Path home, Path java, String path) {
-    this(home, java, path, new StartCache(home.resolve("target/dist"), StartCache.Use.READ));
+    this(home, java, path, new StartCache(dist(home), StartCache.Use.READ));
+  }
+
+  private static Path dist(Path home) {
+    Path built = home.resolve("target/dist");
+    return Files.isDirectory(built) ? built : home;
+  }
+
+  /** The directory with all jars. */
+  public Path libraries() {
+    return cache.dist().resolve("lib");
   }
 
   /** The same, but processes leave behind what makes later ones start fast: the build's training run. */
@@ -44,14 +54,7 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
     List<String> command = new ArrayList<>();
     // A session of its own: neither Ctrl-C nor the end of the terminal reaches the process.
     find("setsid").or(() -> find("nohup")).ifPresent(detach -> command.add(detach.toString()));
-    command.add(java.toString());
-    command.add("@" + options(member));
-    command.addAll(limits(member, dir));
-    command.addAll(cache.arguments(member));
-    command.add("-Dpika.process=" + member.name());
-    command.add("-cp");
-    command.add(cache.jar(member, jar(member)).toString());
-    command.add(mainClass(member));
+    command.addAll(jvm(member, memoryBytes(member, dir), List.of("-Dpika.process=" + member.name())));
     command.add("--config");
     command.add(dir.settings(member).toString());
     MemberSettings.of(member, dir, cluster).forEach((name, value) -> {
@@ -61,23 +64,46 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
     return command;
   }
 
-  /** Environment variables of a process. What the user's environment says goes first. */
-  Map<String, String> variables(Member member, ClusterDir dir) {
-    Map<String, String> variables = new TreeMap<>(cache.environment(member));
-    variables.putAll(environment(member, dir));
-    return variables;
+  /**
+  * The command of a server outside a local cluster, up to its main class.
+  *
+  * @param kind selects the program and the AOT cache
+  * @param inherited the caller's environment, whose values win
+  */
+  public List<String> foreground(Member kind, long memoryBytes, Map<String, String> inherited)
+      throws IOException {
+    List<String> command = new ArrayList<>(List.of("env"));
+    variables(kind, memoryBytes)
+        .forEach((name, value) -> command.add(name + "=" + inherited.getOrDefault(name, value)));
+    command.addAll(jvm(kind, memoryBytes, List.of()));
+    return command;
   }
 
-  /** For the C library. */
-  static Map<String, String> environment(Member member, ClusterDir dir) {
-    return member instanceof Member.Manager
+  private List<String> jvm(Member member, long memoryBytes, List<String> properties) throws IOException {
+    List<String> command = new ArrayList<>(List.of(java.toString(), "@" + options(member)));
+    command.addAll(limits(member, memoryBytes));
+    command.addAll(cache.arguments(member));
+    command.addAll(properties);
+    command.addAll(List.of("-cp", cache.jar(member, jar(member)).toString(), mainClass(member)));
+    return command;
+  }
+
+  /** Environment variables of a process. What the user's environment says goes first. */
+  Map<String, String> variables(Member member, ClusterDir dir) {
+    return variables(member, memoryBytes(member, dir));
+  }
+
+  private Map<String, String> variables(Member member, long memoryBytes) {
+    Map<String, String> variables = new TreeMap<>(cache.environment(member));
+    variables.putAll(member instanceof Member.Manager
         ? NodeMemory.THRIFTY_MALLOC
-        : NodeMemory.planned(memoryBytes(member, dir)).environment();
+        : NodeMemory.planned(memoryBytes).environment());
+    return variables;
   }
 
   /** It names its libraries, which lie beside it. With those of the other programs a start would take longer by a tenth. */
   private Path jar(Member member) throws IOException {
-    Path libraries = home.resolve("target/dist/lib");
+    Path libraries = libraries();
     try (DirectoryStream<Path> found = Files.newDirectoryStream(libraries, program(member) + "-*.jar")) {
       return StreamSupport.stream(found.spliterator(), false).findFirst().orElseThrow(
           () -> new NoSuchFileException(libraries + "/" + program(member) + "-*.jar", null,
@@ -90,12 +116,12 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
   }
 
   /** What a node's memory leaves to its JVM, but for what stands in the options file: somebody put it there. */
-  private List<String> limits(Member member, ClusterDir dir) throws IOException {
+  private List<String> limits(Member member, long memoryBytes) throws IOException {
     if (member instanceof Member.Manager) {
       return List.of();
     }
     String written = Files.readString(options(member));
-    NodeMemory memory = NodeMemory.planned(memoryBytes(member, dir));
+    NodeMemory memory = NodeMemory.planned(memoryBytes);
     return Stream.concat(memory.jvmArguments().stream().filter(limit -> !isWritten(limit, written)),
         hugePages(memory, written)).toList();
   }

@@ -1,5 +1,6 @@
 package io.pika.cli.local;
 
+import io.pika.cli.show.Progress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,15 +45,35 @@ public final class Revival implements AutoCloseable {
         : Optional.of(new Revival(cluster, description.get(), say));
   }
 
+  /**
+  * Restarts the managers that still have their old process. The REST API restarts only leaders, and a successor may lead before the previous
+  * leader has exited.
+  */
+  public synchronized void restartRemainingManagers(Progress progress, Duration timeout)
+      throws IOException, LocalTrouble, InterruptedException {
+    try (Bringup bringup = new Bringup(cluster, description, progress, timeout)) {
+      for (Member.Manager manager : description.managers()) {
+        if (waiting.remove(manager)) {
+          bringup.restart(manager);
+        }
+      }
+      bringup.keep();
+    }
+  }
+
+  private synchronized void startExited() throws IOException {
+    for (Member member : List.copyOf(waiting)) {
+      if (cluster.running(member).isEmpty()) {
+        waiting.remove(member);
+        cluster.start(member, description);
+      }
+    }
+  }
+
   private void run() {
     try {
       while (true) {
-        for (Member member : List.copyOf(waiting)) {
-          if (cluster.running(member).isEmpty()) {
-            waiting.remove(member);
-            cluster.start(member, description);
-          }
-        }
+        startExited();
         Thread.sleep(BETWEEN_LOOKS);
       }
     } catch (InterruptedException done) {

@@ -4,6 +4,7 @@ import io.pika.cli.api.ApiException;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.local.Bringup;
 import io.pika.cli.local.ClusterDir;
+import io.pika.cli.local.EtcdSetup;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.Member;
@@ -36,6 +37,10 @@ public final class Startup {
       throws IOException, LocalTrouble, ApiException, InterruptedException {
     Optional<ClusterDir.Description> found = cluster.dir().description();
     cluster.checkPorts(cluster.missing(wanted), wanted.ports());
+    EtcdSetup etcd = wanted.etcd();
+    if (etcd != null) {
+      etcd.checkReachable();
+    }
     ServerlessSetup setup = wanted.serverless();
     if (setup == null) {
       startClassic(wanted);
@@ -101,7 +106,8 @@ public final class Startup {
   /** Only the manager knows whether the change is safe, so a stopped one is started for the question. */
   private void checkChange(ClusterDir.Description found, ClusterDir.Description wanted, ServerlessSetup setup)
       throws IOException, LocalTrouble, ApiException, InterruptedException {
-    ClusterDir.Description classic = new ClusterDir.Description(found.nodes(), wanted.basePort());
+    ClusterDir.Description classic = new ClusterDir.Description(found.nodes(), wanted.basePort(), null,
+        found.etcd());
     ServerlessSetup before = found.serverless();
     List<String> upgradeSteps;
     try (Bringup temporary = new Bringup(cluster, classic, progress, timeout)) {

@@ -65,20 +65,24 @@ class LocalClusterTest {
   void descriptionOfANewerVersionIsRefused() throws Exception {
     prepare();
     Files.writeString(dir.root().resolve("cluster.json"),
-        "{\"formatVersion\": 3, \"nodes\": 3, \"basePort\": 9220}");
+        "{\"formatVersion\": 4, \"nodes\": 3, \"basePort\": 9220}");
     assertThatThrownBy(dir::description).hasMessageContaining("newer version");
     Files.writeString(dir.root().resolve("cluster.json"), "{");
     assertThatThrownBy(dir::description).hasMessageContaining("is damaged");
   }
 
   @Test
-  void bothVersionsOfTheDescriptionKeepTheirFormat() throws Exception {
+  void allVersionsOfTheDescriptionKeepTheirFormat() throws Exception {
     assertFormat(new ClusterDir.Description(3, 9420), """
         {"formatVersion": 1, "nodes": 3, "basePort": 9420}""");
     assertFormat(
         new ClusterDir.Description(3, 9420, new ServerlessSetup("s3://b/p", "http://127.0.0.1:9000", 4)), """
             {"formatVersion": 2, "nodes": 3, "basePort": 9420,
              "serverless": {"objectStore": "s3://b/p", "s3Endpoint": "http://127.0.0.1:9000", "pool": 4}}""");
+    assertFormat(new ClusterDir.Description(3, 9420, null, new EtcdSetup("http://127.0.0.1:2379", "/p/", 3)),
+        """
+            {"formatVersion": 3, "nodes": 3, "basePort": 9420,
+             "etcd": {"endpoints": "http://127.0.0.1:2379", "prefix": "/p/", "managers": 3}}""");
   }
 
   private void assertFormat(ClusterDir.Description description, String json) throws IOException {
@@ -141,7 +145,7 @@ class LocalClusterTest {
   @Test
   void everyProcessHasItsOwnPorts() {
     ClusterDir.Description largest = new ClusterDir.Description(Ports.MAX_NODES, Ports.DEFAULT_BASE,
-        ServerlessSetup.DEFAULT);
+        ServerlessSetup.DEFAULT, new EtcdSetup("http://127.0.0.1:2379", "/p/", EtcdSetup.MAX_MANAGERS));
     List<Integer> all = largest.members().stream().flatMap(each -> largest.ports().of(each).values().stream())
         .toList();
     assertThat(all).doesNotHaveDuplicates().allMatch(port -> port > 1023 && port < 65536);
@@ -204,12 +208,13 @@ class LocalClusterTest {
   void nativeMemoryHasHugePagesUnlessTheNodeIsSmall() throws Exception {
     prepare();
     Member.Node node = new Member.Node(2);
-    assertThat(Programs.environment(node, dir)).containsOnlyKeys("MALLOC_ARENA_MAX", "MALLOC_MMAP_THRESHOLD_",
+    assertThat(cluster().programs().variables(node, dir)).containsOnlyKeys("MALLOC_ARENA_MAX",
+        "MALLOC_MMAP_THRESHOLD_",
         "GLIBC_TUNABLES");
     Files.writeString(dir.settings(node), "memory: 1023mb\n");
-    assertThat(Programs.environment(node, dir)).containsOnlyKeys("MALLOC_ARENA_MAX",
+    assertThat(cluster().programs().variables(node, dir)).containsOnlyKeys("MALLOC_ARENA_MAX",
         "MALLOC_MMAP_THRESHOLD_");
-    assertThat(Programs.environment(new Member.Manager(), dir)).containsOnlyKeys("MALLOC_ARENA_MAX",
+    assertThat(cluster().programs().variables(new Member.Manager(), dir)).containsOnlyKeys("MALLOC_ARENA_MAX",
         "MALLOC_MMAP_THRESHOLD_");
   }
 

@@ -101,6 +101,21 @@ public final class Settings {
     return setting.defaultValue();
   }
 
+  /** Like {@link #peek(Setting, Path)}, for a process that also gets these {@code --set} assignments. */
+  public static <T> T peek(Setting<T> setting, @Nullable Path file, List<String> assignments) {
+    String prefix = setting.name() + "=";
+    for (String assignment : assignments.reversed()) {
+      if (assignment.startsWith(prefix)) {
+        try {
+          return setting.parse(assignment.substring(prefix.length()));
+        } catch (IllegalArgumentException refused) {
+          return setting.defaultValue();
+        }
+      }
+    }
+    return file == null ? setting.defaultValue() : peek(setting, file);
+  }
+
   private static void put(SettingsSpec spec, Map<Setting<?>, Value> values, String name, String text,
       String where,
       List<String> problems) {

@@ -62,7 +62,7 @@ class UpDownIT {
     assertThat(doctor.exitCode()).as(doctor.out()).isZero();
     Run again = pika.run("up");
     assertThat(again.exitCode()).as(again.err()).isZero();
-    assertThat(again.err()).contains("runs already");
+    assertThat(again.err()).contains("already running");
 
     killAndBringBack("node-2");
     try (RespConnection client = onShop(1)) {
@@ -126,7 +126,7 @@ class UpDownIT {
     assertThat(doctor.out()).contains("fail  " + process);
     Run up = pika.run("up");
     assertThat(up.exitCode()).as(up.err()).isZero();
-    assertThat(up.err()).contains("the cluster runs already but for " + process);
+    assertThat(up.err()).contains("the cluster is already running; starting " + process);
   }
 
   private RespConnection onShop(int node) throws IOException {
