@@ -35,9 +35,9 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
       "MALLOC_MMAP_THRESHOLD_", "131072");
 
   public static final Setting<Long> SETTING = Setting.bytes("memory", "1536mb",
-      "Memory of the whole process: 160 MB for the JVM itself; as ./pika up starts a node half of the rest for the heap, at most 4 GB, and"
-          + " a quarter for clients' requests and replies, at most 2 GB; and data with all that is left, and with most of what"
-          + " the others do not need. At most what the machine has.")
+      "Memory budget of the whole process, at most the machine's memory. After 160 MB for the JVM, the launcher gives"
+          + " half to the heap (up to 4 GB) and a quarter to network buffers (up to 2 GB). The store gets the rest and"
+          + " borrows most of what those two leave unused.")
       .between("288mb", "1024gb");
 
   /** Of the heap's share and of the requests', this part is theirs alone. */

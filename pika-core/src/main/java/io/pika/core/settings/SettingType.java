@@ -49,7 +49,7 @@ public record SettingType<T>(String name, String allowed, Function<String, T> pa
       "a time with its unit such as 500ms, 5s, 10m, 2h or 1d",
       SettingType::parseDuration, SettingType::formatDuration);
   static final SettingType<List<HostPort>> ADDRESSES = new SettingType<>("host:port, ...",
-      "host:port, several with commas between", SettingType::parseAddresses,
+      "host:port, or several separated by commas", SettingType::parseAddresses,
       list -> list.stream().map(HostPort::toString).collect(Collectors.joining(",")));
   static final SettingType<Path> PATH = new SettingType<>("path", "a path", Path::of, Path::toString);
 

@@ -11,13 +11,13 @@ public final class SettingsPage {
     StringBuilder page = new StringBuilder();
     for (SettingsSpec spec : processes) {
       page.append("## ").append(spec.process()).append("\n\n");
-      page.append("| setting | type | default | changeable | since | what it does |\n");
+      page.append("| Setting | Type | Default | Changeable | Since | Description |\n");
       page.append("|---|---|---|---|---|---|\n");
       for (Setting<?> row : spec.rows()) {
         page.append("| `").append(row.name()).append("` | ").append(row.typeName()).append(" | ")
             .append(shownDefault(row).isEmpty() ? "" : "`" + shownDefault(row) + "`").append(" | ")
             .append(row.isChangeable() ? "yes" : "").append(" | ").append(row.sinceVersion()).append(" | ")
-            .append(cell(row.doc() + " " + sentence(row.allowed()))).append(" |\n");
+            .append(cell(description(row))).append(" |\n");
       }
       page.append('\n');
       spec.removed().entrySet().stream().sorted(Map.Entry.comparingByKey()).forEach(
@@ -35,6 +35,20 @@ public final class SettingsPage {
           .append(row.isChangeable() ? " Changeable at run time." : "").append('\n');
     }
     return text.toString();
+  }
+
+  /** Leaves out the syntax of the common types, which the page explains once. */
+  private static String description(Setting<?> row) {
+    for (SettingType<?> type : List.of(SettingType.INT, SettingType.BOOL, SettingType.STRING,
+        SettingType.BYTES, SettingType.DURATION, SettingType.PATH)) {
+      if (row.allowed().equals(type.allowed())) {
+        return row.doc();
+      }
+      if (row.allowed().startsWith(type.allowed() + " from ")) {
+        return row.doc() + " " + sentence(row.allowed().substring(type.allowed().length() + 1));
+      }
+    }
+    return row.doc() + " " + sentence(row.allowed());
   }
 
   private static <T> String shownDefault(Setting<T> row) {

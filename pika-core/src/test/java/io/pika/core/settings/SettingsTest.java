@@ -224,7 +224,8 @@ class SettingsTest {
   @Test
   void pageNamesTypeDefaultAndBounds() {
     assertThat(SettingsPage.markdown(List.of(SPEC)))
-        .contains("| `memory-tier` | bytes | `64mb` | yes | 0.1 | Bound of the memory tier. A size such as")
+        .contains(
+            "| `memory-tier` | bytes | `64mb` | yes | 0.1 | Bound of the memory tier. From 1mb to 8gb. |")
         .contains("| `secret` | string |  |  | 0.1 |").contains("Removed: `threads`: use workers");
   }
 }
