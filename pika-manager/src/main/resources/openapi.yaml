@@ -3,20 +3,18 @@ info:
   title: Pika manager
   version: v1
   description: |
-    Tables, nodes, jobs and tokens of one cluster. Every route below needs a token (`Authorization: Bearer TOKEN`), or a session, whose
-    role is at least the one in `x-role`; each role includes those before it: viewer, operator, admin. What changes a
-    table or removes a node is a job: the answer is 202 with the job, or 200 when it was over within `wait` seconds. An
-    `Idempotency-Key` makes an order safe to repeat: the same key gives the same job. Errors are
-    `{"code", "message", "hint"}`. A table is named by its name or by its id.
+    Manages one cluster. A route needs a bearer token or session with at least its `x-role`: viewer, operator or admin, in rising order.
+    Most changes to tables and nodes return 202 with a job, or 200 if the job ends within `wait` seconds. An `Idempotency-Key` makes
+    them safe to retry. Errors are `{"code", "message", "hint"}`. Refer to a table by name or id.
 security: [{token: []}, {session: []}]
 paths:
   /api/v1/cluster:
-    get: {summary: The cluster as a whole, x-role: viewer, responses: {"200": {description: Counts and versions}, default: {$ref: "#/components/responses/Error"}}}
+    get: {summary: Get cluster status, x-role: viewer, responses: {"200": {description: Counts and versions}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/version:
-    get: {summary: Which version this is, x-role: viewer, responses: {"200": {description: The version}, default: {$ref: "#/components/responses/Error"}}}
+    get: {summary: Get the manager's version, x-role: viewer, responses: {"200": {description: The version}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/upgrade:
     get:
-      summary: The cluster's feature level and the highest level that each node supports
+      summary: Get the feature levels of the cluster and its nodes
       x-role: viewer
       responses: {"200": {$ref: "#/components/responses/Upgrade"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/upgrade/finalize:
@@ -27,61 +25,60 @@ paths:
       responses: {"200": {$ref: "#/components/responses/Upgrade"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/serverless:
     get:
-      summary: The compute pool, WAL groups, storage servers and gateways
+      summary: Get the status of the compute pool, WAL groups, storage servers and gateways
       x-role: viewer
       responses:
         "200": {description: The status as of the last heartbeats, content: {application/json: {schema: {$ref: "#/components/schemas/ServerlessStatus"}}}}
         default: {$ref: "#/components/responses/Error"}
   /api/v1/events:
     get:
-      summary: The cluster as it changes, as server-sent events
+      summary: Stream cluster changes as server-sent events
       description: |
-        First the whole picture (of tables, the first thousand by name), then what has changed, each thing at most twice a second.
-        `event` is `cluster`, `node`, `job`, `table`, `alert` or `occurrence`, `data` the same JSON as the route of that thing gives.
-        `node-gone` has the `id` of a removed node; other removals have no event.
-        `ping` comes every ten seconds. A stream ends after some minutes: open it again, with `Last-Event-ID`
-        so that no occurrence is missed.
+        Sends a snapshot with the first 1,000 tables by name, then each changed resource at most twice a second.
+        `event` is `cluster`, `node`, `job`, `table`, `alert` or `occurrence`, and `data` is the resource's JSON.
+        `node-gone` has the `id` of a removed node; other removals have no event. `ping` is sent every 10 seconds.
+        The stream ends after a few minutes. Reconnect with `Last-Event-ID` to miss no occurrence.
       x-role: viewer
       responses: {"200": {description: The stream, content: {text/event-stream: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/history:
     get:
-      summary: Figures over time
-      description: "Kept by this manager: in steps of 10 s for an hour, 1 min for a day, 15 min for two weeks; of the first hundred nodes and the busiest hundred tables."
+      summary: Get metric history
+      description: The resolution is 10 s for an hour, 1 minute for a day and 15 minutes for two weeks. Covers the first 100 nodes and the 100 busiest tables.
       x-role: viewer
       parameters:
-        - {name: series, in: query, description: "With commas between: operations, p50, p99, memory, disk, connections, keys; all when missing", schema: {type: string}}
-        - {name: node, in: query, description: "Its id; with neither node nor table: the cluster's figures", schema: {type: integer}}
+        - {name: series, in: query, description: "Comma-separated: operations, p50, p99, memory, disk, connections, keys. Default: all", schema: {type: string}}
+        - {name: node, in: query, description: Node id. Omit node and table for the whole cluster, schema: {type: integer}}
         - {name: table, in: query, description: Name or id, schema: {type: string}}
-        - {name: from, in: query, description: "An instant, or seconds since 1970; an hour before to when missing", schema: {type: string}}
+        - {name: from, in: query, description: "ISO 8601 time or Unix seconds. Default: one hour before `to`", schema: {type: string}}
         - {name: to, in: query, schema: {type: string}}
-        - {name: points, in: query, description: About how many values of each series, schema: {type: integer, minimum: 1, maximum: 2000, default: 400}}
-      responses: {"200": {description: "{stepSeconds, from, series: {operations: [number or null], ...}}; null: nobody looked then"}, default: {$ref: "#/components/responses/Error"}}
+        - {name: points, in: query, description: Approximate number of points per series, schema: {type: integer, minimum: 1, maximum: 2000, default: 400}}
+      responses: {"200": {description: "{stepSeconds, from, series: {operations: [number or null], ...}}; null marks a missing sample"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/occurrences:
     get:
-      summary: What has happened, the newest first; the newest ten thousand are kept
+      summary: List the last 10,000 cluster events, newest first
       x-role: viewer
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
-        - {name: before, in: query, description: The next of the page before, schema: {type: integer}}
-      responses: {"200": {description: "{occurrences: [{id, at, kind, severity, text, node, table, job}], next}; without next it is the last page"}, default: {$ref: "#/components/responses/Error"}}
+        - {name: before, in: query, description: The `next` value of the previous page, schema: {type: integer}}
+      responses: {"200": {description: "{occurrences: [{id, at, kind, severity, text, node, table, job}], next}; the last page has no `next`"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/alerts:
     get:
-      summary: What is wrong now and what to do about it, the worst first
+      summary: List active alerts, most severe first
       x-role: viewer
       responses: {"200": {description: "{alerts: [{code, severity, text, hint, since, node, table}]}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/nodes:
-    get: {summary: All nodes, x-role: viewer, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}], responses: {"200": {description: "{nodes: [Node], next}"}, default: {$ref: "#/components/responses/Error"}}}
+    get: {summary: List nodes, x-role: viewer, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}], responses: {"200": {description: "{nodes: [Node], next}"}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/nodes/{node}:
     parameters: [{name: node, in: path, required: true, schema: {type: integer}}]
     get:
-      summary: One node
+      summary: Get a node
       x-role: viewer
       responses:
         "200": {description: The node, content: {application/json: {schema: {$ref: "#/components/schemas/Node"}}}}
         default: {$ref: "#/components/responses/Error"}
     delete:
-      summary: Remove a node that will not come back
-      description: Refused while it is alive, and while it leads slots unless force is true; then these slots begin empty on other nodes.
+      summary: Remove a node permanently
+      description: Refused while the node is alive. If it leads slots, `force` is required, and slots with no surviving replica restart empty.
       x-role: admin
       parameters:
         - {name: force, in: query, schema: {type: boolean, default: false}}
@@ -91,35 +88,35 @@ paths:
   /api/v1/nodes/{node}/slow-log:
     parameters: [{name: node, in: path, required: true, schema: {type: integer}}]
     get:
-      summary: Slow commands of all tables at a node, the newest first; what goes in says the node's setting slowlog-log-slower-than
+      summary: List a node's commands that exceeded slowlog-log-slower-than, newest first
       x-role: operator
       parameters: [{name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}]
       responses: {"200": {description: "{entries: [{id, at, micros, table, command, arguments, client}]}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/nodes/{node}/hot-keys:
     parameters: [{name: node, in: path, required: true, schema: {type: integer}}]
     get:
-      summary: Keys that are asked for most in the slots that a node leads, of all tables, with estimates of how often
-      description: One command in 64 is looked at, and newer ones count more; keys asked for less than ten times a second are not told. Names of keys (key) are for operators.
+      summary: List a node's hot keys
+      description: Rates are estimated from one command in 64. Keys below 10 requests per second are omitted. Key names need the operator role.
       x-role: viewer
       parameters: [{name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}]
       responses: {"200": {description: "{keys: [{table, slot, node, key, operationsPerSecond, readsPerSecond, writesPerSecond}], silentNodes}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables:
     get:
-      summary: Tables by name, or those that are being dropped by id
+      summary: List tables by name, or dropping tables by id
       x-role: viewer
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}}
-        - {name: after, in: query, description: The next of the page before, schema: {type: string}}
-        - {name: prefix, in: query, description: What names begin with, schema: {type: string}}
+        - {name: after, in: query, description: The `next` value of the previous page, schema: {type: string}}
+        - {name: prefix, in: query, description: Name prefix, schema: {type: string}}
         - {name: state, in: query, schema: {type: string, enum: [creating, ready, dropping]}}
-        - {name: order, in: query, description: "busiest: those that clients use most first; goes with limit only, and has no next page", schema: {type: string, enum: [name, busiest], default: name}}
-      responses: {"200": {description: "{tables: [Table], next}; without next it is the last page"}, default: {$ref: "#/components/responses/Error"}}
+        - {name: order, in: query, description: "busiest sorts by throughput, combines only with limit, and returns one page", schema: {type: string, enum: [name, busiest], default: name}}
+      responses: {"200": {description: "{tables: [Table], next}; the last page has no `next`"}, default: {$ref: "#/components/responses/Error"}}
     post:
       summary: Create a table
-      description: What is there already exactly so (slots and password) is not refused but answered with the job that made it.
+      description: If an identical table exists, returns the job that created it.
       x-role: operator
       parameters:
-        - {name: dry-run, in: query, description: "Shows where its slots would go, and makes nothing: {table, slots, ranges, nodes: [{node, slotsBefore, slotsAfter, replicasChange}], notes}", schema: {type: boolean, default: false}}
+        - {name: dry-run, in: query, description: "Return the placement without creating the table: {table, slots, ranges, nodes: [{node, slotsBefore, slotsAfter, replicasChange}], notes}", schema: {type: boolean, default: false}}
         - {$ref: "#/components/parameters/wait"}
         - {$ref: "#/components/parameters/key"}
       requestBody:
@@ -135,52 +132,52 @@ paths:
                 slots: {type: integer, minimum: 1, maximum: 16384, description: "A power of two. Default: 64. For a serverless table at most 1024, default 1"}
                 serverless: {type: boolean, default: false, description: "Create a serverless table, initially suspended. Needs feature level 2; cannot be combined with replicas or acks"}
                 suspendAfter: {$ref: "#/components/schemas/SuspendAfter"}
-                password: {type: string, minLength: 1, maxLength: 512, description: "Without one the table is open, to clients on the node's own machine only"}
-                crossSlot: {type: string, enum: [refuse, serve], default: refuse, description: What becomes of commands whose keys lie in several slots}
-                replicas: {type: integer, minimum: 1, maximum: 7, default: 1, description: "Copies of every slot, each on another node"}
-                acks: {type: string, pattern: "^([0-9]|majority)$", default: "0", description: "Followers that must have a write before it is answered: a number, or majority"}
+                password: {type: string, minLength: 1, maxLength: 512, description: "Without a password, only loopback clients can use the table"}
+                crossSlot: {type: string, enum: [refuse, serve], default: refuse, description: Policy for commands whose keys span slots}
+                replicas: {type: integer, minimum: 1, maximum: 7, default: 1, description: "Replicas per slot, including the leader"}
+                acks: {type: string, pattern: "^([0-9]|majority)$", default: "0", description: "Followers that must acknowledge a write: a number, or majority"}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
-      summary: One table with where its slots are
+      summary: Get a table and its slot placement
       x-role: viewer
       responses:
         "200": {description: The table, content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}
         default: {$ref: "#/components/responses/Error"}
     delete:
       summary: Drop a table with its data
-      description: Its name is free at once; the job is done when no node has data of it any more.
+      description: The name can be reused at once. The job ends when the data is deleted.
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/slots:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
-      summary: Leader, epoch and replicas of slots
+      summary: List slot ranges with their leader, epoch and replicas
       x-role: viewer
-      parameters: [{name: slot, in: query, description: Only the range that it is in, schema: {type: integer}}]
+      parameters: [{name: slot, in: query, description: Return only the range that contains this slot, schema: {type: integer}}]
       responses: {"200": {description: "{table, tableId, slots, ranges: [SlotRange]}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/hot-keys:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
-      summary: Keys of a table that are asked for most, with estimates of how often
-      description: As of a node, from all that lead slots of the table; silentNodes did not answer.
+      summary: List a table's hot keys
+      description: Merges the samples of the table's leaders. silentNodes lists those that did not answer.
       x-role: viewer
       parameters: [{name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}]
       responses: {"200": {description: "{keys: [{table, slot, node, key, operationsPerSecond, readsPerSecond, writesPerSecond}], silentNodes}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/big-keys:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
-      summary: The largest keys of a table, from 64 KB or a thousand elements
-      description: Bytes of collections are estimated from some of their elements. Names of keys (key) are for operators; silentNodes did not answer.
+      summary: List a table's keys with at least 64 KB or 1,000 elements
+      description: Collection sizes are estimates. Key names need the operator role. silentNodes lists nodes that did not answer.
       x-role: viewer
       parameters: [{name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}]
       responses: {"200": {description: "{keys: [{slot, node, key, type, elements, bytes}], silentNodes}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/rename:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
-      summary: Give a table another name
+      summary: Rename a table
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [name], properties: {name: {type: string}}}}}}
@@ -188,20 +185,20 @@ paths:
   /api/v1/tables/{table}/password:
     parameters: [{$ref: "#/components/parameters/table"}]
     put:
-      summary: Set the password
+      summary: Set a table's password
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [password], properties: {password: {type: string, minLength: 1, maxLength: 512}}}}}}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
     delete:
-      summary: Remove the password; the table is then open to clients on the node's own machine
+      summary: Remove a table's password, leaving it open to loopback clients
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/cross-slot:
     parameters: [{$ref: "#/components/parameters/table"}]
     put:
-      summary: Say whether commands whose keys lie in several slots are served, in parts that are not one instant together
+      summary: Allow or refuse non-atomic cross-slot commands
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [crossSlot], properties: {crossSlot: {type: string, enum: [refuse, serve]}}}}}}
@@ -209,10 +206,10 @@ paths:
   /api/v1/tables/{table}/replication:
     parameters: [{$ref: "#/components/parameters/table"}]
     put:
-      summary: Change how many copies a table has, and what its writes wait for, while it is in use
+      summary: Change a table's replicas and acks online
       x-role: operator
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {replicas: {type: integer, minimum: 1, maximum: 7, description: "Copies of every slot, each on another node; as it is when missing"}, acks: {type: string, pattern: "^([0-9]|majority)$", description: "Followers that must have a write before it is answered; as it is when missing"}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {replicas: {type: integer, minimum: 1, maximum: 7, description: "Replicas per slot, including the leader; unchanged if omitted"}, acks: {type: string, pattern: "^([0-9]|majority)$", description: "Followers that must acknowledge a write; unchanged if omitted"}}}}}}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/suspend:
     parameters: [{$ref: "#/components/parameters/table"}]
@@ -247,46 +244,46 @@ paths:
   /api/v1/tables/{table}/accept-loss:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
-      summary: For five minutes, elect leaders of a table from what replicas answer, although acknowledged writes may be lost
+      summary: Allow elections that may lose acknowledged writes, for five minutes
       x-role: admin
-      responses: {"200": {description: "{seconds}: how long it holds"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{seconds}: duration of the override"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/verification:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
-      summary: How far the replicas of a table have been compared since the last POST
+      summary: Get the progress of replica verification
       x-role: viewer
       responses: {"200": {$ref: "#/components/responses/Verification"}, default: {$ref: "#/components/responses/Error"}}
     post:
-      summary: Compare the contents of all replicas of a table with those of their leaders, now
-      description: Leaders do it while clients go on, at repl-compare-rate. It holds for an hour; what is not in step is tried again.
+      summary: Verify a table's replicas against their leaders
+      description: Runs online at repl-compare-rate. Out-of-sync replicas are retried for an hour.
       x-role: operator
       responses: {"200": {$ref: "#/components/responses/Verification"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/failover:
     get:
-      summary: Slots with several replicas that nobody leads, and why not yet
+      summary: List replicated slots without a leader, and the reasons
       x-role: viewer
-      responses: {"200": {description: "{brake, waiting: [{table, tableId, from, to, why}], alarms}; brake is empty when leaders that are gone are replaced"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{brake, waiting: [{table, tableId, from, to, why}], alarms}; brake is empty unless failover is paused"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/failover/release:
     post:
-      summary: For five minutes, replace leaders although most nodes are silent at once
+      summary: Allow failover while most nodes are silent, for five minutes
       x-role: operator
-      responses: {"200": {description: "{seconds}: how long it holds"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{seconds}: duration of the override"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/users:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
-      summary: Users of a table, by name
+      summary: List a table's ACL users
       x-role: viewer
       parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}]
-      responses: {"200": {description: "{users: [User], next}; the user default, which is the table's own password, is none of them"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{users: [User], next}; excludes the default user"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/users/{user}:
     parameters: [{$ref: "#/components/parameters/table"}, {name: user, in: path, required: true, schema: {type: string, maxLength: 128}}]
     get:
-      summary: One user
+      summary: Get an ACL user
       x-role: viewer
-      responses: {"200": {description: "{name, enabled, anyPassword, passwords: how many, rules}"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{name, enabled, anyPassword, passwords: count, rules}"}, default: {$ref: "#/components/responses/Error"}}
     put:
-      summary: Make a user, or replace its rights
-      description: The rules are all that the user may do. Passwords stay as they are when none is given.
+      summary: Create an ACL user or replace its rules
+      description: Existing passwords are kept unless a new one is given.
       x-role: operator
       parameters: [{$ref: "#/components/parameters/match"}, {$ref: "#/components/parameters/noneMatch"}]
       requestBody:
@@ -298,59 +295,59 @@ paths:
               additionalProperties: false
               required: [rules]
               properties:
-                rules: {type: array, items: {type: string}, description: "Words of ACL SETUSER on commands, keys and channels, such as ~app:*, +@read, (~tmp:* +@all)"}
+                rules: {type: array, items: {type: string}, description: "ACL SETUSER rules for commands, keys and channels, such as ~app:*, +@read, (~tmp:* +@all)"}
                 enabled: {type: boolean, default: true, description: Whether it can log in}
-                password: {type: string, minLength: 1, maxLength: 512, description: Replaces those that there are}
-                anyPassword: {type: boolean, default: false, description: Whatever password is right}
+                password: {type: string, minLength: 1, maxLength: 512, description: Replaces all existing passwords}
+                anyPassword: {type: boolean, default: false, description: Accept any password (nopass)}
       responses: {"200": {description: The user}, default: {$ref: "#/components/responses/Error"}}
     delete:
-      summary: Delete a user; its connections are closed
+      summary: Delete an ACL user and close its connections
       x-role: operator
       parameters: [{$ref: "#/components/parameters/match"}]
       responses: {"200": {description: "{deleted}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/double:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
-      summary: Give a table twice as many slots, while clients use it
-      description: Each slot gives half of its keys to a new one on the same nodes. With dry-run what would become of it, and nothing is done.
+      summary: Double a table's slots online
+      description: Each slot splits into two on the same nodes.
       x-role: operator
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
       responses: {"200": {description: "The job; with dry-run {table, slots, slotsAfter, keys, bytes}"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/block:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
-      summary: Refuse all clients of a table; its data stays
+      summary: Block client access to a table, keeping its data
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/unblock:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
-      summary: Let clients in again
+      summary: Unblock a table
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/jobs:
     get:
-      summary: Jobs, the newest first; of those that are over, the newest thousand are kept
+      summary: List running jobs and the last 1,000 finished ones, newest first
       x-role: viewer
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}}
-        - {name: before, in: query, description: The next of the page before, schema: {type: integer}}
+        - {name: before, in: query, description: The `next` value of the previous page, schema: {type: integer}}
         - {name: status, in: query, schema: {type: string, enum: [running, done, failed]}}
         - {name: table, in: query, description: Name or id, schema: {type: string}}
-      responses: {"200": {description: "{jobs: [Job], next}; without next it is the last page"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{jobs: [Job], next}; the last page has no `next`"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/jobs/{job}:
     parameters: [{name: job, in: path, required: true, schema: {type: integer}}]
     get:
-      summary: One job, now or when it is over
+      summary: Get a job, optionally waiting for it to finish
       x-role: viewer
       parameters: [{$ref: "#/components/parameters/wait"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/moves:
     post:
-      summary: Bring slots of a table to another node, while clients use them
-      description: Where that node has a copy already, only the leadership goes there. With dry-run the plan, and nothing is done.
+      summary: Move slots to another node online
+      description: If the target already has a replica, only leadership moves.
       x-role: operator
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
       requestBody:
@@ -363,29 +360,29 @@ paths:
               required: [table, to]
               properties:
                 table: {type: string}
-                slots: {type: string, description: "Ranges with commas, such as 0-21,40; all where it is left out"}
-                from: {type: integer, description: Node that gives its copies; where it is left out, whoever leads}
-                to: {type: integer, description: Node that gets them}
+                slots: {type: string, description: "Comma-separated ranges, such as 0-21,40. Default: all"}
+                from: {type: integer, description: "Source node. Default: each slot's leader"}
+                to: {type: integer, description: Target node}
       responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/rebalance:
     post:
-      summary: Bring as few slots to other nodes as it takes for all nodes to have about as much
+      summary: Rebalance slots across nodes, moving as little data as possible
       x-role: operator
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
-      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {tables: {type: array, items: {type: string}, description: Only these; all where it is left out}}}}}}
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {tables: {type: array, items: {type: string}, description: "Tables to rebalance. Default: all"}}}}}}
       responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/nodes/{node}/drain:
     parameters: [{name: node, in: path, required: true, schema: {type: integer}}]
     post:
-      summary: Bring everything that a node has to other nodes; it gets nothing any more until that is taken back
+      summary: Move all slots off a node and exclude it from placement
       x-role: operator
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
       responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/nodes/{node}/replace:
     parameters: [{name: node, in: path, required: true, schema: {type: integer}}]
     post:
-      summary: Bring everything that a node has to another one, and take it out of the cluster then
-      description: Its process is told to end. Where the other node has a copy already, a third one gets this one's.
+      summary: Move a node's slots to a replacement and remove the node
+      description: The old process exits. If the replacement already holds a slot, a third node takes that replica.
       x-role: admin
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
       requestBody:
@@ -397,57 +394,57 @@ paths:
               additionalProperties: false
               required: [by]
               properties:
-                by: {type: integer, description: Node that takes its place}
-                fewerZones: {type: boolean, default: false, description: Also when copies of a slot are in fewer zones then}
+                by: {type: integer, description: Replacement node}
+                fewerZones: {type: boolean, default: false, description: Proceed even if a slot would span fewer zones}
       responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/nodes/{node}/restart:
     parameters: [{name: node, in: path, required: true, schema: {type: integer}}]
     post:
-      summary: End a node's process, to be started again, while others lead the slots that they have copies of
+      summary: Transfer a node's leaderships and restart it
       description: |
-        One at a time; the job is done when the node is back with all its data. Whoever looks after the process starts it again: it ends
-        with exit code 7. With dry-run the plan, and in `waiting` the slots whose clients wait meanwhile.
+        One node restarts at a time. It exits with code 7 for its supervisor to restart it, and the job ends when it has caught up.
+        A dry run lists the slots that would be unavailable in `waiting`.
       x-role: operator
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
-      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {acceptPause: {type: boolean, default: false, description: Also when clients of some slots have to wait for it}}}}}}
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {acceptPause: {type: boolean, default: false, description: Proceed even if some slots are unavailable during the restart}}}}}}
       responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/manager/restart:
     post:
-      summary: End the process of the manager that leads, to be started again
-      description: Of several managers another one leads then. Its exit code is 7.
+      summary: Restart the leading manager
+      description: It exits with code 7 for its supervisor to restart it. A standby takes over if there is one.
       x-role: admin
-      responses: {"202": {description: "{manager}, the address of the one that ends"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"202": {description: "{manager}, the address of the exiting manager"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/nodes/{node}/undrain:
     parameters: [{name: node, in: path, required: true, schema: {type: integer}}]
     post:
-      summary: Let a node have slots again; a job that drains it is cancelled
+      summary: Cancel a drain and allow slots on the node again
       x-role: operator
       responses: {"200": {description: The node, content: {application/json: {schema: {$ref: "#/components/schemas/Node"}}}}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/jobs/{job}/pause:
     parameters: [{name: job, in: path, required: true, schema: {type: integer}}]
     post:
-      summary: Begin nothing new of a job that moves slots; what is under way comes to its end
+      summary: Pause a move job after the moves in progress
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/jobs/{job}/resume:
     parameters: [{name: job, in: path, required: true, schema: {type: integer}}]
     post:
-      summary: Go on with a job that was paused
+      summary: Resume a paused job
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/jobs/{job}/cancel:
     parameters: [{name: job, in: path, required: true, schema: {type: integer}}]
     post:
-      summary: End a job that moves slots; what is not handed over yet is taken back, what is done stays
+      summary: Cancel a move job and roll back its unfinished moves
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tokens:
-    get: {summary: "Tokens: names and roles, never the tokens themselves", x-role: admin, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}], responses: {"200": {description: "{tokens: [Token], next}"}, default: {$ref: "#/components/responses/Error"}}}
+    get: {summary: List tokens without their secrets, x-role: admin, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}], responses: {"200": {description: "{tokens: [Token], next}"}, default: {$ref: "#/components/responses/Error"}}}
     post:
-      summary: Make a token; it is shown this once
+      summary: Create a token; its secret is returned only once
       x-role: admin
       requestBody:
         required: true
@@ -460,23 +457,23 @@ paths:
               properties:
                 name: {type: string}
                 role: {type: string, enum: [admin, operator, viewer]}
-                days: {type: integer, minimum: 1, maximum: 3650, description: How long it is good for}
+                days: {type: integer, minimum: 1, maximum: 3650, description: Lifetime in days}
                 expiresAt: {type: string, format: date-time, description: Instead of days}
       responses: {"201": {description: The token}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tokens/{token}:
-    parameters: [{name: token, in: path, required: true, description: Its id, schema: {type: integer}}]
+    parameters: [{name: token, in: path, required: true, description: Token id, schema: {type: integer}}]
     delete: {summary: Revoke a token, x-role: admin, responses: {"200": {description: Revoked}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/accounts:
-    get: {summary: People who may log in, x-role: admin, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}], responses: {"200": {description: "{accounts: [Account], next}, by name"}, default: {$ref: "#/components/responses/Error"}}}
+    get: {summary: List accounts, x-role: admin, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}], responses: {"200": {description: "{accounts: [Account], next}, by name"}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/accounts/{account}:
     parameters: [{name: account, in: path, required: true, schema: {type: string}}]
     get:
-      summary: One account
+      summary: Get an account
       x-role: admin
       responses: {"200": {$ref: "#/components/responses/Account"}, default: {$ref: "#/components/responses/Error"}}
     put:
-      summary: Make an account, or change its role or password
-      description: A new password logs out whoever is logged in with the account. Without one it stays as it is.
+      summary: Create an account, or change its role or password
+      description: A new password ends the account's sessions. Omit it to keep the current one.
       x-role: admin
       parameters: [{$ref: "#/components/parameters/match"}, {$ref: "#/components/parameters/noneMatch"}]
       requestBody:
@@ -489,36 +486,36 @@ paths:
               required: [role]
               properties:
                 role: {type: string, enum: [admin, operator, viewer]}
-                password: {type: string, minLength: 12, maxLength: 512, description: A new account needs one}
+                password: {type: string, minLength: 12, maxLength: 512, description: Required for a new account}
       responses: {"200": {$ref: "#/components/responses/Account"}, default: {$ref: "#/components/responses/Error"}}
     delete:
-      summary: Delete an account; whoever is logged in with it is out
+      summary: Delete an account and end its sessions
       x-role: admin
       parameters: [{$ref: "#/components/parameters/match"}]
       responses: {"200": {description: "{deleted}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/accounts/{account}/sessions:
     parameters: [{name: account, in: path, required: true, schema: {type: string}}]
-    delete: {summary: Log out whoever is logged in with an account, x-role: admin, responses: {"200": {description: "{loggedOut}"}, default: {$ref: "#/components/responses/Error"}}}
+    delete: {summary: End an account's sessions, x-role: admin, responses: {"200": {description: "{loggedOut}"}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/audit:
     get:
-      summary: Who changed what, the newest first; the newest ten thousand are kept
+      summary: List the last 10,000 audit entries, newest first
       x-role: admin
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
-        - {name: before, in: query, description: The next of the page before, schema: {type: integer}}
-        - {name: account, in: query, description: "Who did it: an account, or token and its name", schema: {type: string}}
-        - {name: subject, in: query, description: "What it is about, such as shop or table shop", schema: {type: string}}
-      responses: {"200": {description: "{entries: [AuditEntry], next}; without next it is the last page"}, default: {$ref: "#/components/responses/Error"}}
+        - {name: before, in: query, description: The `next` value of the previous page, schema: {type: integer}}
+        - {name: account, in: query, description: "The caller: an account name, or `token NAME`", schema: {type: string}}
+        - {name: subject, in: query, description: "The resource, such as `shop` or `table shop`", schema: {type: string}}
+      responses: {"200": {description: "{entries: [AuditEntry], next}; the last page has no `next`"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/session:
     get:
-      summary: Who I am
+      summary: Get the caller's identity and role
       x-role: viewer
       responses: {"200": {$ref: "#/components/responses/Session"}, default: {$ref: "#/components/responses/Error"}}
     post:
-      summary: Log in, in a browser
+      summary: Start a browser session
       description: |
-        With account and password, or with a token. The answer sets a cookie that no script can read; requests that change something
-        carry `csrf` of the answer in the header `X-Pika-Csrf` besides. Programs need no session, they send a token with each request.
+        Takes an account and password, or a token, and sets an HttpOnly cookie. Send the response's `csrf` as `X-Pika-Csrf` with every
+        change. Programs should send a bearer token instead.
       security: []
       requestBody:
         required: true
@@ -533,41 +530,41 @@ paths:
                 token: {type: string, description: Instead of account and password}
       responses:
         "200": {$ref: "#/components/responses/Session"}
-        "429": {description: Too many attempts have failed; the header Retry-After says how many seconds to wait}
+        "429": {description: Too many failed logins; wait for Retry-After seconds}
         default: {$ref: "#/components/responses/Error"}
     delete: {summary: Log out, x-role: viewer, responses: {"200": {description: "{ended}"}, default: {$ref: "#/components/responses/Error"}}}
   /api/v1/session/password:
     put:
-      summary: Change my own password; my other sessions end
+      summary: Change the caller's password and end the account's other sessions
       x-role: viewer
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [password, newPassword], properties: {password: {type: string, description: The present one}, newPassword: {type: string, minLength: 12, maxLength: 512}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [password, newPassword], properties: {password: {type: string, description: Current password}, newPassword: {type: string, minLength: 12, maxLength: 512}}}}}}
       responses: {"200": {description: "{account}"}, default: {$ref: "#/components/responses/Error"}}
   /health:
-    get: {summary: That the process answers and who leads, security: [], responses: {"200": {description: Up}}}
+    get: {summary: Check liveness and name the leading manager, security: [], responses: {"200": {description: Up}}}
   /ready:
-    get: {summary: That the manager leads or stands by for another one that does, security: [], responses: {"200": {description: Ready}, "503": {description: Not (yet)}}}
+    get: {summary: Check that this manager is the leader or a standby of one, security: [], responses: {"200": {description: Ready}, "503": {description: Not ready}}}
   /metrics:
-    get: {summary: "For Prometheus; of a manager that stands by only its own process, and who leads", x-role: viewer, responses: {"200": {description: Text of version 0.0.4}}}
+    get: {summary: Get Prometheus metrics; a standby exports only process and leader metrics, x-role: viewer, responses: {"200": {description: Prometheus text format 0.0.4}}}
 components:
   securitySchemes:
     token: {type: http, scheme: bearer}
-    session: {type: apiKey, in: cookie, name: pika-CLUSTER, description: "Set by POST /api/v1/session; what changes something needs the header X-Pika-Csrf too"}
+    session: {type: apiKey, in: cookie, name: pika-CLUSTER, description: Set by POST /api/v1/session. Changes also need the X-Pika-Csrf header}
   parameters:
     table: {name: table, in: path, required: true, description: Name or id, schema: {type: string}}
     wait: {name: wait, in: query, description: Seconds to wait for the job, schema: {type: integer, minimum: 0, maximum: 60, default: 0}}
-    key: {name: Idempotency-Key, in: header, description: Repeating the request with it does nothing more, schema: {type: string, maxLength: 128}}
+    key: {name: Idempotency-Key, in: header, description: A retry with the same key returns the same job, schema: {type: string, maxLength: 128}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}}
-    after: {name: after, in: query, description: The next of the page before, schema: {type: string}}
-    match: {name: If-Match, in: header, description: The ETag of what you saw; 412 when somebody has changed it since, schema: {type: string, example: '"12"'}}
-    noneMatch: {name: If-None-Match, in: header, description: Only if there is none yet, schema: {type: string, enum: ["*"]}}
-    dryRun: {name: dry-run, in: query, description: "Answer with the plan, and do nothing", schema: {type: boolean, default: false}}
+    after: {name: after, in: query, description: The `next` value of the previous page, schema: {type: string}}
+    match: {name: If-Match, in: header, description: Expected ETag; a mismatch returns 412, schema: {type: string, example: '"12"'}}
+    noneMatch: {name: If-None-Match, in: header, description: Create only if the resource does not exist, schema: {type: string, enum: ["*"]}}
+    dryRun: {name: dry-run, in: query, description: Return the plan without executing it, schema: {type: boolean, default: false}}
   responses:
     Account: {description: The account; its ETag is for If-Match, content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}}
-    Session: {description: Who is logged in, content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}}
-    Plan: {description: "With dry-run the plan: {moves: [{table, from, to, source, target, part, leader, bytes}], slots, bytes, nodes: [{node, slotsBefore, slotsAfter, replicasChange}]}; else the job, which is over", content: {application/json: {schema: {type: object}}}}
+    Session: {description: The session, content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}}
+    Plan: {description: "With dry-run the plan: {moves: [{table, from, to, source, target, part, leader, bytes}], slots, bytes, nodes: [{node, slotsBefore, slotsAfter, replicasChange}]}; otherwise the finished job", content: {application/json: {schema: {type: object}}}}
     Job: {description: The job, content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}}
-    Error: {description: Why not, content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
-    Verification: {description: What was found so far, content: {application/json: {schema: {$ref: "#/components/schemas/Verification"}}}}
+    Error: {description: An error, content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
+    Verification: {description: Results so far, content: {application/json: {schema: {$ref: "#/components/schemas/Verification"}}}}
     Upgrade: {description: The feature levels, content: {application/json: {schema: {$ref: "#/components/schemas/Upgrade"}}}}
     Activation:
       description: The table; 200 if the change is complete, 202 if not
@@ -660,22 +657,22 @@ components:
     Session:
       type: object
       properties:
-        account: {type: string, description: Or token}
-        token: {type: string, description: Its name}
+        account: {type: string, description: Absent for a token}
+        token: {type: string, description: Token name}
         role: {type: string, enum: [admin, operator, viewer]}
-        csrf: {type: string, description: For the header X-Pika-Csrf; missing where the request came with a token}
-        expiresAt: {type: string, format: date-time, description: "When it ends unless it is used; a token's own end; missing: never"}
+        csrf: {type: string, description: Value for X-Pika-Csrf; absent with bearer authentication}
+        expiresAt: {type: string, format: date-time, description: "Idle expiry of the session, or expiry of the token; absent if there is none"}
     AuditEntry:
       type: object
       properties:
         id: {type: integer}
         at: {type: string, format: date-time}
-        by: {type: string, description: "An account, or token and its name", example: token ci}
-        from: {type: string, description: Its address}
+        by: {type: string, description: "An account name, or `token NAME`", example: token ci}
+        from: {type: string, description: Caller's address}
         action: {type: string, example: set-replication}
         subject: {type: string, example: table shop}
-        outcome: {type: string, description: "done; of a login that was refused, why"}
-        before: {type: object, description: "What was changed, as it was; never a secret", additionalProperties: {type: string}}
+        outcome: {type: string, description: "done, or the reason for a refused login"}
+        before: {type: object, description: "Previous values, without secrets", additionalProperties: {type: string}}
         after: {type: object, additionalProperties: {type: string}}
     Error:
       type: object
@@ -688,20 +685,20 @@ components:
       properties:
         table: {type: string}
         tableId: {type: integer}
-        replicas: {type: integer, description: "Followers' copies of slots, each slot counted"}
-        equal: {type: integer, description: Of these, those that have what their leader had at the same record}
-        different: {type: integer, description: "Those that have something else: a bug or a broken disk"}
+        replicas: {type: integer, description: "Follower replicas, summed over slots"}
+        equal: {type: integer, description: Replicas that match their leader at the same log position}
+        different: {type: integer, description: "Replicas that differ, which indicates a bug or disk corruption"}
         others:
           type: array
-          description: All that are not equal, at most 1000 ranges
+          description: Up to 1000 ranges that are not verified as equal
           items:
             type: object
             properties:
               from: {type: integer}
               to: {type: integer, description: Inclusive}
               leader: {type: integer}
-              node: {type: integer, description: Whose copy it is}
-              result: {type: string, enum: [waits, different, not-possible], description: "not-possible: not in step or not connected; it is tried again"}
+              node: {type: integer, description: Follower's node id}
+              result: {type: string, enum: [waits, different, not-possible], description: "not-possible: out of sync or disconnected; will be retried"}
     SlotRange:
       type: object
       properties:
@@ -709,9 +706,9 @@ components:
         to: {type: integer, description: Inclusive}
         epoch: {type: integer}
         leader: {type: integer, description: Node id; 0 while a serverless table is suspended}
-        replicas: {type: array, items: {type: integer}, description: "Node ids, with the leader"}
-        learners: {type: array, items: {type: integer}, description: "Those of the replicas that do not count yet, or no more"}
-        inStep: {type: array, items: {type: integer}, description: "Followers that had, at the leader's last report, all that there was at the one before; missing while it has not reported"}
+        replicas: {type: array, items: {type: integer}, description: "Node ids, including the leader"}
+        learners: {type: array, items: {type: integer}, description: Non-voting replicas}
+        inStep: {type: array, items: {type: integer}, description: "In-sync followers: at the leader's last heartbeat, they had all records from before the previous one. Absent until the leader reports"}
     Table:
       type: object
       properties:
@@ -720,23 +717,23 @@ components:
         slots: {type: integer}
         state: {type: string, enum: [creating, ready, dropping]}
         blocked: {type: boolean}
-        crossSlot: {type: string, enum: [refuse, serve], description: What becomes of commands whose keys lie in several slots}
-        replicas: {type: integer, description: Copies of every slot that were asked for}
-        acks: {type: string, description: "Followers that must have a write before it is answered: a number, or majority"}
-        password: {type: boolean, description: Whether it has one}
+        crossSlot: {type: string, enum: [refuse, serve], description: Policy for commands whose keys span slots}
+        replicas: {type: integer, description: Configured replicas per slot}
+        acks: {type: string, description: "Followers that must acknowledge a write: a number, or majority"}
+        password: {type: boolean, description: Whether a password is set}
         createdAt: {type: string, format: date-time}
         version: {type: integer, description: Topology version of its last change}
         etag: {type: string, description: "For If-Match: changes when one of its settings does"}
         leaders: {type: array, items: {type: object, properties: {node: {type: integer}, slots: {type: integer}}}}
-        operationsPerSecond: {type: number, description: "Commands of clients, as nodes last said; 0 too when it is not among the hundred busiest tables of any"}
-        latencyP50Us: {type: integer, description: "Microseconds within which half of them were answered; 0: there were none"}
+        operationsPerSecond: {type: number, description: Latest command rate; 0 unless the table is among a node's 100 busiest}
+        latencyP50Us: {type: integer, description: "Median latency in microseconds; 0 without traffic"}
         latencyP99Us: {type: integer}
-        keys: {type: integer, description: "As counted lately; missing until it has been"}
-        bytes: {type: integer, description: "In files, about, one copy; missing until it has been counted"}
-        aloneRecords: {type: integer, description: "Writes that only the leader has, because no other replica is in step; only of tables with replicas"}
-        aloneBytes: {type: integer, description: "Bytes of these writes, as they are in the leader's log"}
-        aloneMs: {type: integer, description: "Age of the oldest of them, at most"}
-        ranges: {type: array, description: Only of one table, items: {$ref: "#/components/schemas/SlotRange"}}
+        keys: {type: integer, description: Latest key count; absent until reported}
+        bytes: {type: integer, description: Approximate disk size of one replica; absent until reported}
+        aloneRecords: {type: integer, description: Writes that only the leader has because no follower is in sync; replicated tables only}
+        aloneBytes: {type: integer, description: Log size of those writes}
+        aloneMs: {type: integer, description: Upper bound on the age of those writes}
+        ranges: {type: array, description: Omitted in lists, items: {$ref: "#/components/schemas/SlotRange"}}
         job: {$ref: "#/components/schemas/Job"}
         serverless: {$ref: "#/components/schemas/ServerlessTable"}
     Node:
@@ -760,20 +757,20 @@ components:
         softwareVersion: {type: string}
         storeId: {type: string}
         registeredAt: {type: string, format: date-time}
-        slots: {type: integer, description: That it leads}
-        silentMs: {type: integer, description: Since its last word}
-        appliedVersion: {type: integer, description: Topology version that it serves by}
+        slots: {type: integer, description: Slots that the node leads}
+        silentMs: {type: integer, description: Time since the last heartbeat}
+        appliedVersion: {type: integer, description: Applied topology version}
         startedAt: {type: string, format: date-time}
         keys: {type: integer}
         operations: {type: integer, description: Commands since the process was started}
-        operationsPerSecond: {type: number, description: As the node last said}
-        latencyP50Us: {type: integer, description: "Microseconds within which half of them were answered; 0: there were none"}
+        operationsPerSecond: {type: number, description: Command rate at the last heartbeat}
+        latencyP50Us: {type: integer, description: "Median latency in microseconds; 0 without traffic"}
         latencyP99Us: {type: integer}
         connections: {type: integer}
         memoryUsedBytes: {type: integer}
         diskUsedBytes: {type: integer}
         diskFreeBytes: {type: integer}
-        trouble: {type: string, description: Empty when it is well}
+        trouble: {type: string, description: The problem that the node reports; empty if healthy}
     Job:
       type: object
       properties:
@@ -784,10 +781,10 @@ components:
         tableId: {type: integer}
         node: {type: string}
         nodeId: {type: integer}
-        tables: {type: string, description: Of a job that is about many}
-        controls: {type: array, items: {type: string, enum: [pause, resume, cancel]}, description: What it can be told now; only jobs that move slots}
+        tables: {type: string, description: Set for a job that covers several tables}
+        controls: {type: array, items: {type: string, enum: [pause, resume, cancel]}, description: Available actions; move jobs only}
         slots: {type: object, properties: {done: {type: integer}, total: {type: integer}}}
-        etaSeconds: {type: integer, description: "What is left, at the speed so far"}
+        etaSeconds: {type: integer, description: Estimated time remaining}
         by: {type: string, description: Name of the token}
         createdAt: {type: string, format: date-time}
         finishedAt: {type: string, format: date-time}

@@ -30,13 +30,13 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 class RoutesPageTest {
   /** What a command line has instead. */
   private static final Map<String, String> INSTEAD = Map.of(
-      "POST /api/v1/session", "a token with each request: `--token-file`, `PIKA_TOKEN`",
-      "GET /api/v1/session", "it knows its token",
-      "DELETE /api/v1/session", "nothing to end",
-      "PUT /api/v1/session/password", "`./pika account set`, by an administrator",
-      "GET /api/v1/events", "commands ask anew",
-      "GET /api/v1/version", "`./pika version` tells its own",
-      "GET /api/v1/tables/{table}/slots", "`table show` has all of them");
+      "POST /api/v1/session", "not needed: uses `--token-file` or `PIKA_TOKEN`",
+      "GET /api/v1/session", "not needed",
+      "DELETE /api/v1/session", "not needed",
+      "PUT /api/v1/session/password", "an admin runs `account set`",
+      "GET /api/v1/events", "not needed: commands poll",
+      "GET /api/v1/version", "`version` prints only the CLI's version",
+      "GET /api/v1/tables/{table}/slots", "included in `table show`");
   /** Every answer at once: commands take what they look for. */
   private static final String ANSWER = """
       {"id": 7, "status": "done", "name": "shop", "table": "shop", "slots": 64, "role": "viewer", "state": "alive",
@@ -67,7 +67,7 @@ class RoutesPageTest {
     Routes routes = new Routes();
     Set<String> console = ConsoleRoutes.read(PagesTest.root(), routes);
     Map<String, Set<String>> commands = commands(routes);
-    StringBuilder table = new StringBuilder("| route | console | command line |\n|---|---|---|\n");
+    StringBuilder table = new StringBuilder("| Route | Console | CLI |\n|---|---|---|\n");
     List<String> missing = new ArrayList<>();
     for (String route : routes.names()) {
       Set<String> can = commands.getOrDefault(route, Set.of());

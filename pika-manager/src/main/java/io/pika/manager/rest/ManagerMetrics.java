@@ -34,13 +34,13 @@ final class ManagerMetrics {
     new FileDescriptorMetrics().bindTo(registry);
     Gauge.builder("pika_manager_leading", () -> terms.get() == null ? 0 : 1)
         .description("1 while this manager leads").register(registry);
-    gauge("pika_tables", "Tables, with those that are being dropped", term -> term.state().tables().size());
-    gauge("pika_jobs_running", "Jobs that are not over", term -> term.state().runningJobs().size());
+    gauge("pika_tables", "Tables, including those being dropped", term -> term.state().tables().size());
+    gauge("pika_jobs_running", "Unfinished jobs", term -> term.state().runningJobs().size());
     gauge("pika_topology_version", "Version of the newest topology change",
         term -> term.state().counters().topologyVersion());
     gauge("pika_feature_level", "The cluster's finalized feature level",
         term -> term.state().config().featureLevel());
-    gauge("pika_slots_without_leader", "Slots with several replicas that nobody leads",
+    gauge("pika_slots_without_leader", "Replicated slots without a leader",
         term -> term.controller().failover().stuck().stream().mapToInt(each -> each.to() - each.from() + 1)
             .sum());
     for (Alert.Severity severity : Alert.Severity.values()) {
@@ -48,11 +48,11 @@ final class ManagerMetrics {
           .builder("pika_alerts",
               () -> alerts.get().stream().filter(each -> each.alert().code().severity() == severity).count())
           .tag("severity", Views.word(severity))
-          .description("Things that are wrong now, as /api/v1/alerts has them").register(cluster);
+          .description("Active alerts").register(cluster);
     }
     for (Health health : Health.values()) {
       Gauge.builder("pika_nodes", () -> ofTerm(term -> nodes(term, health))).tag("state", Views.word(health))
-          .description("Nodes by how sure the manager is of them").register(cluster);
+          .description("Nodes by liveness state").register(cluster);
     }
   }
 

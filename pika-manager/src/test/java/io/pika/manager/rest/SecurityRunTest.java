@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 final class SecurityRunTest {
   private static final String MARK = "<!-- From here on made from what the manager answers. -->\n\n";
-  private static final String LET_IN = "let in";
+  private static final String LET_IN = "allowed";
 
   private static RestTestServer server;
   private static final Map<String, Map<String, String>> INTRUDERS = new LinkedHashMap<>();
@@ -40,12 +40,12 @@ final class SecurityRunTest {
     Answer login = server.send(Map.of(), "POST", "/api/v1/session", "{\"token\":\"" + admin + "\"}");
     String cookie = login.response().headers().firstValue("Set-Cookie").orElseThrow().replaceFirst(";.*", "");
     String csrf = login.json().path("csrf").asString();
-    INTRUDERS.put("no token", Map.of());
-    INTRUDERS.put("an expired token", Map.of("Authorization", "Bearer " + expired));
-    INTRUDERS.put("a viewer's token", Map.of("Authorization", "Bearer " + server.token(Role.VIEWER)));
-    INTRUDERS.put("an administrator's cookie, from another site's page",
+    INTRUDERS.put("No token", Map.of());
+    INTRUDERS.put("Expired token", Map.of("Authorization", "Bearer " + expired));
+    INTRUDERS.put("Viewer token", Map.of("Authorization", "Bearer " + server.token(Role.VIEWER)));
+    INTRUDERS.put("Admin cookie, cross-origin",
         Map.of("Cookie", cookie, LoginCookie.CSRF_HEADER, csrf, "Origin", "https://evil.example"));
-    INTRUDERS.put("the same from the console, without `X-Pika-Csrf`", Map.of("Cookie", cookie));
+    INTRUDERS.put("Admin cookie, no `X-Pika-Csrf`", Map.of("Cookie", cookie));
   }
 
   @AfterAll
@@ -56,7 +56,7 @@ final class SecurityRunTest {
   @Test
   void whoMayNotGetsNothingFromAnyRoute() throws Exception {
     List<String> rows = new ArrayList<>();
-    rows.add("| route | role | " + String.join(" | ", INTRUDERS.keySet()) + " |");
+    rows.add("| Route | Role | " + String.join(" | ", INTRUDERS.keySet()) + " |");
     rows.add("|---|---|" + "---|".repeat(INTRUDERS.size()));
     List<Route> routes = new ArrayList<>(server.rest.routes());
     routes.sort(Comparator.comparing(Route::path).thenComparing(route -> route.method().name()));

@@ -22,7 +22,7 @@ public final class CommandsPage {
   }
 
   private static void addCounts(StringBuilder page) {
-    page.append("| | commands |\n|---|---|\n");
+    page.append("| Support | Commands |\n|---|---|\n");
     for (Support support : Support.values()) {
       long count = List.of(Command.values()).stream().filter(row -> row.support() == support).count();
       page.append("| ").append(name(support)).append(" | ").append(count).append(" |\n");
@@ -32,7 +32,8 @@ public final class CommandsPage {
 
   private static void addGroup(StringBuilder page, String group, List<Command> commands) {
     page.append("## ").append(group).append("\n\n");
-    page.append("| command | arguments | | time | since | what it does |\n|---|---|---|---|---|---|\n");
+    page.append(
+        "| Command | Arity | Support | Complexity | Since | Description |\n|---|---|---|---|---|---|\n");
     for (Command command : commands) {
       addRow(page, command.spec());
       command.subCommands().forEach(row -> addRow(page, row.spec()));

@@ -14,16 +14,16 @@ enum Service {
 
   SCRIPTING(KEY, "scripts have no debugger here"),
   OTHER_TABLE(KEY, "keys do not move between tables"),
-  OTHER_SERVER(KEY, "keys move between servers by the manager's work only"),
-  CLUSTER_CLIENT(SESSION, "clients need not know the cluster: every node serves every key"),
-  REPLICATION(SESSION, "who replicates what is decided by the manager"),
-  SAVING(SESSION, "every write goes to disk by itself"),
+  OTHER_SERVER(KEY, "only the manager moves keys between nodes"),
+  CLUSTER_CLIENT(SESSION, "the manager controls the cluster, and nodes forward commands"),
+  REPLICATION(SESSION, "the manager controls replication"),
+  SAVING(SESSION, "writes are persisted automatically"),
   USERS(SESSION, "users and passwords belong to tables and are kept by the manager"),
   MODULES(SESSION, "there are no modules"),
-  INSIDES(SESSION, "it looks into the memory of one Redis process"),
-  BETWEEN_NODES(KEY, "nodes ask it of each other"),
+  INSIDES(SESSION, "it depends on Redis internals"),
+  BETWEEN_NODES(KEY, "it is internal to the cluster"),
   PROCESS(SESSION, "processes are started and stopped by their operator"),
-  FILE(SESSION, "settings are kept in the file that the operator writes"),
+  FILE(SESSION, "edit the settings file instead"),
   CLASSIC(SESSION, "it belongs to the storage engine of classic Pika"),
   SLOTS(SESSION, "slots are moved by the manager");
 

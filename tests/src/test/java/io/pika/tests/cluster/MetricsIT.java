@@ -91,7 +91,7 @@ class MetricsIT {
       rows.put(each.group(1),
           "| `" + each.group(1) + "` | " + types.get(each.group(1)) + " | " + each.group(2) + " |\n");
     }
-    return "| metric | type | meaning |\n|---|---|---|\n" + String.join("", rows.values());
+    return "| Metric | Type | Meaning |\n|---|---|---|\n" + String.join("", rows.values());
   }
 
   private static String replaced(String page, String part, String table) {

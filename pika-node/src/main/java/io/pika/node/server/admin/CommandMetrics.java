@@ -22,7 +22,7 @@ final class CommandMetrics implements MultiCollector {
   @Override
   public MetricSnapshots collect() {
     HistogramSnapshot.Builder latency = HistogramSnapshot.builder().name("pika_command_duration_seconds")
-        .help("From reading a command to its reply leaving, by command");
+        .help("Time from reading a command to sending its reply, by command");
     CounterSnapshot.Builder failed = CounterSnapshot.builder().name("pika_command_failures")
         .help("Commands that ran and were answered with an error, by command");
     CounterSnapshot.Builder rejected = CounterSnapshot.builder().name("pika_command_rejections")

@@ -97,36 +97,37 @@ public final class NodeAdmin implements AutoCloseable {
     Statistics statistics = from.server.statistics();
     NodeMetrics metrics = new NodeMetrics(statistics.node(),
         new TableMetrics(statistics, from.topology, from.tables));
-    metrics.gauge("pika.connections", "Clients connected", from.server::connectionCount)
-        .counter("pika.connections.accepted", "Clients that connected", statistics.connectionsAccepted::sum)
+    metrics.gauge("pika.connections", "Open client connections", from.server::connectionCount)
+        .counter("pika.connections.accepted", "Accepted client connections",
+            statistics.connectionsAccepted::sum)
         .counter("pika.connections.rejected", "Clients refused by maxclients",
             statistics.connectionsRejected::sum)
         .counter("pika.connections.cut", "Clients disconnected by a limit", statistics.connectionsCut::sum)
-        .counter("pika.long.replies", "Replies made here in pieces", from.server::longReplies)
-        .counter("pika.long.replies.not.fetched", "Clients disconnected because they did not fetch one",
+        .counter("pika.long.replies", "Streamed replies produced by this node", from.server::longReplies)
+        .counter("pika.long.replies.not.fetched", "Clients disconnected by long-reply-timeout",
             statistics.longRepliesNotFetched::sum)
-        .counter("pika.long.replies.broken", "Clients disconnected because one could not be completed",
+        .counter("pika.long.replies.broken", "Clients disconnected because a streamed reply failed",
             statistics.longRepliesBroken::sum)
-        .counter("pika.protocol.errors", "Clients disconnected for bytes that are no RESP",
+        .counter("pika.protocol.errors", "Clients disconnected for invalid RESP",
             statistics.protocolErrors::sum)
         .counter("pika.passwords.refused", "Logins refused", statistics.passwordsRefused::sum)
-        .counter("pika.commands.denied", "Commands that a user may not run", statistics.commandsDenied::sum)
-        .counter("pika.commands.in.streaks", "GETs, SETs and INCRs that took the short way",
+        .counter("pika.commands.denied", "Commands denied by ACL rules", statistics.commandsDenied::sum)
+        .counter("pika.commands.in.streaks", "Commands served by the fast path",
             statistics.commandsInStreaks::sum)
-        .counter("pika.copies.read", "Reads of READONLY connections that were answered from a copy here",
+        .counter("pika.copies.read", "Follower reads served to READONLY connections",
             statistics.copyReads::sum)
         .counter("pika.received.bytes", "Bytes of requests", statistics.bytesIn::sum)
         .gauge("pika.requests.buffered.bytes", "Bytes of requests read and not answered",
             from.server::bufferedRequestBytes)
-        .gauge("pika.topology.version", "Version of the topology served by", from.topology::version)
+        .gauge("pika.topology.version", "Applied topology version", from.topology::version)
         .gauge("pika.tables", "Tables known", () -> from.topology.tables().size())
         .counter("pika.replicas.deleted",
-            "Replicas with data that were deleted: other nodes have their slots now",
+            "Non-empty replicas deleted after their slots moved away",
             from.control::deletedSlots)
-        .gauge("pika.lease.remaining.seconds", "Until the lease runs out; negative: it has",
+        .gauge("pika.lease.remaining.seconds", "Time until the node's lease expires; negative once expired",
             () -> from.lease.remainingMs() / 1e3)
-        .gauge("pika.disk.free.bytes", "Free on the disk of the data", from.freeBytes::getAsLong)
-        .gauge("pika.troubles", "Things an operator should look at",
+        .gauge("pika.disk.free.bytes", "Free space on the data disk", from.freeBytes::getAsLong)
+        .gauge("pika.troubles", "Problems that this node reports",
             () -> from.troubles.get().size() + from.control.troubles().size());
     longCommands(metrics, from.server.executor());
     messages(metrics, from.server.pubSub());
@@ -143,10 +144,10 @@ public final class NodeAdmin implements AutoCloseable {
     Workers workers = executor.workers();
     metrics.gauge("pika.long.busy", "Threads that run a long command", workers::busy)
         .gauge("pika.long.waiting", "Long commands that wait for a thread", workers::waiting)
-        .gauge("pika.long.standing", "Commands that wait because a long one holds their slot",
+        .gauge("pika.long.standing", "Commands waiting for a slot that a long command has locked",
             executor::standing)
-        .counter("pika.long.done", "Long commands that were run", workers::done)
-        .counter("pika.long.refused", "Long commands refused because too many wait", workers::refused);
+        .counter("pika.long.done", "Completed long commands", workers::done)
+        .counter("pika.long.refused", "Long commands refused because the queue was full", workers::refused);
   }
 
   private static void messages(NodeMetrics metrics, PubSub pubSub) {
@@ -154,120 +155,126 @@ public final class NodeAdmin implements AutoCloseable {
     metrics
         .gauge("pika.pubsub.channels", "Channels that clients of this node are subscribed to",
             () -> subscriptions.size(ChannelKind.CHANNEL) + subscriptions.size(ChannelKind.SHARD))
-        .gauge("pika.pubsub.patterns", "Patterns that they are subscribed to",
+        .gauge("pika.pubsub.patterns", "Patterns that clients of this node are subscribed to",
             () -> subscriptions.size(ChannelKind.PATTERN))
         .counter("pika.pubsub.published", "Messages published here or sent here by other nodes",
             subscriptions::published)
-        .counter("pika.pubsub.delivered", "Messages given to subscribers of this node",
+        .counter("pika.pubsub.delivered", "Messages delivered to this node's subscribers",
             subscriptions::delivered)
-        .counter("pika.pubsub.dropped", "Messages that another node did not get because it was too slow",
+        .counter("pika.pubsub.dropped", "Messages dropped because the receiving node was too slow",
             pubSub::dropped);
   }
 
   private static void memory(NodeMetrics metrics, NodeMemory shares) {
-    metrics.gauge("pika.memory.budget.bytes", "Memory that the process may take", shares::budgetBytes)
-        .gauge("pika.memory.heap.limit.bytes", "Of that, the heap", shares::heapBytes)
-        .gauge("pika.memory.direct.limit.bytes", "Of that, requests and replies outside of the heap",
+    metrics.gauge("pika.memory.budget.bytes", "Memory budget of the process", shares::budgetBytes)
+        .gauge("pika.memory.heap.limit.bytes", "Maximum heap size", shares::heapBytes)
+        .gauge("pika.memory.direct.limit.bytes", "Direct memory limit for network buffers",
             shares::directBytes)
-        .gauge("pika.memory.data.limit.bytes", "Of that, data outside of the heap", shares::dataBytes)
-        .gauge("pika.memory.resident.bytes", "Memory that the process has, as the operating system counts",
+        .gauge("pika.memory.data.limit.bytes", "Off-heap memory budget of the store", shares::dataBytes)
+        .gauge("pika.memory.resident.bytes", "Resident set size of the process",
             ProcessMemory::residentBytes);
   }
 
   private static void store(NodeMetrics metrics, Store store) {
-    gauge(metrics, store, "pika.log.end.position", "End of the node log", stats -> stats.log().endPosition());
-    gauge(metrics, store, "pika.log.synced.position", "End of what of it is on the disk",
+    gauge(metrics, store, "pika.log.end.position", "End offset of the node log",
+        stats -> stats.log().endPosition());
+    gauge(metrics, store, "pika.log.synced.position", "Offset up to which the node log is synced",
         stats -> stats.log().syncedPosition());
-    gauge(metrics, store, "pika.log.lag.bytes", "Bytes of it that are not on the disk yet",
+    gauge(metrics, store, "pika.log.lag.bytes", "Node log bytes not yet synced to disk",
         stats -> stats.log().endPosition() - stats.log().syncedPosition());
-    gauge(metrics, store, "pika.log.segments", "Files of it", stats -> stats.log().segments());
-    gauge(metrics, store, "pika.tier.bytes", "Effects in memory that RocksDB does not have yet",
+    gauge(metrics, store, "pika.log.segments", "Segment files of the node log",
+        stats -> stats.log().segments());
+    gauge(metrics, store, "pika.tier.bytes", "Write buffer bytes not yet flushed to RocksDB",
         StoreStats::tierBytes);
-    metrics.gauge("pika.snapshots", "Long replies that are being read", () -> store.snapshots().count())
-        .gauge("pika.snapshots.bytes", "Effects kept in memory for them", () -> store.snapshots().bytes())
-        .counter("pika.snapshots.abandoned", "Long replies given up because nobody fetched them",
+    metrics.gauge("pika.snapshots", "Open snapshots for streamed replies", () -> store.snapshots().count())
+        .gauge("pika.snapshots.bytes", "Buffered writes retained by snapshots",
+            () -> store.snapshots().bytes())
+        .counter("pika.snapshots.abandoned", "Snapshots released because their reply was not read",
             () -> store.snapshots().abandoned());
-    gauge(metrics, store, "pika.store.bytes", "Files of RocksDB", StoreStats::baseBytes);
-    gauge(metrics, store, "pika.store.memtable.bytes", "Memtables of RocksDB", StoreStats::memtableBytes);
-    gauge(metrics, store, "pika.store.cache.bytes", "Block cache of RocksDB in use",
+    gauge(metrics, store, "pika.store.bytes", "Size of the RocksDB files", StoreStats::baseBytes);
+    gauge(metrics, store, "pika.store.memtable.bytes", "Memory used by RocksDB memtables",
+        StoreStats::memtableBytes);
+    gauge(metrics, store, "pika.store.cache.bytes", "Memory used by the RocksDB block cache",
         StoreStats::blockCacheBytes);
-    gauge(metrics, store, "pika.store.slots", "Slots touched since the start", StoreStats::slots);
-    metrics.counter("pika.log.appends", "Frames appended", () -> store.stats().log().appends())
-        .counter("pika.log.appends.failed", "Frames that could not be",
+    gauge(metrics, store, "pika.store.slots", "Slots accessed since startup", StoreStats::slots);
+    metrics.counter("pika.log.appends", "Appends to the node log", () -> store.stats().log().appends())
+        .counter("pika.log.appends.failed", "Failed appends to the node log",
             () -> store.stats().log().failedAppends())
-        .counter("pika.log.syncs", "Times the log was forced to the disk", () -> store.stats().log().syncs())
-        .counter("pika.log.sync.seconds", "Time spent in that", () -> store.stats().log().syncNanos() / 1e9)
-        .counter("pika.tier.flushes", "Times the tier was written to RocksDB", () -> store.stats().flushes())
-        .counter("pika.tier.flushes.failed", "Times that failed", () -> store.stats().failedFlushes());
+        .counter("pika.log.syncs", "Syncs of the node log", () -> store.stats().log().syncs())
+        .counter("pika.log.sync.seconds", "Time spent syncing the node log",
+            () -> store.stats().log().syncNanos() / 1e9)
+        .counter("pika.tier.flushes", "Flushes of the write buffer to RocksDB", () -> store.stats().flushes())
+        .counter("pika.tier.flushes.failed", "Failed flushes of the write buffer",
+            () -> store.stats().failedFlushes());
     readTier(metrics, store);
   }
 
   private static void replicas(NodeMetrics metrics, Replication replication) {
     metrics
-        .gauge("pika.replicas.followed", "Replicas here that follow their leaders",
+        .gauge("pika.replicas.followed", "Local replicas that follow a leader",
             () -> replication.stats().followed())
-        .gauge("pika.replicas.need.copy", "Replicas here that cannot go on from their leaders' logs",
+        .gauge("pika.replicas.need.copy", "Local replicas that need a full sync",
             () -> replication.stats().needCopy())
-        .gauge("pika.replicas.shipped", "Replicas on other nodes of slots led here that are connected",
+        .gauge("pika.replicas.shipped", "Connected followers of slots that this node leads",
             () -> replication.stats().shipped())
-        .gauge("pika.replicas.in.step", "Of those, which have the newest records, or are about to",
+        .gauge("pika.replicas.in.step", "In-sync followers of slots that this node leads",
             () -> replication.stats().inStep())
-        .counter("pika.replicas.diverged", "Times that a replica here had records which its leader has not",
+        .counter("pika.replicas.diverged", "Times a local replica had records that its leader lacks",
             () -> replication.stats().diverged())
-        .counter("pika.replicas.diverged.records", "Records that were in them",
+        .counter("pika.replicas.diverged.records", "Records in the diverged log tails of local replicas",
             () -> replication.stats().divergedRecords())
         .counter("pika.replicas.different",
-            "Times that a replica here had its leader's position and other contents",
+            "Times a local replica differed from its leader at the same log position",
             () -> replication.stats().different())
-        .counter("pika.replicas.compared", "Replicas elsewhere whose contents were compared with those here",
+        .counter("pika.replicas.compared", "Follower replicas compared with this leader",
             () -> replication.stats().compared())
-        .counter("pika.replicas.compared.different", "Of these, those that had other contents",
+        .counter("pika.replicas.compared.different", "Follower verifications that found different data",
             () -> replication.stats().comparedDifferent())
-        .gauge("pika.replicas.copying", "Replicas here that wait for a copy of their leaders', or get it",
+        .gauge("pika.replicas.copying", "Local replicas with a queued or running full sync",
             () -> replication.stats().copying())
-        .counter("pika.replicas.copied", "Replicas here that were copied",
+        .counter("pika.replicas.copied", "Completed full syncs of local replicas",
             () -> replication.stats().copied())
-        .counter("pika.replicas.copies.failed", "Copies that came to nothing, and were tried again",
+        .counter("pika.replicas.copies.failed", "Full syncs that failed and were retried",
             () -> replication.stats().copiesFailed())
-        .counter("pika.replicas.copied.bytes", "Contents of slots that were copied, to here and from here",
+        .counter("pika.replicas.copied.bytes", "Bytes sent and received in full syncs",
             () -> replication.stats().copiedBytes())
         .gauge("pika.replicas.copy.rate.bytes",
-            "Bytes a second at which slots may be copied from here now; 0: no bound",
+            "Current limit on outgoing full syncs in bytes per second; 0 is unlimited",
             () -> replication.stats().copyRate())
-        .gauge("pika.acks.waiting", "Slots, or ranges of them, for which replies wait for followers",
+        .gauge("pika.acks.waiting", "Slots or slot ranges with replies waiting for followers",
             () -> replication.acknowledgements().stats().waiting())
-        .counter("pika.acks.late", "Replies that waited in vain for followers (acks-timeout)",
+        .counter("pika.acks.late", "Replies that reached acks-timeout",
             () -> replication.acknowledgements().stats().late())
-        .counter("pika.acks.refused", "Writes that were refused for too few followers in step",
+        .counter("pika.acks.refused", "Writes refused because too few followers were in sync",
             () -> replication.acknowledgements().stats().refused());
   }
 
   private static void handOvers(NodeMetrics metrics, Replication replication) {
     metrics
         .counter("pika.slots.handed.over",
-            "Slots that were led here and are led by other nodes, without a failover",
+            "Slot leaderships transferred to other nodes",
             replication::slotsHandedOver)
         .times("pika_slot_hold_seconds",
-            "For how long requests for a slot waited because it was handed over, by slot",
+            "Time that a slot held requests during a leadership transfer",
             replication.holdTimes()::counts, replication.holdTimes()::seconds);
   }
 
   private static void readTier(NodeMetrics metrics, Store store) {
-    gauge(metrics, store, "pika.read.tier.bytes", "Memory of the read tier: what RocksDB has of keys in use",
+    gauge(metrics, store, "pika.read.tier.bytes", "Memory reserved by the row cache",
         stats -> stats.reads().reservedBytes());
-    gauge(metrics, store, "pika.read.tier.entries", "Keys and elements in it",
+    gauge(metrics, store, "pika.read.tier.entries", "Keys and elements in the row cache",
         stats -> stats.reads().entries());
-    metrics.counter("pika.read.tier.hits", "Look-ups that it answered", () -> store.stats().reads().hits())
-        .counter("pika.read.tier.misses", "Look-ups that RocksDB had to answer",
+    metrics.counter("pika.read.tier.hits", "Row cache hits", () -> store.stats().reads().hits())
+        .counter("pika.read.tier.misses", "Row cache misses that went to RocksDB",
             () -> store.stats().reads().misses())
-        .counter("pika.read.tier.evictions", "Entries that made room for others",
+        .counter("pika.read.tier.evictions", "Row cache evictions",
             () -> store.stats().reads().evictions())
-        .counter("pika.range.cache.reads", "Times that neighbouring keys were read into the range cache",
+        .counter("pika.range.cache.reads", "Key ranges loaded into the range cache",
             () -> store.stats().rangesRead());
-    gauge(metrics, store, "pika.range.cache.bytes", "Heap for neighbouring keys as RocksDB has them",
+    gauge(metrics, store, "pika.range.cache.bytes", "Heap used by the range cache",
         StoreStats::rangeBytes);
     gauge(metrics, store, "pika.key.filter.bytes",
-        "Heap for filters that know which keys RocksDB does not have",
+        "Heap used by Bloom filters of stored keys",
         StoreStats::filterBytes);
   }
 

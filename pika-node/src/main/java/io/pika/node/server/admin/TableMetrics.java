@@ -46,14 +46,16 @@ public final class TableMetrics implements MultiCollector {
   @Override
   public MetricSnapshots collect() {
     CounterSnapshot.Builder commands = CounterSnapshot.builder().name("pika_table_commands")
-        .help("Commands of this node's clients, by table; of the busiest hundred, as all that has a table");
+        .help("Commands from this node's clients, for its 100 busiest tables");
     GaugeSnapshot.Builder keys = gauge("pika_table_keys", "Keys in slots that this node leads");
-    GaugeSnapshot.Builder bytes = gauge("pika_table_bytes", "What they take in files, about");
+    GaugeSnapshot.Builder bytes = gauge("pika_table_bytes",
+        "Approximate disk size of the slots that this node leads, by table");
     GaugeSnapshot.Builder records = gauge("pika_table_alone_records",
-        "Records that only this node has, because no other replica is in step");
+        "Records that only the leader has because no follower is in sync, by table");
     GaugeSnapshot.Builder aloneBytes = gauge("pika_table_alone_bytes",
-        "Bytes of records that only this node has, because no other replica is in step");
-    GaugeSnapshot.Builder seconds = gauge("pika_table_alone_seconds", "Age of the oldest of them");
+        "Size of the records that only the leader has, by table");
+    GaugeSnapshot.Builder seconds = gauge("pika_table_alone_seconds",
+        "Age of the oldest record that only the leader has, by table");
     Map<Integer, Long> done = new HashMap<>();
     statistics.forEachTable((table, counters) -> done.put(table, counters.totalCalls()));
     Map<Integer, Facts> known = facts.get();
