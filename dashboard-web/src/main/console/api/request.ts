@@ -67,12 +67,12 @@ export async function request<T>(method: string, route: string, options: Options
       redirect: 'manual',
     });
   } catch (cause) {
-    throw options.signal?.aborted ? cause : new ApiError(0, 'no_answer', 'the manager does not answer');
+    throw options.signal?.aborted ? cause : new ApiError(0, 'no_answer', 'the manager is unreachable');
   }
-  if (response.type === 'opaqueredirect') throw new ApiError(307, 'not_leading', 'another manager leads');
+  if (response.type === 'opaqueredirect') throw new ApiError(307, 'not_leading', 'another manager is the leader');
   const body = await response.json().catch(() => null);
   if (response.ok && body !== null) return body as T;
-  if (response.ok) throw new ApiError(0, 'no_answer', 'the answer broke off');
+  if (response.ok) throw new ApiError(0, 'no_answer', 'the response was incomplete');
   if (response.status === 401 && route !== '/session') whenLoggedOut();
   throw new ApiError(response.status, body?.code ?? 'refused', body?.message ?? response.statusText, body?.hint);
 }

@@ -145,15 +145,15 @@ class ConsoleIT {
     slots.press("Shift+End");
     assertThat(opened.getByLabel("Slots").and(opened.locator("input"))).hasValue("1-63");
     opened.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Settings")).last().click();
-    button(opened, "Drop the table").click();
+    button(opened, "Drop table").click();
     Locator sure = opened.getByRole(AriaRole.DIALOG);
-    Locator drop = sure.getByRole(AriaRole.BUTTON, new Locator.GetByRoleOptions().setName("Drop the table"));
+    Locator drop = sure.getByRole(AriaRole.BUTTON, new Locator.GetByRoleOptions().setName("Drop table"));
     assertThat(drop).isDisabled();
     sure.getByRole(AriaRole.TEXTBOX).fill("made.here");
     drop.click();
     assertThat(heading(opened, "Tables")).isVisible();
     assertThat(opened.getByRole(AriaRole.ROW).filter(new Locator.FilterOptions().setHasText("made.here"))
-        .filter(new Locator.FilterOptions().setHasNotText("being dropped"))).hasCount(0);
+        .filter(new Locator.FilterOptions().setHasNotText("dropping"))).hasCount(0);
   }
 
   @Test
@@ -167,8 +167,8 @@ class ConsoleIT {
     opened.getByLabel("To", new Page.GetByLabelOptions().setExact(true)).selectOption(target);
     button(opened, "Plan…").click();
     assertThat(opened.getByRole(AriaRole.DIALOG)).containsText("4 slots");
-    button(opened, "Move them").click();
-    assertThat(opened.getByText("See the job")).isVisible();
+    button(opened, "Start move").click();
+    assertThat(opened.getByText("View job")).isVisible();
     opened.getByRole(AriaRole.APPLICATION).focus();
     assertThat(opened.locator(".slot-says")).containsText("Slot 0 · leader node " + target);
 
@@ -220,12 +220,12 @@ class ConsoleIT {
   void lostConnectionIsSaidAndSoIsItsReturn(TestCluster cluster) {
     Page opened = openAs(cluster, cluster.adminToken());
     opened.navigate("/");
-    assertThat(opened.getByLabel("Health")).containsText("All is well");
+    assertThat(opened.getByLabel("Health")).containsText("Healthy:");
     opened.context().setOffline(true);
-    assertThat(opened.getByRole(AriaRole.ALERT)).containsText("has not answered");
-    assertThat(opened.getByLabel("Health")).containsText("All is well");
+    assertThat(opened.getByRole(AriaRole.ALERT)).containsText("has been unreachable");
+    assertThat(opened.getByLabel("Health")).containsText("Healthy:");
     opened.context().setOffline(false);
-    assertThat(opened.getByText("The manager answers again.")).isVisible();
+    assertThat(opened.getByText("Reconnected to the manager.")).isVisible();
     assertThat(opened.getByRole(AriaRole.ALERT)).hasCount(0);
   }
 }

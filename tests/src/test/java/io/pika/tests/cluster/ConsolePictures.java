@@ -41,31 +41,26 @@ class ConsolePictures {
   }
 
   private static final List<Shot> SHOTS = List.of(new Shot("overview", "/"), new Shot("nodes", "/nodes"),
-      new Shot("node", "/nodes/3"), new Shot("tables", "/tables"), new Shot("slots", "/tables/shop/slots"),
+      new Shot("slots", "/tables/shop/slots"),
       new Shot("move", "/tables/sessions/slots", ConsolePictures::planAMove),
-      new Shot("new-table", "/tables/new"),
-      new Shot("job", "/jobs/41"), new Shot("timeline", "/timeline"), new Shot("keys", "/keys"),
-      new Shot("access", "/access"));
+      new Shot("keys", "/keys"));
 
   @Test
-  void everyPageInLightAndDark() throws Exception {
+  void mainPagesWithSampleData() throws Exception {
     int port = FreePort.any();
     Process manager = new ProcessBuilder(Chromium.onPath("node").orElseThrow().toString(), PROGRAM.toString(),
         "--port", Integer.toString(port), "--at", NOW).redirectErrorStream(true).start();
     try (BufferedReader said = manager.inputReader(); Chromium chromium = Chromium.start()) {
       Objects.requireNonNull(said.readLine(), "the made-up manager did not start");
       Files.createDirectories(FOLDER);
-      for (ColorScheme scheme : List.of(ColorScheme.LIGHT, ColorScheme.DARK)) {
-        Page page = open(chromium, port, scheme, WIDTH, HEIGHT);
-        take(page, scheme, new Shot("login", "/"));
-        login(page);
-        for (Shot shot : SHOTS) {
-          take(page, scheme, shot);
-        }
+      Page page = open(chromium, port, ColorScheme.LIGHT, WIDTH, HEIGHT);
+      login(page);
+      for (Shot shot : SHOTS) {
+        take(page, ColorScheme.LIGHT, shot);
       }
-      Page phone = open(chromium, port, ColorScheme.LIGHT, 390, 780);
-      login(phone);
-      take(phone, ColorScheme.LIGHT, new Shot("phone", "/"));
+      Page dark = open(chromium, port, ColorScheme.DARK, WIDTH, HEIGHT);
+      login(dark);
+      take(dark, ColorScheme.DARK, SHOTS.getFirst());
     } finally {
       manager.destroy();
     }

@@ -14,13 +14,11 @@ import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The life of a serverless table in a real browser. With {@code -Dpika.write-pictures=true} it retakes its screenshots for the docs. */
+/** The life of a serverless table in a real browser. */
 final class ServerlessConsoleIT {
   private static final String PASSWORD = "shop-secret";
 
@@ -71,15 +69,13 @@ final class ServerlessConsoleIT {
     assertThat(rows(page, "Compute pool")).containsText("assigned");
     assertThat(rows(page, "WAL groups")).containsText("healthy");
     assertThat(rows(page, "Storage servers")).containsText(cluster.objectDirectory().toString());
-    screenshot(page, "serverless", 505);
   }
 
-  private static void suspend(Page page, ServerlessCluster cluster) throws IOException {
+  private static void suspend(Page page, ServerlessCluster cluster) {
     rows(page, "Compute pool").getByText("shop").click();
     button(page, "Suspend").click();
     assertThat(state(page)).hasText("suspended");
     assertThat(cluster.processes().table("shop").get("keys").asInt()).isEqualTo(1);
-    screenshot(page, "serverless-table", 590);
   }
 
   private static void changeIdleTime(Page page, ServerlessCluster cluster) {
@@ -112,13 +108,5 @@ final class ServerlessConsoleIT {
 
   private static Locator rows(Page page, String label) {
     return page.getByRole(AriaRole.TABLE, new Page.GetByRoleOptions().setName(label));
-  }
-
-  private static void screenshot(Page page, String name, int height) throws IOException {
-    if (Boolean.getBoolean("pika.write-pictures")) {
-      Files.write(Path.of("../docs/console", name + "-light.webp"),
-          ConsolePictures.webp(page,
-              page.screenshot(new Page.ScreenshotOptions().setClip(0, 0, 1280, height))));
-    }
   }
 }
