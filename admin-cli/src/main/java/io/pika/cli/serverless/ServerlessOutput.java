@@ -51,7 +51,11 @@ public final class ServerlessOutput {
         .toList();
   }
 
-  /** @param status the response of {@code GET /serverless} */
+  /**
+   * Prints the state of the serverless services.
+   *
+   * @param status the response of {@code GET /serverless}
+   */
   public static void status(Screen screen, JsonNode status) {
     if (screen.form() == OutputForm.JSON) {
       screen.json(status);

@@ -7,7 +7,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A source's reply to INFO. @param text empty if it refused */
+/**
+ * A source's reply to INFO.
+ *
+ * @param text empty if it refused
+ */
 record ServerInfo(String text) {
   /** Redis writes {@code db0:keys=1}; classic Pika writes a line per type, {@code db0 Strings_keys=1}. */
   private static final Pattern KEYSPACE = Pattern.compile("(?m)^db(\\d{1,9})[: ]\\w*keys=(\\d{1,18})");

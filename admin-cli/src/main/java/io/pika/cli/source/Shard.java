@@ -87,8 +87,8 @@ record Shard(RedisAddress address, String slots, ServerInfo info) {
 
   BitSet slotSet() {
     BitSet set = new BitSet();
-    for (String range : (isClustered() ? slots : "0-" + (CLUSTER_SLOTS - 1)).split(",")) {
-      String[] ends = range.split("-");
+    for (String range : (isClustered() ? slots : "0-" + (CLUSTER_SLOTS - 1)).split(",", -1)) {
+      String[] ends = range.split("-", 2);
       set.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[1]) + 1);
     }
     return set;

@@ -160,7 +160,7 @@ final class SourceComparison implements AutoCloseable {
       String before = source.getKey().info().field("rdb_changes_since_last_save");
       String now = source.getValue().ask(ServerInfo::read).field("rdb_changes_since_last_save");
       // A full sync through the disk resets the counter.
-      if (now.isEmpty() || !now.equals(before) && !now.equals("0")) {
+      if (now.isEmpty() || (!now.equals(before) && !now.equals("0"))) {
         return false;
       }
     }

@@ -146,8 +146,8 @@ public final class Startup {
     List<String> prefixes = api.list("/tables", "tables").path("tables").valueStream()
         .filter(table -> table.has("serverless"))
         .map(table -> table.path("serverless").path("objectPrefix").asString("")).toList();
-    if (prefixes.isEmpty() || before.objectStore().equals(after.objectStore())
-        && new ObjectStoreCheck(cluster.dir(), after).hasObjectsUnderAny(prefixes)) {
+    if (prefixes.isEmpty() || (before.objectStore().equals(after.objectStore())
+        && new ObjectStoreCheck(cluster.dir(), after).hasObjectsUnderAny(prefixes))) {
       return;
     }
     throw new LocalTrouble(

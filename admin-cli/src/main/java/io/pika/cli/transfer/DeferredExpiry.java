@@ -145,7 +145,11 @@ public final class DeferredExpiry {
     return longer;
   }
 
-  /** Replaces a time by a deferred deadline; false if it is no time. @param unit an option of SET */
+  /**
+   * Replaces a time by a deferred deadline; false if it is no time.
+   *
+   * @param unit an option of SET
+   */
   private boolean deferArgument(byte[][] words, int index, String unit) {
     long time = Numbers.isLong(words[index]) ? Numbers.parseLong(words[index]) : 0;
     if (time <= 0 || time > MAX_DEADLINE_MS) {

@@ -12,7 +12,11 @@ import java.util.TreeSet;
 public final class Omissions {
   private static final int MAX_NAMES = 100;
 
-  /** @param names the first keys, or other items, that are affected */
+  /**
+   * One kind of data that the import left out.
+   *
+   * @param names the first keys, or other items, that are affected
+   */
   public record Omission(String what, long count, List<String> names) {
     public Omission {
       names = List.copyOf(names);
@@ -27,7 +31,11 @@ public final class Omissions {
   private final Map<String, Long> counts = new TreeMap<>();
   private final Map<String, Set<String>> names = new HashMap<>();
 
-  /** @param what a plural noun phrase */
+  /**
+   * Records items that the import left out.
+   *
+   * @param what a plural noun phrase
+   */
   public synchronized void add(String what, long count, String name) {
     counts.merge(what, count, Long::sum);
     Set<String> named = names.computeIfAbsent(what, first -> new TreeSet<>());

@@ -13,6 +13,8 @@ public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Act
   public static final int MAX_SLOTS = 1024;
 
   /**
+   * The storage server assigned to a table, and the location of its objects.
+   *
    * @param node id of the storage server
    * @param generation grows whenever another server takes over, from 1
    * @param prefix of the table's object keys, ending in a slash; never changes and is never reused
@@ -30,6 +32,8 @@ public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Act
   }
 
   /**
+   * A table's state in the cycle of waking and suspending.
+   *
    * @param error why the table does not wake, for clients and operators; empty if there is no error
    * @param keys key count at the last clean suspend
    * @param idleWaits the blocking commands known to find nothing in the suspended table, encoded by its last compute node for gateways.

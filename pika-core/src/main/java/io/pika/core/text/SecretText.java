@@ -22,7 +22,11 @@ public final class SecretText {
     }
   }
 
-  /** @param origin names the option, variable or file in errors */
+  /**
+   * Strips a byte order mark and surrounding whitespace, and rejects undecodable text and control characters.
+   *
+   * @param origin names the option, variable or file in errors
+   */
   public static String clean(String given, String origin) throws MalformedException {
     String secret = UserText.withoutByteOrderMark(given).strip();
     if (secret.indexOf(UserText.UNDECODABLE) >= 0) {

@@ -22,7 +22,7 @@ public final class UserText {
     BufferedInputStream in = new BufferedInputStream(input);
     in.mark(2);
     int first = in.read();
-    boolean utf16 = first == 0xff && in.read() == 0xfe || first == 0xfe && in.read() == 0xff;
+    boolean utf16 = (first == 0xff && in.read() == 0xfe) || (first == 0xfe && in.read() == 0xff);
     in.reset();
     return new BufferedReader(
         new InputStreamReader(in, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));

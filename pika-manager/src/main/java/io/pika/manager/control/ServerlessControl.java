@@ -45,7 +45,11 @@ public final class ServerlessControl {
   /** By compute node: when its table entered its phase or first failed to wake. A new term starts the times again. */
   private final Map<Integer, Long> phaseSinceMs = new HashMap<>();
 
-  /** @param poolSize idle compute nodes to keep */
+  /**
+   * The manager's settings for serverless tables.
+   *
+   * @param poolSize idle compute nodes to keep
+   */
   public record Options(int poolSize, int maxComputeNodes, int walGroups, Duration computeTimeout,
       Duration heartbeat, Provisioner provisioner) {
     public static final Options DEFAULT = new Options(2, 16, 2, Duration.ofMillis(1500),
@@ -54,6 +58,8 @@ public final class ServerlessControl {
   }
 
   /**
+   * A snapshot of the compute pool.
+   *
    * @param idle ids of the nodes that can take a table now
    * @param error why the provisioner cannot start processes; empty if it can
    */

@@ -24,6 +24,8 @@ public final class ProvisionerSettings {
   private ProvisionerSettings() {}
 
   /**
+   * Creates the provisioner that the settings select.
+   *
    * @param poolSize how many of the requested processes are idle spares
    * @throws IllegalArgumentException if the settings are incomplete; the message is for the operator
    */

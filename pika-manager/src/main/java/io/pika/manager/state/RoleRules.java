@@ -17,8 +17,8 @@ final class RoleRules {
       return Refusal.invalid("invalid_node", "the compute role cannot be combined with other roles", "");
     }
     boolean needsServicePort = info.has(NodeRole.WAL) || info.has(NodeRole.STORAGE);
-    if (needsServicePort && !Registration.isPort(profile.servicePort())
-        || info.has(NodeRole.WAL) && !Registration.isPort(profile.raftPort())) {
+    if ((needsServicePort && !Registration.isPort(profile.servicePort()))
+        || (info.has(NodeRole.WAL) && !Registration.isPort(profile.raftPort()))) {
       return Refusal.invalid("invalid_node",
           "the wal and storage roles need a service port, and wal a raft port", "");
     }

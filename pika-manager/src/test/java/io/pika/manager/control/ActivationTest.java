@@ -16,6 +16,7 @@ import io.pika.manager.state.Move;
 import io.pika.manager.state.Replication;
 import io.pika.manager.state.Request;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,10 +68,10 @@ final class ActivationTest {
   void wakesInOneTransactionNeverShareANode() throws Exception {
     int second = sim.create("second");
     int third = sim.create("third");
-    for (int table : List.of(shop, shop, second)) {
-      sim.term().submit(sim.term().serverless().wakeRequest(table));
-    }
+    List<? extends CompletableFuture<?>> wakes = List.of(shop, shop, second).stream()
+        .map(table -> sim.term().submit(sim.term().serverless().wakeRequest(table))).toList();
     assertThat(sim.refused(sim.term().serverless().wakeRequest(third)).code()).isEqualTo("pool_empty");
+    assertThat(wakes).allSatisfy(wake -> assertThat(wake).isCompleted());
     assertThat(List.of(sim.table(shop).computeNode(), sim.table(second).computeNode())).containsExactly(4, 5);
   }
 

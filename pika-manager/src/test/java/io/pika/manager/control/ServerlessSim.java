@@ -136,8 +136,9 @@ final class ServerlessSim implements AutoCloseable {
         new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
         new ServerlessControl.Options(2, 3, 1, Duration.ofMillis(1500), Duration.ofMillis(500), provisioner),
         () -> nowMs);
-    controller.submit(new Request.FoundCluster("sim"));
+    CompletableFuture<?> founded = controller.submit(new Request.FoundCluster("sim"));
     controller.pass();
+    founded.getNow(null); // throws if the request failed
     return new Term(state, controller, feed, reports, orders);
   }
 

@@ -77,7 +77,7 @@ public final class CommitQueue implements Followers {
       renewalWanted = true;
       wakeShipper.run();
     }
-    return position > committed || leaseLeft <= 0 && !sealed;
+    return position > committed || (leaseLeft <= 0 && !sealed);
   }
 
   @Override

@@ -26,7 +26,7 @@ final class Reports {
   }
 
   void send(ComputeReport.Builder report) {
-    if (report.getEvent() != last || call.isDone() && System.nanoTime() - sentNanos > REPEAT.toNanos()) {
+    if (report.getEvent() != last || (call.isDone() && System.nanoTime() - sentNanos > REPEAT.toNanos())) {
       last = report.getEvent();
       sentNanos = System.nanoTime();
       call = manager.report(report.setTable(writer.table()).setEpoch(writer.epoch()).build());

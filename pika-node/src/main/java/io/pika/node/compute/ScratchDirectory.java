@@ -21,7 +21,11 @@ public final class ScratchDirectory implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** @param parent the setting {@code dir} */
+  /**
+   * Locks the scratch directory for this process.
+   *
+   * @param parent the setting {@code dir}
+   */
   public static ScratchDirectory open(Path parent) throws IOException {
     Path path = parent.resolve("compute");
     Path lockFile = parent.resolve("compute.lock");

@@ -53,7 +53,11 @@ public final class WarmUp {
     this.parts = parts;
   }
 
-  /** @param peers used to call this node's own peer port */
+  /**
+   * Warms up this compute node before it takes a table.
+   *
+   * @param peers used to call this node's own peer port
+   */
   public static void run(ComputeParts parts, ServiceChannels channels, Upstream peers)
       throws InterruptedException {
     WarmUp warmUp = new WarmUp(parts);

@@ -33,6 +33,7 @@ public final class CountedReads extends WrappedKeySpace {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // An argument counts once; an equal key in another argument counts again.
   public @Nullable Entry find(byte[] key) {
     Entry found = keys.find(key);
     if (key != last) {

@@ -38,7 +38,11 @@ public final class Feed {
   private static final int TIMEOUT_MS = 5_000;
   private static final Reply LOST = Reply.error("ERR this feed is not open");
 
-  /** @param self this node's id */
+  /**
+   * What the feed needs to reach other nodes.
+   *
+   * @param self this node's id
+   */
   public record Network(int self, Topology topology, Upstream upstream, PeerTimer timer) {}
 
   /** Where a feed's events come from. Must not block. */

@@ -47,7 +47,7 @@ public final class ClientGate {
 
   /** Null if this node runs the command for its own clients. A hot path. */
   public Reply.@Nullable Err refusal(Command command) {
-    if (open || command.scope() == Scope.SESSION && !REFUSED.contains(command)) {
+    if (open || (command.scope() == Scope.SESSION && !REFUSED.contains(command))) {
       return null;
     }
     String example = topology.nodes().stream().filter(ClientGate::takesClients)

@@ -178,7 +178,7 @@ final class S3ObjectStore implements ObjectStore {
       return ObjectStoreException.notFound(location(), key);
     }
     int status = reply.statusCode();
-    boolean temporary = status >= 500 && status != 501 || status == 408 || status == 409
+    boolean temporary = (status >= 500 && status != 501) || status == 408 || status == 409
         || reply.isThrottlingException()
         || Set.of("RequestTimeout", "BadDigest", "IncompleteBody").contains(code);
     return ObjectStoreException.failed(temporary ? Kind.UNAVAILABLE : Kind.MISCONFIGURED, location(),

@@ -34,7 +34,11 @@ public final class ServiceChannels implements AutoCloseable {
     topology.listen(change -> closeOutdated());
   }
 
-  /** @throws io.grpc.StatusRuntimeException UNAVAILABLE if the topology has no such node, or it has no service port */
+  /**
+   * Returns the shared channel to a node's service port.
+   *
+   * @throws io.grpc.StatusRuntimeException UNAVAILABLE if the topology has no such node, or it has no service port
+   */
   public synchronized Channel to(int nodeId) {
     NodeInfo node = topology.node(nodeId);
     if (node == null || node.profile().servicePort() == 0) {

@@ -16,7 +16,8 @@ public final class RoleList {
   /** Empty if the text names no role, an unknown one, or compute together with another. */
   public static Set<NodeRole> parse(String text) {
     Set<NodeRole> roles = EnumSet.noneOf(NodeRole.class);
-    for (String word : text.strip().split("[,\\s]+")) {
+    // Limit 0 tolerates a trailing comma.
+    for (String word : text.strip().split("[,\\s]+", 0)) {
       Optional<NodeRole> role = NodeRole.of(word);
       if (role.isEmpty()) {
         return Set.of();

@@ -19,7 +19,11 @@ public final class SlotStatistics {
 
   private final Store store;
 
-  /** @param ttlSeconds the sum over all keys; slightly low for keys whose expiry was postponed */
+  /**
+   * Totals of the keys that have an expiry.
+   *
+   * @param ttlSeconds the sum over all keys; slightly low for keys whose expiry was postponed
+   */
   public record Expiring(long keys, long ttlSeconds) {}
 
   public SlotStatistics(Store store) {
@@ -32,7 +36,11 @@ public final class SlotStatistics {
     slot.countLookups(hits, misses);
   }
 
-  /** @param to inclusive */
+  /**
+   * Sums the key lookups of a range of slots.
+   *
+   * @param to inclusive
+   */
   public KeyspaceCounters lookups(int table, int from, int to) {
     long[] sums = new long[3];
     forEachLoaded(table, from, to, slot -> {
@@ -64,6 +72,7 @@ public final class SlotStatistics {
   }
 
   /** Walks the expiry index, releasing the slot's lock between pages. Linear in the number of expiring keys. */
+  @SuppressWarnings("ThreadPriorityCheck") // The yield only lowers latency; correctness does not depend on it.
   public Expiring expiring(int table, int from, int to) {
     ExpiryWalk walk = new ExpiryWalk();
     try (SlotWalk slots = store.walk(table, from, to)) {

@@ -97,9 +97,9 @@ final class OwnWrites {
   private static boolean isOkOrPositive(Reply reply) {
     if (reply instanceof Reply.Raw(ByteBuf bytes)) {
       byte type = bytes.getByte(bytes.readerIndex());
-      return type == '+' || type == ':' && bytes.getByte(bytes.readerIndex() + 1) > '0';
+      return type == '+' || (type == ':' && bytes.getByte(bytes.readerIndex() + 1) > '0');
     }
-    return reply.equals(Reply.OK) || reply instanceof Reply.Int(long count) && count > 0;
+    return reply.equals(Reply.OK) || (reply instanceof Reply.Int(long count) && count > 0);
   }
 
   void clear() {

@@ -46,7 +46,11 @@ public final class Tracking implements MeterBinder {
     topology.listen(_ -> flushAfterFailover());
   }
 
-  /** @param wakeUp called on any thread when there may be something to {@link Tracker#take}; must not block */
+  /**
+   * Starts tracking keys for one client.
+   *
+   * @param wakeUp called on any thread when there may be something to {@link Tracker#take}; must not block
+   */
   public synchronized Tracker open(int table, TrackingOptions options, Runnable wakeUp) {
     Subscription subscription = tables.computeIfAbsent(table, Subscription::new);
     subscription.clients++;

@@ -34,7 +34,11 @@ public record TrackingOptions(Set<Option> flags, long redirect, List<Bytes> pref
     prefixes = List.copyOf(prefixes);
   }
 
-  /** @param exists whether a client id may be redirected to */
+  /**
+   * Parses the options of CLIENT TRACKING.
+   *
+   * @param exists whether a client id may be redirected to
+   */
   public static TrackingOptions parse(Args args, Predicate<Long> exists) {
     Set<Option> flags = EnumSet.noneOf(Option.class);
     List<Bytes> prefixes = new ArrayList<>();
@@ -59,7 +63,11 @@ public record TrackingOptions(Set<Option> flags, long redirect, List<Bytes> pref
     return flags.contains(option);
   }
 
-  /** Validates these options and adds the prefixes in force. @param current null if tracking is off */
+  /**
+   * Validates these options and adds the prefixes in force.
+   *
+   * @param current null if tracking is off
+   */
   public TrackingOptions appliedTo(@Nullable TrackingOptions current) {
     boolean broadcast = has(Option.BCAST);
     boolean in = has(Option.OPTIN);
@@ -70,7 +78,7 @@ public record TrackingOptions(Set<Option> flags, long redirect, List<Bytes> pref
         noSwitch.formatted("BCAST mode on/off"));
     require(!(broadcast && (in || out)), "OPTIN and OPTOUT are not compatible with BCAST");
     require(!(in && out), "You can't specify both OPTIN mode and OPTOUT mode");
-    require(current == null || !(in && current.has(Option.OPTOUT) || out && current.has(Option.OPTIN)),
+    require(current == null || !((in && current.has(Option.OPTOUT)) || (out && current.has(Option.OPTIN))),
         noSwitch.formatted("OPTIN/OPTOUT mode"));
     List<Bytes> existing = current == null ? List.of() : current.prefixes;
     require(

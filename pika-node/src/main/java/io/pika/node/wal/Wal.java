@@ -32,6 +32,8 @@ public interface Wal {
   }
 
   /**
+   * The state of the log at the moment of fencing.
+   *
    * @param ends of the fenced slots that have records, ascending
    * @param released the previous writers all called {@link #release}, or there were none: no read lease is outstanding
    */

@@ -24,6 +24,7 @@ final class FakeObjectStore implements ObjectStore {
   volatile Hook after = Hook.NONE;
   volatile boolean overwrites;
 
+  @SuppressWarnings("DoNotCallSuggester") // Tests call it to inject the failure.
   static void refuse(String method, String key) throws ObjectStoreException {
     throw new ObjectStoreException(ObjectStoreException.Kind.UNAVAILABLE,
         "store is down: " + method + " " + key);

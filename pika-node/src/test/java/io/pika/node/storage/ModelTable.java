@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -102,7 +103,7 @@ final class ModelTable {
     wal.commit(id, record.flip());
   }
 
-  private static byte[] apply(LogRecord.Effect effect, TreeMap<Bytes, Bytes> contents) {
+  private static byte[] apply(LogRecord.Effect effect, SortedMap<Bytes, Bytes> contents) {
     return switch (effect) {
       case LogRecord.Put(byte[] key, byte[] value) -> {
         contents.put(Bytes.of(key), Bytes.of(value));

@@ -28,6 +28,7 @@ import io.pika.node.service.ServiceServer;
 import io.pika.node.storage.client.StorageClient;
 import io.pika.node.storage.server.StorageServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,7 +75,8 @@ class StorageServerTest {
   }
 
   private void serve(int node, List<BindableService> services) throws IOException {
-    ServiceServer rpc = new ServiceServer(new InetSocketAddress("127.0.0.1", 0), CREDENTIALS, services);
+    ServiceServer rpc = new ServiceServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+        CREDENTIALS, services);
     resources.push(rpc);
     NodeInfo info = new NodeInfo(node, "127.0.0.1", 0, 0, 0, 0, "",
         new NodeProfile("", Set.of(NodeRole.STORAGE), rpc.port(), 0));
@@ -139,7 +141,7 @@ class StorageServerTest {
     MeterRegistry registry = new SimpleMeterRegistry();
     server.bindTo(registry);
     assertThat(registry.get("pika_object_store_requests").functionCounters().stream()
-        .mapToDouble(FunctionCounter::count).sum()).isEqualTo(requests);
+        .mapToDouble(FunctionCounter::count).sum()).isEqualTo((double) requests);
   }
 
   @Test

@@ -225,7 +225,7 @@ class CleanupTest {
     }
 
     void expire() {
-      fields.values().removeIf(atMs -> atMs > 0 && atMs <= now.get() || keyMs > 0 && keyMs <= now.get());
+      fields.values().removeIf(atMs -> (atMs > 0 && atMs <= now.get()) || (keyMs > 0 && keyMs <= now.get()));
       keyMs = fields.isEmpty() ? -1 : keyMs;
     }
   }

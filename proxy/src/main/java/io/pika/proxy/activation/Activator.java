@@ -44,7 +44,11 @@ public final class Activator {
 
   /** Called once when a hold ends, in the order of the table's holds. Must not block. */
   public interface Callback {
-    /** @param failure the client's reply; null: route again */
+    /**
+     * Ends the wait of a held request.
+     *
+     * @param failure the client's reply; null: route again
+     */
     void resume(Reply.@Nullable Err failure);
   }
 

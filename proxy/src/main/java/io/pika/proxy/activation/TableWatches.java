@@ -22,6 +22,8 @@ public final class TableWatches {
   }
 
   /**
+   * Registers a callback for the table's next change.
+   *
    * @param callback runs once, on the topology's thread, in the order of registration
    * @return false if the table has changed already; nothing is registered then
    */

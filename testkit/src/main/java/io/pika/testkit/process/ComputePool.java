@@ -2,6 +2,7 @@ package io.pika.testkit.process;
 
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -15,14 +16,18 @@ public final class ComputePool implements AutoCloseable {
   private final List<Member> members;
   private final ScheduledExecutorService supervisor = Executors
       .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("compute-pool").daemon().factory());
+  private final Future<?> refills;
   private boolean refilling;
 
   ComputePool(List<Member> members) {
     this.members = List.copyOf(members);
-    supervisor.scheduleWithFixedDelay(this::refill, POLL_MS, POLL_MS, TimeUnit.MILLISECONDS);
+    refills = supervisor.scheduleWithFixedDelay(this::refill, POLL_MS, POLL_MS, TimeUnit.MILLISECONDS);
   }
 
   public synchronized void startRefilling() {
+    if (refills.state() == Future.State.FAILED) {
+      throw new IllegalStateException("an earlier restart of a compute node failed", refills.exceptionNow());
+    }
     refilling = true;
     refill();
   }

@@ -142,7 +142,11 @@ public final class ServerlessCluster implements AutoCloseable {
     createTable(name, Map.of());
   }
 
-  /** @param options further fields of {@code POST /tables}, such as slots, password or suspendAfter */
+  /**
+   * Creates a serverless table and waits until the gateway knows it.
+   *
+   * @param options further fields of {@code POST /tables}, such as slots, password or suspendAfter
+   */
   public void createTable(String name, Map<String, ?> options) {
     Map<String, Object> body = new HashMap<>(options);
     body.put("name", name);

@@ -1,5 +1,6 @@
 package io.pika.tests.bench;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.pika.tests.bench.load.Distribution;
 import io.pika.tests.bench.run.Activations;
 import io.pika.tests.bench.run.Case;
@@ -154,6 +155,7 @@ final class ServerlessCommand extends MeasuringCommand {
     surroundings.out().printf("| %s | %s | %s |%n", measurement, result, aim);
   }
 
+  @FormatMethod
   private static String format(String pattern, Object... values) {
     return String.format(Locale.ROOT, pattern, values);
   }

@@ -63,7 +63,7 @@ final class FakeClassicPika implements AutoCloseable {
   }
 
   private static String reply(String command) {
-    return switch (command.split(" ")[0]) {
+    return switch (command.split(" ", 2)[0]) {
       case "INFO" -> bulk("# Server\r\npika_version:3.5.5\r\n");
       case "SCAN" -> "*2\r\n" + bulk("0") + array("visitors", "events");
       case "TYPE" -> command.endsWith("events") ? "+streams\r\n" : "+string\r\n";

@@ -124,7 +124,7 @@ class ServerlessHistoryIT {
     Member victim = victim(fault);
     boolean suspend = random.nextBoolean();
     // A table cannot wake without the manager.
-    boolean brief = random.nextInt(3) == 0 || suspend && victim == processes.manager();
+    boolean brief = random.nextInt(3) == 0 || (suspend && victim == processes.manager());
     System.out.printf("%s %s of %s, suspend: %s, brief: %s%n", Instant.now(), fault, victim.name(), suspend,
         brief);
     if (suspend) {

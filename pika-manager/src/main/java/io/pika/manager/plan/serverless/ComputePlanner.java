@@ -48,7 +48,11 @@ public final class ComputePlanner {
     return state.nodes().stream().filter(node -> node.has(NodeRole.COMPUTE));
   }
 
-  /** @param phaseAgeMs by node: how long its table has been in its phase; for a failing wake, since the first error */
+  /**
+   * Plans the removal of compute nodes that are leaving, lost or stuck.
+   *
+   * @param phaseAgeMs by node: how long its table has been in its phase; for a failing wake, since the first error
+   */
   public List<Request.RemoveCompute> plan(long timeoutMs, IntToLongFunction phaseAgeMs) {
     List<Integer> idle = idle();
     List<Request.RemoveCompute> steps = new ArrayList<>();
@@ -56,7 +60,7 @@ public final class ComputePlanner {
       TableRecord table = state.tableOfCompute(node.id());
       Activation activation = table == null ? null : table.asServerless().activation();
       if (node.leaving() || isLost(statuses.apply(node.id()), timeoutMs * timeouts(activation, idle))
-          || activation != null && isStuck(activation, phaseAgeMs.applyAsLong(node.id()))) {
+          || (activation != null && isStuck(activation, phaseAgeMs.applyAsLong(node.id())))) {
         String error = activation == null || activation.error().isEmpty()
             ? "compute node " + node.id() + " was lost"
             : activation.error();

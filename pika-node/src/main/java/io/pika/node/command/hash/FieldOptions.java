@@ -100,7 +100,7 @@ final class FieldOptions {
       if (args.takeIf("FIELDS")) {
         require(fields.isEmpty(), "ERR FIELDS keyword specified multiple times");
         // Only the HEXPIRE family reports a missing field here.
-        require(args.remaining() >= (truncated == NO_FIELDS_OF_EXPIRE ? 2 : 1), truncated.text());
+        require(args.remaining() >= (truncated.equals(NO_FIELDS_OF_EXPIRE) ? 2 : 1), truncated.text());
         long words = wordsPerField * args.takeLong(1, Integer.MAX_VALUE, badCount);
         require(words <= args.remaining(), "ERR wrong number of arguments");
         fields.addAll(RawArguments.next(args, (int) words));

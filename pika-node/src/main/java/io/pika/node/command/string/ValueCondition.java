@@ -8,11 +8,23 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The condition of SET and DELEX on a string's current value or its digest. */
-record ValueCondition(Kind kind, byte[] operand) {
+final class ValueCondition {
   private static final int DIGEST_DIGITS = 16;
 
   enum Kind {
     IFEQ, IFNE, IFDEQ, IFDNE
+  }
+
+  private final Kind kind;
+  private final byte[] operand;
+
+  private ValueCondition(Kind kind, byte[] operand) {
+    this.kind = kind;
+    this.operand = operand;
+  }
+
+  Kind kind() {
+    return kind;
   }
 
   /** Takes a condition if one comes next. */

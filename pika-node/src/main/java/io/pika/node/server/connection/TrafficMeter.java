@@ -28,6 +28,7 @@ final class TrafficMeter extends ChannelDuplexHandler {
   }
 
   @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // Netty returns the caller's own promise.
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     traffic().wrote(((ByteBuf) message).readableBytes());
     context.write(message, promise);

@@ -49,7 +49,7 @@ public final class ReplyDecoder {
         if (at == in.length) {
           return at;
         }
-        length = length << Byte.SIZE | in[at++] & 0xFF;
+        length = length << Byte.SIZE | (in[at++] & 0xFF);
       }
       field = new byte[length];
       filled = 0;

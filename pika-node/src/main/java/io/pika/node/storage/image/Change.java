@@ -20,6 +20,7 @@ record Change(int slot, long sequence, Type type, ByteBuffer key,
   private static final List<Type> TYPES = List.of(Type.values());
 
   /** The encoding is for sort runs, which do not outlive the process. */
+  @SuppressWarnings("EnumOrdinal") // Only this process reads it back.
   void write(Spool out) {
     out.writeInt(slot);
     out.writeLong(sequence);

@@ -62,7 +62,7 @@ public final class ImageWriter implements ImageMerge.Output, AutoCloseable {
   public void unchanged(ChunkRef chunk) throws StorageException {
     enterSlot(chunk.getSlot());
     boolean small = chunk.getRawBytes() < SMALL_CHUNK_BYTES;
-    if (!packs.canReuse(chunk.getBlock()) || small && (deferred != null || entries.size() > 0)) {
+    if (!packs.canReuse(chunk.getBlock()) || (small && (deferred != null || entries.size() > 0))) {
       rewrite(chunk);
     } else if (small) {
       deferred = chunk;

@@ -36,6 +36,8 @@ public final class StorageServer implements Role {
   private static final int MAX_PROBLEMS = 10;
 
   /**
+   * The settings and dependencies of a storage server.
+   *
    * @param self this node's id
    * @param directory for the cache and temporary files; may be deleted at any time
    * @param wal the client of a WAL group; must not block

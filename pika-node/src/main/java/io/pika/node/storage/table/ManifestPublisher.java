@@ -59,6 +59,8 @@ final class ManifestPublisher {
   }
 
   /**
+   * Publishes the table's next manifest.
+   *
    * @param draft a changed copy of {@link #current}
    * @return the objects that no later manifest can refer to, except through a fold that this process is running
    */

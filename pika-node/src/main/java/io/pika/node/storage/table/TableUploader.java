@@ -131,7 +131,7 @@ public final class TableUploader {
     }
     return fold != null
         ? fold.image().isDone()
-        : foldError != null || policy == FoldPolicy.SUSPENDED && publisher.isOpen();
+        : foldError != null || (policy == FoldPolicy.SUSPENDED && publisher.isOpen());
   }
 
   public boolean isFolding() { return fold != null && !fold.image().isDone(); }

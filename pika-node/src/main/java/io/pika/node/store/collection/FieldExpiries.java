@@ -54,7 +54,11 @@ public final class FieldExpiries {
     return time == null ? 0 : ByteBuffer.wrap(time).getLong();
   }
 
-  /** @param atMs 0 removes the expiry */
+  /**
+   * Sets a field's expiry, as Unix time in milliseconds.
+   *
+   * @param atMs 0 removes the expiry
+   */
   public void set(byte[] field, long atMs) {
     long before = get(field);
     if (before == atMs) {

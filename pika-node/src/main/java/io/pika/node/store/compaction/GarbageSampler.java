@@ -46,6 +46,7 @@ public final class GarbageSampler {
     if (key[0] == Layout.EXPIRY || value.length > SMALL_VALUE_BYTES) {
       return;
     }
+    @SuppressWarnings("ReferenceEquality") // DELETED is a sentinel, distinct from an empty value.
     boolean deleted = value == Memtable.DELETED;
     int weight = (deleted ? deletes : puts).next();
     long stored = weight == 0 ? 0 : maintenance.storedLength(Layout.key(slot.prefix(), key));

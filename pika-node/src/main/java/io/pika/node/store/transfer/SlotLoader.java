@@ -26,7 +26,11 @@ public final class SlotLoader {
     rebuild(slot).write(entries);
   }
 
-  /** @throws IllegalArgumentException the entries do not match the summary */
+  /**
+   * Completes a slot after its last entry.
+   *
+   * @throws IllegalArgumentException the entries do not match the summary
+   */
   public void finish(int slot, SlotSummary summary) {
     SlotRebuild rebuild = rebuild(slot);
     current = null;

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class OpenHash {
   /** The latest expiry of a field that Redis accepts, Unix time in milliseconds. */
   public static final long MAX_EXPIRY_MS = (1L << 46) - 1;
-  private static final RefusalException NOT_FINALIZED = new RefusalException(
-      "ERR hash field expiry needs feature level 2; upgrade all nodes and run 'pika upgrade finalize'");
 
   private final KeySpace keys;
   private final byte[] key;
@@ -91,7 +89,7 @@ public final class OpenHash {
     }
     if (expiry.kind() == Expiry.Kind.AT) {
       expireAt(field, expiry.atMs());
-    } else if (expired || !absent && expiry.kind() == Expiry.Kind.NEVER) {
+    } else if (expired || (!absent && expiry.kind() == Expiry.Kind.NEVER)) {
       persist(field);
     }
     return absent || expired;
@@ -140,7 +138,8 @@ public final class OpenHash {
     }
     if (expiries == null) {
       if (keys.featureLevel() < FeatureLevel.SERVERLESS) {
-        throw NOT_FINALIZED;
+        throw new RefusalException(
+            "ERR hash field expiry needs feature level 2; upgrade all nodes and run 'pika upgrade finalize'");
       }
       expiries = FieldExpiries.empty(keys);
     }

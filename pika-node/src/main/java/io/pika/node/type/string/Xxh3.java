@@ -53,7 +53,8 @@ public final class Xxh3 {
     int n = in.length;
     long hash = u64(SECRET, 56) ^ u64(SECRET, 64);
     if (n > 0) {
-      long combined = (in[0] & 0xffL) << 16 | (in[n >> 1] & 0xffL) << 24 | in[n - 1] & 0xffL | (long) n << 8;
+      long combined = (in[0] & 0xffL) << 16 | (in[n >> 1] & 0xffL) << 24 | (in[n - 1] & 0xffL)
+          | (long) n << 8;
       hash = combined ^ u32(SECRET, 0) ^ u32(SECRET, 4);
     }
     hash = (hash ^ hash >>> 33) * PRIME64_2;

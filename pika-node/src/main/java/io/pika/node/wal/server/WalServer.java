@@ -35,6 +35,8 @@ public final class WalServer implements Role {
   private boolean closed;
 
   /**
+   * The settings and dependencies of a WAL server.
+   *
    * @param self this node's id
    * @param directory marker files are written beside it
    * @param raftAddress where to listen; other members find it through the topology

@@ -33,6 +33,8 @@ public final class Activations {
   private final int port;
 
   /**
+   * Latencies of creating tables and logging in to them.
+   *
    * @param firstAuth the gateway computes the password's slow hash
    * @param laterAuth of further new connections
    */
