@@ -7,7 +7,6 @@ import io.pika.core.rpc.TableSize;
 import io.pika.core.topology.Topology;
 import io.pika.node.control.NodeReport;
 import io.pika.node.log.LogException;
-import io.pika.node.replica.Replication;
 import io.pika.node.server.NodeServer;
 import io.pika.node.server.admin.TableMetrics;
 import io.pika.node.store.Store;
@@ -33,24 +32,24 @@ public final class NodeFacts {
   /** Below this much free disk the operator should hear of it. */
   private static final long LOW_DISK_BYTES = 256L << 20;
 
-  private final Store store;
+  private final @Nullable Store store;
   private final Path directory;
   private final Supplier<List<String>> warnings;
   private volatile @Nullable NodeServer server;
-  private volatile @Nullable Replication replication;
+  private volatile @Nullable Supplier<List<TableReplicas>> replication;
   /** Counted by the heartbeat's thread only. */
-  private final TableSizes sizes;
+  private final @Nullable TableSizes sizes;
   private volatile List<TableReplicas> replicas = List.of();
   /** Kept, for to find it all that is mounted is read. */
   private volatile @Nullable FileStore disk;
 
   /** @param warnings what the operator should know of certificates and roles, one sentence each; no reason to call the process unwell */
-  NodeFacts(Store store, Path directory, Topology topology, LongSupplier heartbeatStream,
+  NodeFacts(@Nullable Store store, Path directory, Topology topology, LongSupplier heartbeatStream,
       Supplier<List<String>> warnings) {
     this.store = store;
     this.warnings = warnings;
     this.directory = directory;
-    this.sizes = new TableSizes(store, topology, heartbeatStream, System::nanoTime);
+    this.sizes = store == null ? null : new TableSizes(store, topology, heartbeatStream, System::nanoTime);
   }
 
   /** From now on there are clients. */
@@ -59,17 +58,17 @@ public final class NodeFacts {
   }
 
   /** From now on there are followers. */
-  void replicating(Replication followers) {
+  void replicating(Supplier<List<TableReplicas>> followers) {
     replication = followers;
   }
 
   NodeReport report() {
     NodeServer clients = server;
-    Replication followers = replication;
+    Supplier<List<TableReplicas>> followers = replication;
 
-    replicas = followers == null ? List.of() : followers.report();
+    replicas = followers == null ? List.of() : followers.get();
     List<TableSize> counted = clients == null ? List.of() : count(clients.self());
-    return new NodeReport(sizes.keys(), store.diskBytes(),
+    return new NodeReport(sizes == null ? 0 : sizes.keys(), store == null ? 0 : store.diskBytes(),
         freeBytes(),
         usedMemory(), clients == null ? 0 : clients.operations(),
         clients == null ? 0 : clients.connectionCount(),
@@ -82,7 +81,7 @@ public final class NodeFacts {
   /** A heartbeat goes out without them. */
   private List<TableSize> count(int self) {
     try {
-      return sizes.next(self);
+      return sizes == null ? List.of() : sizes.next(self);
     } catch (StoreException e) {
       LOG.warn("The keys of a table cannot be counted: {}", e.getMessage());
       return List.of();
@@ -91,6 +90,9 @@ public final class NodeFacts {
 
   /** Of tables that this node leads slots of, as the last heartbeat had it. */
   Map<Integer, TableMetrics.Facts> tables() {
+    if (sizes == null) {
+      return Map.of();
+    }
     Map<Integer, TableMetrics.Facts> tables = new HashMap<>();
     sizes.known().forEach(
         (table, size) -> tables.put(table, new TableMetrics.Facts(size.getKeys(), size.getBytes(), 0, 0, 0)));
@@ -122,11 +124,11 @@ public final class NodeFacts {
   /** One sentence each; empty when the node is well. */
   public List<String> troubles() {
     List<String> found = new ArrayList<>();
-    LogException failure = store.log().failure();
+    LogException failure = store == null ? null : store.log().failure();
     if (failure != null) {
       found.add(failure.getMessage());
     }
-    String flush = store.trouble();
+    String flush = store == null ? null : store.trouble();
     if (flush != null) {
       found.add(flush);
     }

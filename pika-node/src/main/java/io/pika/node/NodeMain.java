@@ -11,14 +11,19 @@ import io.pika.node.compute.ScratchDirectory;
 import io.pika.node.control.ControlPlane;
 import io.pika.node.control.Ending;
 import io.pika.node.control.HandOver;
+import io.pika.node.control.IdentityKeeper;
 import io.pika.node.control.ManagerClient;
 import io.pika.node.control.ManagerRefusal;
 import io.pika.node.control.NodeAddress;
+import io.pika.node.control.NodeIdentity;
+import io.pika.node.control.Positions;
+import io.pika.node.control.TableData;
 import io.pika.node.control.TopologyCache;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseRenewer;
 import io.pika.node.control.lease.TopologyLeadership;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.background.BigKeySearch;
 import io.pika.node.engine.background.Expirer;
 import io.pika.node.engine.executor.DiskReaders;
@@ -29,6 +34,7 @@ import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.replica.Replication;
 import io.pika.node.server.NodeServer;
+import io.pika.node.server.admin.DataMetrics;
 import io.pika.node.server.admin.NodeAdmin;
 import io.pika.node.server.connection.ClientTls;
 import io.pika.node.server.spi.ServerParts;
@@ -107,7 +113,9 @@ public final class NodeMain implements AutoCloseable {
 
   /** Serves until the process is told to stop. */
   private static int run(Settings settings, List<Switch> switches) throws InterruptedException {
-    EarlyClasses.loadLibrary();
+    if (Roles.needStore(settings)) {
+      EarlyClasses.loadLibrary();
+    }
     Logging.configure(settings);
     CountDownLatch stop = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
@@ -176,23 +184,25 @@ public final class NodeMain implements AutoCloseable {
     NodeMemory memory = ProcessMemory.shares(settings);
     check(memory);
     Path directory = directory(settings, roles);
-    Store store = open(directory, settings, roles, memory, switches.contains(ACCEPT_LOG_DAMAGE), clock);
+    Topology topology = new Topology();
+    EpochFences promises = new EpochFences();
+    LocalState local = Roles.needStore(settings)
+        ? LocalState.of(open(directory, settings, roles, memory, switches.contains(ACCEPT_LOG_DAMAGE), clock),
+            topology, promises)
+        : openWithoutStore(directory);
     if (roles.profile().roles().contains(NodeRole.DATA)) {
       CopyGuard.check(directory, listeners.advertisedHost(settings) + ":" + listeners.peers().getPort());
     }
     // Before the manager is waited for, who is being connected to meanwhile.
     PeerTransport transport = transport(settings, certificates, end);
     TopologyCache cache = closing(TopologyCache.open(directory.resolve("topology")));
-    Topology topology = new Topology();
     Lease lease = new Lease(System::nanoTime);
-    EpochFences promises = new EpochFences();
-    NodeFacts facts = new NodeFacts(store, directory, topology, manager.join()::heartbeatStream,
+    NodeFacts facts = new NodeFacts(local.store, directory, topology, manager.join()::heartbeatStream,
         () -> Stream.concat(certificates.troubles(clock.instant()).stream(), roles.problems().stream())
             .toList());
     ControlPlane control = closing(new ControlPlane(
-        manager.join(), address(settings, listeners, roles), new StoreIdentityKeeper(store), topology, cache,
-        new StoreTables(store),
-        new StorePositions(store, topology, promises), promises, lease, facts::report,
+        manager.join(), address(settings, listeners, roles), local.identity, topology, cache,
+        local.tables, local.positions, promises, lease, facts::report,
         startedAtMs, System::nanoTime));
     control.ending(how -> endByOrder(how, roles, end));
     NodeAdmin admin = closing(listenForAdmin(listeners, secrets));
@@ -202,76 +212,109 @@ public final class NodeMain implements AutoCloseable {
     join(control, switches.contains(ACCEPT_RESTORE));
 
     return serve(
-        new Joined(settings, listeners, roles, secrets, certificates, memory, directory, store, transport,
-            topology,
-            lease, promises, facts, control, admin),
+        new Joined(settings, listeners, roles, secrets, certificates, memory, directory, local, transport,
+            topology, lease, promises, facts, control, admin),
         clock, end);
   }
+
+  /** The node's directory as the control plane uses it. @param store null if the node's roles need none */
+  private record LocalState(@Nullable Store store, IdentityKeeper identity, TableData tables,
+      Positions positions) {
+    static LocalState of(Store store, Topology topology, EpochFences fences) {
+      return new LocalState(store, new StoreIdentityKeeper(store), new StoreTables(store),
+          new StorePositions(store, topology, fences));
+    }
+  }
+
+  /** What runs on top of a store. */
+  private record DataPlane(SlotExecutor executor, Replication replication) {}
 
   /** What exists once the node has an id and a topology. */
   private record Joined(Settings settings, Listeners listeners, Roles roles, Secrets secrets,
       Certificates certificates,
-      NodeMemory memory, Path directory, Store store, PeerTransport transport, Topology topology, Lease lease,
+      NodeMemory memory, Path directory, LocalState local, PeerTransport transport, Topology topology,
+      Lease lease,
       EpochFences promises, NodeFacts facts, ControlPlane control, NodeAdmin admin) {}
 
   private GracefulShutdown serve(Joined node, Clock clock, IntConsumer end)
       throws StartException, IOException, InterruptedException {
     Settings settings = node.settings;
     Topology topology = node.topology;
-    Store store = node.store;
+    Store store = node.local.store;
+    NodeIdentity identity = node.local.identity.identity();
     ControlPlane control = node.control;
     SecureRandom random = new SecureRandom();
-    int self = store.identity().nodeId();
+    int self = identity.nodeId();
     TopologyLeadership leadership = new TopologyLeadership(topology, node.lease, node.promises, self);
     SystemTimer timer = closing(new SystemTimer());
-    ClusterSecret secret = node.secrets.forPeers(store.identity().clusterId());
-    Replication replication = closing(new Replication(self, topology, leadership, store,
-        new PeerStreams(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random), timer,
-        node.directory,
-        () -> settings.get(NodeSettings.ACKS_TIMEOUT)));
-    follow(settings, replication);
-    Leadership served = node.roles.leadership(store, leadership);
-    SlotExecutor executor = new SlotExecutor(store, served,
-        node.roles.followers(store, replication.acknowledgements()),
-        closing(workers(settings)), closing(new DiskReaders()));
+    ClusterSecret secret = node.secrets.forPeers(identity.clusterId());
+    DataPlane data = store == null
+        ? null
+        : openDataPlane(node, store, leadership,
+            new PeerStreams(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random), timer);
+    Engine engine = data == null ? Engine.empty() : Engine.of(data.executor);
+    Leadership served = data == null ? leadership : data.executor.leadership();
     Supplier<PeerPool> newPeerPool = () -> new PeerPool(self, topology, secret, PeerOptions.DEFAULTS,
         node.transport, timer, random);
     PeerPool peers = closing(newPeerPool.get());
     NodeServer server = new NodeServer(
-        new ServerParts(self, settings, topology, served, store, executor,
+        new ServerParts(self, settings, topology, served, engine,
             node.transport, peers, timer, clock, System::nanoTime, random, control.attachments(),
             control.activation()::wake, settings.get(NodeSettings.WAKE_TIMEOUT)));
     PeerServer peerServer = closing(
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
-            server.peerService(control.backing()), replication));
+            server.peerService(control.backing()), data == null ? RefusedStream::new : data.replication));
     closing(server);
     node.facts.serving(server);
 
     listen(NodeSettings.PEER_PORT.name(), node.listeners.peers(), peerServer::start);
     listenForClients(node.listeners, server, node.certificates.clients());
-    startBackgroundWork(executor, node.roles, clock, topology,
-        new MemoryLoan(store, node.memory, new ProcessMemory()));
+    closing(new BackgroundThreads()).start();
     server.start();
-    replication.start(server::requestTimes);
-    closing(new PeerLeaseRenewer(self, topology, node.lease, peers, System::nanoTime)).start();
-    server.readCopies(replication::isFresh);
+    if (data != null) {
+      startDataPlane(node, data, server, peers, clock);
+    }
     closing(node.roles)
-        .start(new Roles.Node(topology, store, executor, server, peerServer.stats(), newPeerPool, control,
-            new Credentials(node.secrets.betweenNodes(store.identity().clusterId()),
+        .start(new Roles.Node(topology, identity, engine, server, peerServer.stats(), newPeerPool, control,
+            new Credentials(node.secrets.betweenNodes(identity.clusterId()),
                 node.certificates.cluster()),
             clock, end));
-    node.facts.replicating(replication);
-    control.serving(connectingFirst(replication.handOver(), peers),
-        replication.twins(control::durableVersion), replication::compare);
+    node.facts.replicating(data == null ? List::of : data.replication::report);
+    if (data != null) {
+      control.serving(connectingFirst(data.replication.handOver(), peers),
+          data.replication.twins(control::durableVersion), data.replication::compare);
+    }
     control.answering(server.questions());
     node.admin.serve(
-        new NodeAdmin.Sources(server, store, topology, control, node.lease, replication, peers.stats(),
+        new NodeAdmin.Sources(server, identity.clusterId(), topology, control, node.lease,
+            data == null ? null : new DataMetrics(data.executor, data.replication), peers.stats(),
             peerServer.stats(), node.facts::troubles, node.facts::freeBytes, node.memory, node.facts::tables),
         node.roles.metrics());
     LOG.info("node {} serves clients on {}, peers on {}, metrics on {}", self, node.listeners.clients(),
         node.listeners.peers(), node.listeners.admin());
-    return new GracefulShutdown(control.lifecycle(), node.roles, peerServer.stats(), store.snapshots()::count,
+    return new GracefulShutdown(control.lifecycle(), node.roles, peerServer.stats(),
+        () -> store == null ? 0 : store.snapshots().count(),
         settings.get(NodeSettings.SHUTDOWN_TIMEOUT));
+  }
+
+  private DataPlane openDataPlane(Joined node, Store store, TopologyLeadership leadership,
+      PeerStreams streams, SystemTimer timer) throws IOException {
+    Settings settings = node.settings;
+    Replication replication = closing(new Replication(store.identity().nodeId(), node.topology, leadership,
+        store, streams, timer, node.directory, () -> settings.get(NodeSettings.ACKS_TIMEOUT)));
+    follow(settings, replication);
+    SlotExecutor executor = new SlotExecutor(store, node.roles.leadership(store, leadership),
+        node.roles.followers(store, replication.acknowledgements()), closing(workers(settings)),
+        closing(new DiskReaders()));
+    return new DataPlane(executor, replication);
+  }
+
+  private void startDataPlane(Joined node, DataPlane data, NodeServer server, PeerPool peers, Clock clock) {
+    startBackgroundWork(data.executor, node.roles, clock, node.topology,
+        new MemoryLoan(data.executor.store(), node.memory, new ProcessMemory()));
+    data.replication.start(server::requestTimes);
+    closing(new PeerLeaseRenewer(server.self(), node.topology, node.lease, peers, System::nanoTime)).start();
+    server.readCopies(data.replication::isFresh);
   }
 
   private static NodeAddress address(Settings settings, Listeners listeners, Roles roles)
@@ -293,7 +336,6 @@ public final class NodeMain implements AutoCloseable {
   private void startBackgroundWork(SlotExecutor executor, Roles roles, Clock clock, Topology topology,
       MemoryLoan loan) {
     closing(loan).start();
-    closing(new BackgroundThreads()).start();
     if (!roles.isCompute()) {
       closing(new Expirer(executor, clock)).start();
     }
@@ -377,12 +419,24 @@ public final class NodeMain implements AutoCloseable {
       }
       return store;
     } catch (StoreException refused) {
-      throw switch (refused.kind()) {
-        case DAMAGED -> new StartException(ExitCode.DAMAGE, refused);
-        case LOCKED, FOREIGN, OTHER_OWNER, DISK ->
-          new StartException(ExitCode.DIRECTORY, refused);
-      };
+      throw cannotOpen(refused);
     }
+  }
+
+  private LocalState openWithoutStore(Path path) throws StartException {
+    try {
+      StorelessDirectory directory = closing(StorelessDirectory.open(path));
+      return new LocalState(null, directory, directory, directory);
+    } catch (StoreException refused) {
+      throw cannotOpen(refused);
+    }
+  }
+
+  private static StartException cannotOpen(StoreException refused) {
+    return switch (refused.kind()) {
+      case DAMAGED -> new StartException(ExitCode.DAMAGE, refused);
+      case LOCKED, FOREIGN, OTHER_OWNER, DISK -> new StartException(ExitCode.DIRECTORY, refused);
+    };
   }
 
   private static void check(NodeMemory memory) throws StartException {

@@ -13,6 +13,8 @@ import io.pika.node.compute.ComputeNode;
 import io.pika.node.compute.ComputeParts;
 import io.pika.node.compute.WarmUp;
 import io.pika.node.control.ControlPlane;
+import io.pika.node.control.NodeIdentity;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
@@ -28,7 +30,7 @@ import io.pika.node.settings.RoleList;
 import io.pika.node.storage.client.StorageClient;
 import io.pika.node.storage.server.StorageServer;
 import io.pika.node.store.Store;
-import io.pika.node.store.api.StoreIdentity;
+import io.pika.node.store.format.StoreDirectory;
 import io.pika.node.wal.client.WalClient;
 import io.pika.node.wal.server.WalServer;
 import io.pika.proxy.peer.PeerPool;
@@ -64,7 +66,7 @@ final class Roles implements AutoCloseable {
   private record CommitPath(Admission admission, CommitQueue commits) {}
 
   /** The parts of the process that exist before the roles start. */
-  record Node(Topology topology, Store store, SlotExecutor executor, NodeServer server, PeerStats peers,
+  record Node(Topology topology, NodeIdentity identity, Engine engine, NodeServer server, PeerStats peers,
       Supplier<PeerPool> newPeerPool,
       ControlPlane control,
       Credentials credentials, Clock clock, IntConsumer end) {}
@@ -99,6 +101,13 @@ final class Roles implements AutoCloseable {
     } catch (IllegalArgumentException invalid) {
       throw new StartException(ExitCode.USAGE, "object-store: " + invalid.getMessage());
     }
+  }
+
+  /** A former data node still opens its store, so that it deletes what is left of moved slots and dropped tables. */
+  static boolean needStore(Settings settings) {
+    Set<NodeRole> roles = RoleList.parse(settings.get(NodeSettings.ROLES));
+    return roles.contains(NodeRole.DATA) || roles.contains(NodeRole.COMPUTE)
+        || StoreDirectory.hasStore(settings.get(NodeSettings.DIR));
   }
 
   NodeProfile profile() {
@@ -151,9 +160,10 @@ final class Roles implements AutoCloseable {
       @Override
       public boolean isMember() { return node.control().isRegistered(); }
     };
-    CommitPath path = commitPath(node.store());
-    ComputeParts parts = new ComputeParts(node.server().self(), node.topology(), node.store(),
-        node.executor(), path.admission(), path.commits(), wal::group, new StorageClient(channels),
+    SlotExecutor executor = node.engine().executor().orElseThrow();
+    CommitPath path = commitPath(executor.store());
+    ComputeParts parts = new ComputeParts(node.server().self(), node.topology(), executor.store(),
+        executor, path.admission(), path.commits(), wal::group, new StorageClient(channels),
         manager,
         node.server()::activity, node.server()::idleWaits, node.peers().connections()::sum, node.clock());
     try (PeerPool peers = node.newPeerPool().get()) {
@@ -166,7 +176,7 @@ final class Roles implements AutoCloseable {
   }
 
   private void startServices(Node node, WalClient wal) throws IOException, StartException {
-    StoreIdentity self = node.store().identity();
+    NodeIdentity self = node.identity();
     Path directory = settings.get(NodeSettings.DIR);
     if (profile.roles().contains(NodeRole.WAL)) {
       add(WalServer.start(new WalServer.Options(self.nodeId(), directory.resolve("wal"),

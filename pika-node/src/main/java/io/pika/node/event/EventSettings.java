@@ -13,11 +13,11 @@ import io.pika.core.topology.TopologyChange;
 import io.pika.node.control.Attachments;
 import io.pika.node.settings.EventClasses;
 import io.pika.node.settings.NodeSettings;
-import io.pika.node.store.Store;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +35,7 @@ public final class EventSettings {
 
   private final Topology topology;
   private final Attachments attachments;
-  private final Store store;
+  private final Consumer<Boolean> expiryEvents;
   private final Map<Integer, Value> tables = new ConcurrentHashMap<>();
   private volatile Value node = Value.of("");
 
@@ -50,10 +50,12 @@ public final class EventSettings {
     }
   }
 
-  public EventSettings(Settings settings, Topology topology, Attachments attachments, Store store) {
+  /** @param expiryEvents told whether any table publishes the expiry of keys */
+  public EventSettings(Settings settings, Topology topology, Attachments attachments,
+      Consumer<Boolean> expiryEvents) {
     this.topology = topology;
     this.attachments = attachments;
-    this.store = store;
+    this.expiryEvents = expiryEvents;
     settings.onChange(NodeSettings.NOTIFY_KEYSPACE_EVENTS, this::setDefault);
     topology.listen(this::topologyChanged);
     setDefault(settings.get(NodeSettings.NOTIFY_KEYSPACE_EVENTS));
@@ -110,7 +112,7 @@ public final class EventSettings {
 
   private synchronized void reload(Stream<Integer> ids) {
     ids.forEach(table -> tables.compute(table, (_, _) -> read(table)));
-    store.tellExpired(node.publishesExpiry() || tables.values().stream().anyMatch(Value::publishesExpiry));
+    expiryEvents.accept(node.publishesExpiry() || tables.values().stream().anyMatch(Value::publishesExpiry));
   }
 
   private @Nullable Value read(int table) {

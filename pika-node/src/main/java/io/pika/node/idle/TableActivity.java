@@ -3,7 +3,7 @@ package io.pika.node.idle;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
-import io.pika.node.engine.executor.SingleSlotRunner;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.task.Block;
 import io.pika.proxy.activation.IdleWaits;
 import io.pika.proxy.protocol.Request;
@@ -24,7 +24,7 @@ public final class TableActivity {
   private static final int MAX_REQUEST_BYTES = 16 << 10;
 
   private final Topology topology;
-  private final SingleSlotRunner slots;
+  private final Engine engine;
   private final Map<Integer, Usage> tables = new ConcurrentHashMap<>();
 
   private record Blocking(int slot, Block park) {}
@@ -62,9 +62,9 @@ public final class TableActivity {
     }
   }
 
-  public TableActivity(Topology topology, SingleSlotRunner slots) {
+  public TableActivity(Topology topology, Engine engine) {
     this.topology = topology;
-    this.slots = slots;
+    this.engine = engine;
     topology.listen(_ -> tables.keySet().removeIf(table -> topology.table(table) == null));
   }
 
@@ -110,7 +110,7 @@ public final class TableActivity {
   public byte[] idleWaits(int table) {
     IdleWaits idle = new IdleWaits();
     for (Blocking command : tables.getOrDefault(table, new Usage()).candidates()) {
-      Request resolved = slots.ifBlocked(table, command.slot, command.park);
+      Request resolved = engine.ifBlocked(table, command.slot, command.park);
       if (resolved != null) {
         idle.add(command.park.request(), resolved);
       }

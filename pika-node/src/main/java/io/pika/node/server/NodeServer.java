@@ -22,7 +22,6 @@ import io.pika.node.control.lease.PeerLeaseGrants;
 import io.pika.node.copy.CopyThrottle;
 import io.pika.node.discovery.ClusterView;
 import io.pika.node.engine.executor.SlotExecutor;
-import io.pika.node.engine.fastpath.FastPathExecutor;
 import io.pika.node.engine.scan.RangeExecutor;
 import io.pika.node.event.CountedReads;
 import io.pika.node.event.EventSettings;
@@ -76,6 +75,7 @@ import io.pika.node.server.local.FollowerReads;
 import io.pika.node.server.local.LocalBlockedRequests;
 import io.pika.node.server.local.LocalWork;
 import io.pika.node.server.local.RangeCommands;
+import io.pika.node.server.local.RangeRunner;
 import io.pika.node.server.local.SlotJobs;
 import io.pika.node.server.local.TableLibraries;
 import io.pika.node.server.local.ThreadPools;
@@ -93,6 +93,7 @@ import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.OutputLimit;
+import io.pika.node.store.Store;
 import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.Notification;
 import io.pika.proxy.activation.Activator;
@@ -139,7 +140,7 @@ public final class NodeServer implements AutoCloseable {
   private final SlowLog slowLog;
   private final LongReplies longReplies;
   private final SlotJobs jobs;
-  private final RangeCommands ranges;
+  private final RangeRunner ranges;
   private final Activator activator;
   private final TableActivity activity;
   private final Observers observers;
@@ -171,7 +172,8 @@ public final class NodeServer implements AutoCloseable {
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));
     this.pubSub = new PubSub(parts.self(), parts.topology(), parts.upstream(),
         RouterOptions.DEFAULTS.maxReplyBytes());
-    this.eventSettings = new EventSettings(settings, parts.topology(), parts.attachments(), parts.store());
+    this.eventSettings = new EventSettings(settings, parts.topology(), parts.attachments(),
+        on -> parts.engine().store().ifPresent(store -> store.tellExpired(on)));
     this.keyEvents = new KeyEvents(pubSub, eventSettings);
     ScriptRunner runner = new ScriptRunner(
         new ScriptRunner.Bounds(() -> settings.get(NodeSettings.LUA_TIME_LIMIT),
@@ -188,14 +190,12 @@ public final class NodeServer implements AutoCloseable {
     this.jobs = new SlotJobs(CommandHandlers
         .create(new Limits(() -> longestValue(settings), RouterOptions.DEFAULTS.maxReplyBytes()),
             parts.random(), scripts, longReplies)
-        .around(keyEvents::observed).aroundReads(CountedReads.in(parts.store())));
-    this.copyReads = new FollowerReads(parts.self(), parts.executor(), jobs, statistics);
-    this.ranges = new RangeCommands(
-        new RangeExecutor(parts.executor(), RouterOptions.DEFAULTS.maxReplyBytes()),
-        pools.ranges, pools.counts, parts.random());
+        .around(keyEvents::observed));
+    this.copyReads = new FollowerReads(parts.self(), parts.engine(), jobs, statistics);
+    this.ranges = parts.engine().executor().map(this::rangeCommands).orElse(RangeRunner.REFUSING);
     this.activator = new Activator(parts.topology(), parts.waker(), parts.upstream(), parts.timer(),
         parts.wakeTimeout());
-    this.activity = new TableActivity(parts.topology(), parts.executor().oneSlot());
+    this.activity = new TableActivity(parts.topology(), parts.engine());
     this.observers = new Observers(parts, connections, activity, session -> commands().admits(session));
     this.clientCommands = new ClientCommands(connections, pauses, this::tableName, parts.nanoTime(),
         observers);
@@ -203,7 +203,7 @@ public final class NodeServer implements AutoCloseable {
         new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
         parts.upstream(), parts.timer(), parts.random(), routerOptions(settings), activator);
     this.streaks = ThreadLocal
-        .withInitial(() -> new EventLoopFastPath(new FastPathExecutor(parts.self(), parts.executor()),
+        .withInitial(() -> new EventLoopFastPath(parts.engine().newFastPath(parts.self()),
             router::streakRouter, new StatsBatch(statistics, parts.nanoTime())));
     this.keyCounts = new KeyCounts(this::count, parts.timer());
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock());
@@ -211,15 +211,25 @@ public final class NodeServer implements AutoCloseable {
     OutputBudget replies = new OutputBudget(connections::holders, () -> outputLimit(settings));
     this.context = new ServerContext(connections, statistics, slowLog, budget, replies,
         pubSub.subscriptions(),
-        dispatcher(), new EventLoopBatcher(parts.executor(), streaks::get), limits(settings),
+        dispatcher(), new EventLoopBatcher(parts.engine(), streaks::get), limits(settings),
         parts.clock(), parts.nanoTime());
     this.clients = new ClientServer(parts.transport().group(), context);
     this.load = new LoadMeter(statistics, parts.nanoTime());
     this.requestTimes = new RequestTimes(statistics.node());
     follow(settings, budget);
-    parts.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
-    parts.executor().listen(this::tell);
+    parts.engine().executor().ifPresent(this::attach);
     parts.topology().listen(this::topologyChanged);
+  }
+
+  private RangeRunner rangeCommands(SlotExecutor executor) {
+    return new RangeCommands(new RangeExecutor(executor, RouterOptions.DEFAULTS.maxReplyBytes()),
+        pools.ranges, pools.counts, parts.random());
+  }
+
+  private void attach(SlotExecutor executor) {
+    jobs.handlers().aroundReads(CountedReads.in(executor.store()));
+    executor.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
+    executor.listen(this::tell);
   }
 
   /** What APPEND and SETRANGE may make: a value that they name is not in the request, so the heap must bound it. */
@@ -336,7 +346,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private Waits waits() {
-    return new Waits(parts.self(), parts.topology(), new LocalBlockedRequests(parts.executor(), jobs),
+    return new Waits(parts.self(), parts.topology(), new LocalBlockedRequests(parts.engine(), jobs),
         pools.late,
         parts.upstream(), parts.timer(), routerOptions(parts.settings()), router.stats(),
         parts.random().nextLong(),
@@ -396,7 +406,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private CommandBatch newBatch(Executor loop) {
-    return new CommandBatch(parts.executor(), jobs, this::refusedHere, loop);
+    return new CommandBatch(parts.engine(), jobs, this::refusedHere, loop);
   }
 
   private void refusedHere(int table, int slot, Request request, int protocol, ReplySink sink) {
@@ -415,7 +425,7 @@ public final class NodeServer implements AutoCloseable {
 
   /** Not on the thread that brings the change: it takes locks. */
   private void recheckWaiting() {
-    Thread.ofVirtual().start(parts.executor()::recheckWaiting);
+    parts.engine().executor().ifPresent(executor -> Thread.ofVirtual().start(executor::recheckWaiting));
   }
 
   private void forget(int table) {
@@ -431,7 +441,7 @@ public final class NodeServer implements AutoCloseable {
 
   /** What other nodes ask for. */
   public PeerService peerService(PeerLeaseGrants backing) {
-    return new PeerRequests(parts.executor(), jobs, ranges, parts.leadership(), pubSub, scripting, backing,
+    return new PeerRequests(parts.engine(), jobs, ranges, parts.leadership(), pubSub, scripting, backing,
         streaks::get, eventSettings::isOn, parts.random().nextLong(), activity, observers);
   }
 
@@ -456,15 +466,15 @@ public final class NodeServer implements AutoCloseable {
 
   public void start() {
     clients.keepSweeping(parts.timer(), () -> {
-      closeUnreadSnapshots();
+      parts.engine().store().ifPresent(this::closeUnreadSnapshots);
       observers.tick();
     });
   }
 
   /** Whoever reads for a client gives up by then; this is for those that are lost. */
-  private void closeUnreadSnapshots() {
+  private void closeUnreadSnapshots(Store store) {
     Duration patience = parts.settings().get(NodeSettings.LONG_REPLY_TIMEOUT).plus(LOST_PATIENCE);
-    int closed = parts.store().snapshots().closeUnread(patience.toNanos());
+    int closed = store.snapshots().closeUnread(patience.toNanos());
     if (closed > 0) {
       LOG.warn("Gave up {} long replies that nobody has fetched for {} s", closed, patience.toSeconds());
     }
@@ -519,11 +529,7 @@ public final class NodeServer implements AutoCloseable {
 
   /** What people can ask. */
   public Questions questions() {
-    return new NodeDiagnostics(slowLog, parts.executor());
-  }
-
-  public SlotExecutor executor() {
-    return parts.executor();
+    return new NodeDiagnostics(slowLog, parts.engine());
   }
 
   private void tell(Notification announcement) {

@@ -5,11 +5,11 @@ import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.feed.Feed;
 import io.pika.node.feed.FeedListener;
 import io.pika.node.idle.TableActivity;
-import io.pika.node.store.Store;
 import io.pika.node.store.api.ChangeListener;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,13 +49,13 @@ public final class KeyChanges implements Feed.Producers {
     }
   }
 
-  public KeyChanges(Feed.Network network, Store store, Leadership leadership, TableActivity activity) {
+  public KeyChanges(Feed.Network network, Engine engine, Leadership leadership, TableActivity activity) {
     this.self = network.self();
     this.topology = network.topology();
     this.leadership = leadership;
     this.activity = activity;
     this.feed = new Feed("CHANGES", network, this);
-    store.reportChanges(this::listener);
+    engine.store().ifPresent(store -> store.reportChanges(this::listener));
     topology.listen(_ -> checkLeadership());
   }
 

@@ -530,7 +530,7 @@ class HandOverTest {
     int slot = SlotHash.slot("a".getBytes(StandardCharsets.US_ASCII), SLOTS);
     other.send("EVAL", "while true do end", "1", "{a}");
     other.flush();
-    Awaitility.await().until(() -> cluster.server(1).executor().isHeld(0, slot));
+    Awaitility.await().until(() -> cluster.executor(1).isHeld(0, slot));
     HandOverAnswer answer = order(1, 2, 0, SLOTS - 1);
     assertThat(answer.getWhy()).contains("1 slots are held by a long command");
     assertThat(answer.getLetGoList().stream().mapToInt(each -> each.getTo() - each.getFrom() + 1).sum())

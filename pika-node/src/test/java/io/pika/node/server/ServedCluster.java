@@ -10,6 +10,7 @@ import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseGrants;
 import io.pika.node.control.lease.TopologyLeadership;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.background.Expirer;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.Workers;
@@ -65,6 +66,7 @@ public final class ServedCluster implements AutoCloseable {
     final Store store;
     final PeerPool pool;
     final NodeServer server;
+    final SlotExecutor executor;
     final PeerServer peers;
     final Replication replication;
     final TwinMaker twins;
@@ -87,12 +89,12 @@ public final class ServedCluster implements AutoCloseable {
           () -> settings.get(NodeSettings.ACKS_TIMEOUT));
       twins = replication.twins(() -> Long.MAX_VALUE);
       workers = new Workers("long-commands", 2, 256);
-      SlotExecutor executor = new SlotExecutor(store, leadership, replication.acknowledgements(), workers,
+      executor = new SlotExecutor(store, leadership, replication.acknowledgements(), workers,
           null);
       expirer = new Expirer(executor, Clock.systemUTC());
       server = new NodeServer(
           new ServerParts(id, settings, topology, leadership,
-              store, executor, transport, pool, timer, Clock.systemUTC(),
+              Engine.of(executor), transport, pool, timer, Clock.systemUTC(),
               System::nanoTime, RANDOM, attachments));
       peers = new PeerServer(id, SECRET, PeerOptions.DEFAULTS, transport, timer, RANDOM,
           server.peerService(new PeerLeaseGrants(lease, System::nanoTime)), replication);
@@ -159,6 +161,10 @@ public final class ServedCluster implements AutoCloseable {
 
   public NodeServer server(int node) {
     return nodes.get(node - 1).server;
+  }
+
+  SlotExecutor executor(int node) {
+    return nodes.get(node - 1).executor;
   }
 
   Replication replication(int node) {

@@ -22,6 +22,7 @@ import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseGrants;
 import io.pika.node.control.lease.TopologyLeadership;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.executor.DiskReaders;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.Workers;
@@ -105,8 +106,8 @@ public final class ServedNode implements AutoCloseable {
         ByteBufAllocator.DEFAULT);
     executor = new SlotExecutor(store, leadership, Followers.NOT_ASKED, new Workers("long-commands", 2, 256),
         readers);
-    server = new NodeServer(new ServerParts(self, settings, topology, leadership, store,
-        executor, transport, upstream == null ? new SlowPeer() : upstream, timer,
+    server = new NodeServer(new ServerParts(self, settings, topology, leadership, Engine.of(executor),
+        transport, upstream == null ? new SlowPeer() : upstream, timer,
         Clock.systemUTC(),
         System::nanoTime,
         RANDOM, attachments));

@@ -3,6 +3,7 @@ package io.pika.tests.serverless;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
@@ -89,6 +90,23 @@ class GatewayIT {
     client.send(format.formatted("0").split(" ", -1));
     client.flush();
     return client;
+  }
+
+  @Test
+  void gatewayServesBothKindsOfTableWithoutAStore() throws IOException {
+    create(Map.of());
+    Member gateway = cluster.gateway();
+    clients.add(gateway.connect());
+    connect();
+    for (RespConnection client : clients) {
+      call(client, "SET k v", "INFO everything", "SCAN 0", "RPUSH jobs a", "BLPOP jobs 0", "READONLY");
+      assertThat(call(client, "GET k")).isEqualTo(call(client, "ECHO v"));
+    }
+    assertThat(gateway.says("/metrics")).contains("pika_gateway_held_requests")
+        .doesNotContain("pika_store_bytes");
+    Path directory = Path.of(gateway.setting("dir"));
+    assertThat(directory.resolve("db")).isEmptyDirectory();
+    assertThat(directory.resolve("log")).isEmptyDirectory();
   }
 
   @Test

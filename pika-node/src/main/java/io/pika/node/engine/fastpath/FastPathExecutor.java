@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>It knows one way out of everything else: the streak ends before that command, which has done nothing and goes the general way with all behind
  * it. So it refuses nothing, and waits for nothing but the disk, before it begins. For one event loop; a hot path. See docs/internals/execution.md.
  */
-public final class FastPathExecutor {
+public final class FastPathExecutor implements FastPath {
   private static final Logger LOG = LoggerFactory.getLogger(FastPathExecutor.class);
   /** Fewer keys in front of other commands are better off in one batch with those. */
   private static final int LEAST_OF_MORE = 8;
@@ -74,18 +74,12 @@ public final class FastPathExecutor {
     this.leadership = general.leadership();
   }
 
-  /** Whether another streak may be added before those that have been are run. */
+  @Override
   public boolean hasRoom() {
     return requests.hasRoom() && requests.size() < SlotExecutor.MAX_TASKS;
   }
 
-  /**
-   * Reads what a client has sent, as far as it is for slots that are led here. The reader index does not move.
-   *
-   * @param buffers makes one for the replies to so many commands
-   * @param waiter null: it ends before a key that is on the disk only
-   * @return null: there is no streak
-   */
+  @Override
   public @Nullable FastPathBatch add(Table table, int protocol, ByteBuf in, IntFunction<ByteBuf> buffers,
       FastPathBatch.@Nullable Waiter waiter) {
     int from = requests.size();
@@ -102,7 +96,7 @@ public final class FastPathExecutor {
         : added(table.id(), protocol, buffers.apply(count), from, waiter);
   }
 
-  /** The same of what was routed elsewhere: each key is checked against the slot and the epoch that it has there. @param frame see {@link StreakFrame} */
+  @Override
   public @Nullable FastPathBatch addForwarded(int table, int protocol, ByteBuf frame,
       IntFunction<ByteBuf> buffers) {
     int from = requests.size();
@@ -143,7 +137,7 @@ public final class FastPathExecutor {
     return requests.from(to) - requests.from(from);
   }
 
-  /** Runs all that have been added, each as far as it goes. */
+  @Override
   public void run() {
     boolean ran = false;
     try {
@@ -296,11 +290,7 @@ public final class FastPathExecutor {
     general.hotKeys().saw(streak.table(), streak.slots, streak.from, requests);
   }
 
-  /**
-   * Calls back when the replies of a streak that has run may be sent, at once or on the log's thread.
-   *
-   * @param then gets null, or the error that all its replies are by now
-   */
+  @Override
   public void whenSafe(FastPathBatch streak, Consumer<Reply.@Nullable Err> then) {
     general.answers().whenSafe(streak.table(), streak.slots, streak.position, streak.lease, instead -> {
       if (instead != null) {

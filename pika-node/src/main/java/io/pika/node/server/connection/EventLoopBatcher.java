@@ -1,6 +1,6 @@
 package io.pika.node.server.connection;
 
-import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.server.local.CommandBatch;
 import io.pika.node.server.local.EventLoopFastPath;
@@ -21,14 +21,14 @@ public final class EventLoopBatcher {
   private static final int MOST_TOGETHER = 128;
   private static final long MOST_BYTES = 256 << 10;
 
-  private final SlotExecutor executor;
+  private final Engine engine;
   private final Supplier<EventLoopFastPath> streaks;
   private final ConcurrentHashMap<Executor, Loop> loops = new ConcurrentHashMap<>();
 
   /** @param streaks those of the thread that asks */
-  public EventLoopBatcher(SlotExecutor executor, Supplier<EventLoopFastPath> streaks) {
+  public EventLoopBatcher(Engine engine, Supplier<EventLoopFastPath> streaks) {
     this.streaks = streaks;
-    this.executor = executor;
+    this.engine = engine;
   }
 
   /** On the connection's loop: it has read, and its turn may end when the others have. */
@@ -186,7 +186,7 @@ public final class EventLoopBatcher {
     if (batches.size() < 2) {
       return;
     }
-    int left = executor.runTogether(tasks);
+    int left = engine.runTogether(tasks);
     for (CommandBatch batch : batches) {
       int taken = Math.min(left, batch.size());
       left -= taken;

@@ -40,7 +40,7 @@ public final class Observers implements MeterBinder {
     this.topology = parts.topology();
     this.connections = connections;
     this.admitted = admitted;
-    this.changes = new KeyChanges(network, parts.store(), parts.leadership(), activity);
+    this.changes = new KeyChanges(network, parts.engine(), parts.leadership(), activity);
     this.tracking = new Tracking(changes.feed(), topology, Runtime.getRuntime().maxMemory() / 8);
     this.monitors = new Monitors(network, parts.clock());
   }

@@ -3,6 +3,7 @@ package io.pika.node.server.handler;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.settings.NodeMemory;
+import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogStats;
 import io.pika.node.pubsub.ChannelKind;
 import io.pika.node.pubsub.Subscriptions;
@@ -87,7 +88,7 @@ public final class InfoSections {
   private void memory(int table, InfoSection lines) {
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     NodeMemory shares = ProcessMemory.shares(parts.settings());
-    StoreStats store = parts.store().stats();
+    StoreStats store = parts.engine().stats();
     long peak = peakBytes.accumulateAndGet(heap.getUsed(), Math::max);
     long resident = ProcessMemory.residentBytes();
     lines.put("used_memory", heap.getUsed()).put("used_memory_human", human(heap.getUsed()))
@@ -116,13 +117,14 @@ public final class InfoSections {
 
   /** Everything is written at once, so nothing is ever being saved. */
   private void persistence(int table, InfoSection lines) {
-    LogStats log = parts.store().stats().log();
+    FsyncMode fsync = parts.engine().store().map(store -> store.log().fsync()).orElse(FsyncMode.NO);
+    LogStats log = parts.engine().stats().log();
     lines.put("loading", 0).put("rdb_bgsave_in_progress", 0).put("aof_enabled", 1)
         .put("async_loading", 0).put("rdb_changes_since_last_save", 0).put("rdb_last_bgsave_status", "ok")
         .put("aof_rewrite_in_progress", 0).put("aof_rewrite_scheduled", 0)
         .put("aof_last_bgrewrite_status", "ok")
         .put("aof_last_write_status", log.broken() ? "err" : "ok")
-        .put("log_fsync", parts.store().log().fsync().name().toLowerCase(Locale.ROOT))
+        .put("log_fsync", fsync.name().toLowerCase(Locale.ROOT))
         .put("log_bytes_not_synced", log.endPosition() - log.syncedPosition());
   }
 

@@ -8,7 +8,7 @@ import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.RangeTask;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
-import io.pika.node.server.local.RangeCommands;
+import io.pika.node.server.local.RangeRunner;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
@@ -37,9 +37,9 @@ public final class WaitAofCommand {
 
   private final ServerParts parts;
   private final Router router;
-  private final RangeCommands ranges;
+  private final RangeRunner ranges;
 
-  public WaitAofCommand(ServerParts parts, Router router, RangeCommands ranges) {
+  public WaitAofCommand(ServerParts parts, Router router, RangeRunner ranges) {
     this.parts = parts;
     this.router = router;
     this.ranges = ranges;

@@ -1,7 +1,7 @@
 package io.pika.node.server.local;
 
 import io.pika.core.model.Table;
-import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.spi.TaskReply;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.RunResult;
@@ -41,7 +41,7 @@ public final class CommandBatch implements LocalBatch, TaskOwner {
     void refused(int table, int slot, Request request, int protocol, ReplySink sink);
   }
 
-  private final SlotExecutor executor;
+  private final Engine engine;
   private final SlotJobs jobs;
   private final Refused refused;
   private final Executor loop;
@@ -56,8 +56,8 @@ public final class CommandBatch implements LocalBatch, TaskOwner {
   private List<LocalTask> turnedAway = new ArrayList<>();
 
   /** @param loop where all calls come from */
-  public CommandBatch(SlotExecutor executor, SlotJobs jobs, Refused refused, Executor loop) {
-    this.executor = executor;
+  public CommandBatch(Engine engine, SlotJobs jobs, Refused refused, Executor loop) {
+    this.engine = engine;
     this.jobs = jobs;
     this.refused = refused;
     this.loop = loop;
@@ -173,7 +173,7 @@ public final class CommandBatch implements LocalBatch, TaskOwner {
     }
     List<SlotTask> batch = tasks;
     tasks = new ArrayList<>();
-    RunResult ran = executor.run(batch, this);
+    RunResult ran = engine.run(batch, this);
     away = ran.away();
     rest(batch.subList(ran.taken(), batch.size()));
   }
@@ -259,7 +259,7 @@ public final class CommandBatch implements LocalBatch, TaskOwner {
     while (!tasks.isEmpty()) {
       List<SlotTask> batch = tasks;
       tasks = new ArrayList<>();
-      int taken = executor.run(batch);
+      int taken = engine.run(batch);
       rest(batch.subList(taken, batch.size()));
     }
   }

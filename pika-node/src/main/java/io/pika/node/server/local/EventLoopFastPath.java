@@ -1,6 +1,6 @@
 package io.pika.node.server.local;
 
-import io.pika.node.engine.fastpath.FastPathExecutor;
+import io.pika.node.engine.fastpath.FastPath;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.proxy.routing.StreakRouter;
 import java.util.function.Supplier;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What one event loop has for streaks. Whoever adds some runs them before it returns to the loop. */
 public final class EventLoopFastPath {
-  private final FastPathExecutor executor;
+  private final FastPath executor;
   private final ForwardedBatches forwarded;
   private final Supplier<StreakRouter> routers;
   /** Of those that are answered as soon as they have run. */
@@ -16,7 +16,7 @@ public final class EventLoopFastPath {
   /** Null: all keys were led here so far. */
   private @Nullable StreakRouter router;
 
-  public EventLoopFastPath(FastPathExecutor executor, Supplier<StreakRouter> routers, StatsBatch tally) {
+  public EventLoopFastPath(FastPath executor, Supplier<StreakRouter> routers, StatsBatch tally) {
     this.executor = executor;
     this.forwarded = new ForwardedBatches(executor);
     this.routers = routers;
@@ -27,7 +27,7 @@ public final class EventLoopFastPath {
     return tally;
   }
 
-  public FastPathExecutor executor() {
+  public FastPath executor() {
     return executor;
   }
 

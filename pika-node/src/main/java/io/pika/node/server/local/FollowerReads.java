@@ -2,7 +2,7 @@ package io.pika.node.server.local;
 
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
-import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.server.spi.ReplicaFreshness;
 import io.pika.node.server.stats.Statistics;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FollowerReads {
   private final int self;
-  private final SlotExecutor executor;
+  private final Engine engine;
   private final SlotJobs jobs;
   private final Statistics statistics;
   private volatile ReplicaFreshness freshness = (table, slot, range) -> false;
 
-  public FollowerReads(int self, SlotExecutor executor, SlotJobs jobs, Statistics statistics) {
+  public FollowerReads(int self, Engine engine, SlotJobs jobs, Statistics statistics) {
     this.self = self;
-    this.executor = executor;
+    this.engine = engine;
     this.jobs = jobs;
     this.statistics = statistics;
   }
@@ -47,7 +47,7 @@ public final class FollowerReads {
         || !(jobs.find(request) instanceof KeyHandler read)) {
       return null;
     }
-    Reply reply = executor.oneSlot().readCopy(table.id(), slot, request, read);
+    Reply reply = engine.readFollower(table.id(), slot, request, read);
     if (reply instanceof Reply.InPieces) {
       reply.release();
       return null;

@@ -3,8 +3,8 @@ package io.pika.node.server.local;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.pika.node.engine.fastpath.FastPath;
 import io.pika.node.engine.fastpath.FastPathBatch;
-import io.pika.node.engine.fastpath.FastPathExecutor;
 import io.pika.proxy.protocol.StreakFrame;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,12 +18,12 @@ public final class ForwardedBatches {
   private static final int[] NONE = {};
   private static final int USUAL_REPLY_BYTES = 128;
 
-  private final FastPathExecutor executor;
+  private final FastPath executor;
   private final List<Part> parts = new ArrayList<>();
 
   private record Part(FastPathBatch streak, Consumer<ByteBuf> answer) {}
 
-  ForwardedBatches(FastPathExecutor executor) {
+  ForwardedBatches(FastPath executor) {
     this.executor = executor;
   }
 

@@ -1,7 +1,7 @@
 package io.pika.node.server.local;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.spi.TaskReply;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.Block;
@@ -23,13 +23,13 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Waiting requests of this node's clients in slots that are led here. */
 public final class LocalBlockedRequests implements LocalWaits {
-  private final SlotExecutor executor;
+  private final Engine engine;
   private final SlotJobs jobs;
   /** Waitings whose slot is held by a long command, so that they have not begun; with what then ends them at once. */
   private final Map<Bytes, Optional<SlotTask>> onTheirWay = new ConcurrentHashMap<>();
 
-  public LocalBlockedRequests(SlotExecutor executor, SlotJobs jobs) {
-    this.executor = executor;
+  public LocalBlockedRequests(Engine engine, SlotJobs jobs) {
+    this.engine = engine;
     this.jobs = jobs;
   }
 
@@ -77,7 +77,7 @@ public final class LocalBlockedRequests implements LocalWaits {
 
   /** @param then when it has been executed or refused, on any thread */
   private void run(SlotTask task, Runnable then) {
-    RunResult ran = executor.run(List.of(task), new TaskOwner() {
+    RunResult ran = engine.run(List.of(task), new TaskOwner() {
       @Override
       public void execute(Runnable work) {
         work.run();

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 /** What the router asks of this node outside of a session's batch: late requests, and commands over whole tables. */
 public final class LocalWork implements LocalExecutor {
   private final Supplier<CommandBatch> batches;
-  private final RangeCommands ranges;
+  private final RangeRunner ranges;
   private final CommandBatch.Refused refused;
 
-  public LocalWork(Supplier<CommandBatch> batches, RangeCommands ranges, CommandBatch.Refused refused) {
+  public LocalWork(Supplier<CommandBatch> batches, RangeRunner ranges, CommandBatch.Refused refused) {
     this.batches = batches;
     this.ranges = ranges;
     this.refused = refused;

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Commands over a whole table (DBSIZE, FLUSHDB, KEYS, RANDOMKEY, SCAN, PKSCANRANGE, ...) for a part of its slots: reads
  * their arguments and runs them on a bounded pool.
  */
-public final class RangeCommands {
+public final class RangeCommands implements RangeRunner {
   private static final Logger LOG = LoggerFactory.getLogger(RangeCommands.class);
   private static final Reply.Err OVERLOADED = Reply
       .error("TRYAGAIN this node works on too many commands over whole tables");
@@ -44,7 +44,7 @@ public final class RangeCommands {
     this.random = random;
   }
 
-  /** The request stays the caller's until the task's reply, which comes on another thread, or at once if it is an error. */
+  @Override
   public void run(RangeTask task, Request request) {
     if (request.command() == Command.SCAN && scanNow(task, request)) {
       return;

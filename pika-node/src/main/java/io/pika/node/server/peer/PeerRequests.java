@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.pika.core.bytes.Bytes;
 import io.pika.node.control.lease.PeerLeaseGrants;
-import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.engine.spi.TaskReply;
 import io.pika.node.engine.spi.Verdict;
@@ -24,6 +24,7 @@ import io.pika.node.server.local.CommandBatch;
 import io.pika.node.server.local.EventLoopFastPath;
 import io.pika.node.server.local.ForwardedBatches;
 import io.pika.node.server.local.RangeCommands;
+import io.pika.node.server.local.RangeRunner;
 import io.pika.node.server.local.SlotJobs;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
@@ -80,9 +81,9 @@ public final class PeerRequests implements PeerService {
     }
   };
 
-  private final SlotExecutor executor;
+  private final Engine engine;
   private final SlotJobs jobs;
-  private final RangeCommands ranges;
+  private final RangeRunner ranges;
   private final Leadership leadership;
   private final PubSub pubSub;
   private final ScriptingCommands scripting;
@@ -98,7 +99,7 @@ public final class PeerRequests implements PeerService {
    * @param observed whether a table's commands must take the general path
    * @param firstNumber of long replies: any that earlier processes of this node did not have
    */
-  public PeerRequests(SlotExecutor executor, SlotJobs jobs, RangeCommands ranges, Leadership leadership,
+  public PeerRequests(Engine engine, SlotJobs jobs, RangeRunner ranges, Leadership leadership,
       PubSub pubSub, ScriptingCommands scripting, PeerLeaseGrants backing,
       Supplier<EventLoopFastPath> streaks,
       IntPredicate observed,
@@ -107,7 +108,7 @@ public final class PeerRequests implements PeerService {
     this.activity = activity;
     this.streaks = streaks;
     this.observed = observed;
-    this.executor = executor;
+    this.engine = engine;
     this.jobs = jobs;
     this.ranges = ranges;
     this.leadership = leadership;
@@ -143,7 +144,7 @@ public final class PeerRequests implements PeerService {
     Connection(int node, Executor loop, BooleanSupplier room) {
       this.node = node;
       this.room = room;
-      this.tasks = new PeerTasks(executor, loop, room, this::drop);
+      this.tasks = new PeerTasks(engine, loop, room, this::drop);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.pika.node.server.peer;
 
-import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.RunResult;
 import io.pika.node.engine.task.SlotTask;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class PeerTasks {
   private static final Logger LOG = LoggerFactory.getLogger(PeerTasks.class);
 
-  private final SlotExecutor executor;
+  private final Engine engine;
   private final Executor loop;
   private final BooleanSupplier room;
   private final Consumer<SlotTask> dropped;
@@ -50,8 +50,8 @@ final class PeerTasks {
    * @param room whether the peer takes what it is answered
    * @param dropped told of tasks that are not run because {@link #discard} came before
    */
-  PeerTasks(SlotExecutor executor, Executor loop, BooleanSupplier room, Consumer<SlotTask> dropped) {
-    this.executor = executor;
+  PeerTasks(Engine engine, Executor loop, BooleanSupplier room, Consumer<SlotTask> dropped) {
+    this.engine = engine;
     this.loop = loop;
     this.room = room;
     this.dropped = dropped;
@@ -74,7 +74,7 @@ final class PeerTasks {
         break;
       }
       Trip trip = new Trip();
-      RunResult ran = executor.run(batch, trip);
+      RunResult ran = engine.run(batch, trip);
       trip.tasks = ran.away();
       trip.tasks.forEach(task -> away.computeIfAbsent(slot(task), _ -> new ArrayList<>(0)));
       makeReady(batch.subList(ran.taken(), batch.size()));

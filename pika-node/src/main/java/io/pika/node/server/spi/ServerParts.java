@@ -3,10 +3,9 @@ package io.pika.node.server.spi;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.node.control.Attachments;
-import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.settings.NodeSettings;
-import io.pika.node.store.Store;
 import io.pika.proxy.activation.Waker;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.PeerTransport;
@@ -23,15 +22,15 @@ import java.util.function.LongSupplier;
  * @param nanoTime monotonic
  * @param wakeTimeout how long a request may wait for the compute node of a serverless table
  */
-public record ServerParts(int self, Settings settings, Topology topology, Leadership leadership, Store store,
-    SlotExecutor executor, PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
+public record ServerParts(int self, Settings settings, Topology topology, Leadership leadership,
+    Engine engine, PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
     LongSupplier nanoTime, SecureRandom random, Attachments attachments, Waker waker,
     Duration wakeTimeout) {
   /** For a node that cannot wake serverless tables. */
-  public ServerParts(int self, Settings settings, Topology topology, Leadership leadership, Store store,
-      SlotExecutor executor, PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
+  public ServerParts(int self, Settings settings, Topology topology, Leadership leadership, Engine engine,
+      PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
       LongSupplier nanoTime, SecureRandom random, Attachments attachments) {
-    this(self, settings, topology, leadership, store, executor, transport, upstream, timer, clock, nanoTime,
+    this(self, settings, topology, leadership, engine, transport, upstream, timer, clock, nanoTime,
         random, attachments, Waker.NONE, settings.get(NodeSettings.REQUEST_TIMEOUT));
   }
 }

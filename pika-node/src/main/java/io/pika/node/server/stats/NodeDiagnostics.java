@@ -10,21 +10,23 @@ import io.pika.core.rpc.HotKeysOrder;
 import io.pika.core.rpc.SlowLogAnswer;
 import io.pika.core.rpc.SlowLogOrder;
 import io.pika.node.control.Questions;
+import io.pika.node.engine.Engine;
 import io.pika.node.engine.background.BigKeys;
 import io.pika.node.engine.executor.HotKeys;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.type.generic.AnyKey;
+import org.jspecify.annotations.Nullable;
 
 /** What this node tells people who ask the manager: slow commands, hot keys, big keys. */
 public final class NodeDiagnostics implements Questions {
   private final SlowLog slowLog;
-  private final HotKeys hotKeys;
-  private final BigKeys bigKeys;
+  private final @Nullable HotKeys hotKeys;
+  private final @Nullable BigKeys bigKeys;
 
-  public NodeDiagnostics(SlowLog slowLog, SlotExecutor executor) {
+  public NodeDiagnostics(SlowLog slowLog, Engine engine) {
     this.slowLog = slowLog;
-    this.hotKeys = executor.hotKeys();
-    this.bigKeys = new BigKeys(executor);
+    this.hotKeys = engine.executor().map(SlotExecutor::hotKeys).orElse(null);
+    this.bigKeys = engine.executor().map(BigKeys::new).orElse(null);
   }
 
   @Override
@@ -34,6 +36,9 @@ public final class NodeDiagnostics implements Questions {
 
   @Override
   public HotKeysAnswer hotKeys(HotKeysOrder order) {
+    if (hotKeys == null) {
+      return HotKeysAnswer.getDefaultInstance();
+    }
     HotKeysAnswer.Builder answer = HotKeysAnswer.newBuilder();
     (order.hasTable()
         ? hotKeys.hottest(order.getTable(), order.getLimit())
@@ -46,6 +51,9 @@ public final class NodeDiagnostics implements Questions {
 
   @Override
   public BigKeysAnswer bigKeys(BigKeysOrder order) {
+    if (bigKeys == null) {
+      return BigKeysAnswer.getDefaultInstance();
+    }
     BigKeysAnswer.Builder answer = BigKeysAnswer.newBuilder();
     bigKeys.largest(order.getTable(), order.getLimit())
         .forEach(key -> answer.addKeys(BigKey.newBuilder().setSlot(key.slot())

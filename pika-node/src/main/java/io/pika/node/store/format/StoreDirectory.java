@@ -136,6 +136,12 @@ public final class StoreDirectory implements AutoCloseable {
     return value;
   }
 
+  /** Whether a store has been opened in the directory before. */
+  public static boolean hasStore(Path root) {
+    String[] files = root.resolve("db").toFile().list();
+    return files != null && files.length > 0;
+  }
+
   private static void refuseForeignData(Path root) throws IOException {
     for (String folder : new String[]{"db", "log"}) {
       Path path = root.resolve(folder);

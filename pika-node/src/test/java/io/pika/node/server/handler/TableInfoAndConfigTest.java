@@ -122,7 +122,7 @@ class TableInfoAndConfigTest {
     manager.change(TABLE, AttachmentKind.SETTING,
         _ -> List.of(AttachmentEdit.put(EVENTS, Bytes.of(new byte[]{1, 'E', 'x'}))));
     EventSettings settings = new EventSettings(Settings.of(NodeSettings.SPEC, EVENTS + "=KA"), topology,
-        manager, cluster.store(1));
+        manager, cluster.store(1)::tellExpired);
     assertThat(settings.text(TABLE)).isEqualTo("Ex");
     settings.set(TABLE, "");
     assertThat(settings.isOn(TABLE)).isFalse();
