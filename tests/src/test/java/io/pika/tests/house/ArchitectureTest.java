@@ -30,7 +30,7 @@ class ArchitectureTest {
   private static final Set<String> WIRING = Set.of("io.pika.node", "io.pika.manager", "io.pika.cli");
 
   /** Maven's test-classes, and a directory {@code test} of a build that compiles all modules together. */
-  private static final JavaClasses ALL = new ClassFileImporter()
+  static final JavaClasses ALL = new ClassFileImporter()
       .withImportOption(new ImportOption.DoNotIncludeTests())
       .withImportOption(location -> !location.contains("/test/io/pika/")).importPackages("io.pika");
 

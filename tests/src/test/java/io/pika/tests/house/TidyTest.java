@@ -138,7 +138,7 @@ class TidyTest {
   @Test
   void ordinalsOfEnumsAreNotWrittenDown() {
     List<Source> codecs = JAVA.stream().filter(Source::isMainJava)
-        .filter(file -> file.name().matches(".*/(store|log|meta|journal|model|topology|peer)/[^/]+"))
+        .filter(file -> file.name().matches(".*/(store|log|meta|journal|model|topology|peer)/.+"))
         .toList();
     assertThat(linesWith(codecs, line -> line.contains(".ordinal()"))).isEmpty();
   }
