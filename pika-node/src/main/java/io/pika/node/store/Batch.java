@@ -15,6 +15,7 @@ import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.slot.HeavyKeys;
+import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.Snapshots;
 import io.pika.node.store.slot.WatchLog;
@@ -351,7 +352,7 @@ public final class Batch {
   /** The same of a key that the slot does not have: see {@link Memtable#add}. */
   void add(SlotState slot, HashedKey key, byte[] value) {
     // The index of expiry may have an entry twice where clocks differ; the expirer takes out what is left of that.
-    assert key.bytes()[0] == Layout.EXPIRY || !slot.has(key.bytes(), store.engine())
+    assert key.bytes()[0] == Layout.EXPIRY || !SlotLookup.has(slot, key.bytes(), store.engine())
         : "a key is added that is there";
     Memtable layer = recordPut(slot, key, value);
     undos.add(new UndoEntry(layer, key, layer.add(key, value)));

@@ -9,6 +9,7 @@ import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.slot.ElementWalks;
 import io.pika.node.store.slot.RandomDraw;
 import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,12 +43,13 @@ final class SlotElements implements Elements {
 
   @Override
   public byte @Nullable [] get(byte[] name) {
-    return batch.meter().read(slot.readElement(collection, hashed(name), engine, Integer.MAX_VALUE));
+    return batch.meter()
+        .read(SlotLookup.readElement(slot, collection, hashed(name), engine, Integer.MAX_VALUE));
   }
 
   @Override
   public boolean has(byte[] name) {
-    return batch.meter().read(slot.readElement(collection, hashed(name), engine, 0)) != null;
+    return batch.meter().read(SlotLookup.readElement(slot, collection, hashed(name), engine, 0)) != null;
   }
 
   @Override

@@ -21,6 +21,7 @@ import io.pika.node.store.slot.KeyCursor;
 import io.pika.node.store.slot.OrphanedKeys;
 import io.pika.node.store.slot.RandomDraw;
 import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WatchLog;
 import java.util.ArrayList;
@@ -121,7 +122,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     if (key == lastKey) {
       return lastFound;
     }
-    byte[] found = batch.meter().read(slot.read(batch.metaKey(slot, key), engine));
+    byte[] found = batch.meter().read(SlotLookup.read(slot, batch.metaKey(slot, key), engine));
     if (changes != null) {
       changes.found(key, found);
     }
@@ -134,13 +135,13 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   private byte @Nullable [] readHead(byte[] key) {
     return key == lastKey
         ? lastFound
-        : withCleanup(key, batch.meter().read(slot.readHead(batch.metaKey(slot, key), engine)));
+        : withCleanup(key, batch.meter().read(SlotLookup.readHead(slot, batch.metaKey(slot, key), engine)));
   }
 
   /** Reads the whole entry if its head was cut off before a {@link Cleanup}. */
   private byte @Nullable [] withCleanup(byte[] key, byte @Nullable [] head) {
     return head != null && head.length == Layout.HEAD_BYTES && Layout.hasCleanup(head)
-        ? batch.meter().read(slot.read(HashedKey.of(Layout.meta(key)), engine))
+        ? batch.meter().read(SlotLookup.read(slot, HashedKey.of(Layout.meta(key)), engine))
         : head;
   }
 

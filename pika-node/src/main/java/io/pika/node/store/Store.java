@@ -266,6 +266,7 @@ public final class Store implements AutoCloseable {
     return images;
   }
 
+  /** For the store's own packages, as are the flusher, the compactor and the engine. */
   public SlotRegistry slots() {
     return slots;
   }

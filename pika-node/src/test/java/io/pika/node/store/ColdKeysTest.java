@@ -12,6 +12,7 @@ import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
+import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,7 +122,7 @@ class ColdKeysTest {
       long before = bench.store().stats().reads().misses();
       assertThat(slot.known(key, Integer.MAX_VALUE, byte[]::new)).isNull();
       assertThat(bench.store().stats().reads().misses()).isEqualTo(before);
-      assertThat(slot.read(key, bench.store().engine())).isNotNull();
+      assertThat(SlotLookup.read(slot, key, bench.store().engine())).isNotNull();
       assertThat(bench.store().stats().reads().misses()).isEqualTo(before + 1);
     }
   }

@@ -17,6 +17,7 @@ import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memory.Slabs;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.slot.OrphanedKeys;
+import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ class LargeEntriesTest {
 
   /** Few tries are taken while neighbours have not been worth reading. */
   private void readNeighbours(byte[] key, SlotRangeCache.Region region) {
-    while (!slot().cacheRange(key, region, bench.store().engine())) {
+    while (!SlotLookup.cacheRange(slot(), key, region, bench.store().engine())) {
       assertThat(slot().flushing()).isNull();
     }
   }

@@ -83,7 +83,7 @@ final class CachingIterator implements EngineIterator {
   }
 
   private boolean readAround(byte[] key) {
-    boolean done = read < MOST_READ && slot.cacheRange(key, region, engine);
+    boolean done = read < MOST_READ && SlotLookup.cacheRange(slot, key, region, engine);
     read += done ? 1 : 0;
     return done;
   }

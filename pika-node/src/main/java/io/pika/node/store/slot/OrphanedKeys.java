@@ -30,7 +30,7 @@ public record OrphanedKeys(int slots, Position since, byte[] from) {
 
   /** Null: all keys of the slot are its own. Under its lock. */
   public static @Nullable OrphanedKeys of(SlotState slot, EngineReader engine) {
-    byte[] found = slot.read(HashedKey.of(Layout.STRAYS_KEY), engine);
+    byte[] found = SlotLookup.read(slot, HashedKey.of(Layout.STRAYS_KEY), engine);
     return found == null ? null : decode(found);
   }
 

@@ -5,11 +5,9 @@ import io.pika.node.history.History;
 import io.pika.node.store.api.KeyListener;
 import io.pika.node.store.api.KeyspaceCounters;
 import io.pika.node.store.api.WriteTotals;
-import io.pika.node.store.cache.CachedRange;
 import io.pika.node.store.cache.RowCache;
 import io.pika.node.store.cache.SlotRangeCache;
 import io.pika.node.store.cache.SlotRowCache;
-import io.pika.node.store.engine.EngineReader;
 import io.pika.node.store.format.CollectionIds;
 import io.pika.node.store.format.FullSyncState;
 import io.pika.node.store.format.Layout;
@@ -477,15 +475,9 @@ public final class SlotState {
     return find(HashedKey.of(key), Integer.MAX_VALUE);
   }
 
-  private byte @Nullable [] find(HashedKey key, int most) {
+  byte @Nullable [] find(HashedKey key, int most) {
     byte[] found = active == null ? null : active.get(key, most);
     return found == null && flushing != null ? flushing.get(key, most) : found;
-  }
-
-  /** Whether a key is there, asked past all caches: for assertions. */
-  public boolean has(byte[] key, EngineReader engine) {
-    byte[] found = find(key);
-    return found == null ? stored && engine.get(Layout.key(prefix, key)) != null : found != Memtable.DELETED;
   }
 
   /** Whether a layer says anything of a key, be it that it is deleted. */
@@ -522,71 +514,5 @@ public final class SlotState {
    */
   public boolean mayStore(long collection) {
     return stored && CollectionIds.recordIndex(collection) <= storedIndex;
-  }
-
-  /** Caches the neighbours of a key. Returns false if that does not pay, or a flush may be changing them. */
-  public boolean cacheRange(byte[] key, SlotRangeCache.Region region, EngineReader engine) {
-    return flushing == null && ranges.read(key, region, prefix, engine);
-  }
-
-  /** The value of an element as it is now, or so many bytes of it at least; null: there is none. */
-  public byte @Nullable [] readElement(long collection, HashedKey key, EngineReader engine, int most) {
-    byte[] found = find(key, most);
-    if (found != null) {
-      return found == Memtable.DELETED ? null : found;
-    }
-    if (!mayStore(collection)) {
-      return null;
-    }
-    byte[] known = reads.get(key, most);
-    if (known != null) {
-      return known == RowCache.ABSENT ? null : known;
-    }
-    SlotRangeCache.Region region = SlotRangeCache.Region.elements(collection);
-    // A filter errs for one new member in some hundred, and to read neighbours takes as long as a hundred commands.
-    if (reads.isFiltered() && !ranges.knows(key.bytes())) {
-      byte[] read = readStored(key, engine, most);
-      if (read != null) {
-        cacheRange(key.bytes(), region, engine);
-      }
-      return read;
-    }
-    CachedRange.Reader around = ranges.forLookup(key.bytes());
-    if (around == null && cacheRange(key.bytes(), region, engine)) {
-      around = ranges.forLookup(key.bytes());
-    }
-    return around == null ? readStored(key, engine, most) : around.value(key.bytes());
-  }
-
-  /** The value of a key as it is now; null: there is none. */
-  public byte @Nullable [] read(HashedKey key, EngineReader engine) {
-    return read(key, engine, Integer.MAX_VALUE);
-  }
-
-  /** The same, perhaps without what lies behind the head of an entry: for those who write over it. */
-  public byte @Nullable [] readHead(HashedKey key, EngineReader engine) {
-    return read(key, engine, Layout.HEAD_BYTES);
-  }
-
-  private byte @Nullable [] read(HashedKey key, EngineReader engine, int most) {
-    byte[] found = find(key, most);
-    if (found != null) {
-      return found == Memtable.DELETED ? null : found;
-    }
-    return stored ? readBelow(key, engine, most) : null;
-  }
-
-  private byte @Nullable [] readBelow(HashedKey key, EngineReader engine, int most) {
-    byte[] known = key.stored() == null ? reads.get(key, most) : key.stored();
-    if (known != null) {
-      return known == RowCache.ABSENT ? null : known;
-    }
-    return readStored(key, engine, most);
-  }
-
-  private byte @Nullable [] readStored(HashedKey key, EngineReader engine, int most) {
-    byte[] read = engine.get(Layout.key(prefix, key.bytes()));
-    reads.put(key.bytes(), read, most);
-    return read;
   }
 }

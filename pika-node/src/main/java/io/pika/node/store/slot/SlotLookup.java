@@ -1,0 +1,96 @@
+package io.pika.node.store.slot;
+
+import io.pika.node.store.cache.CachedRange;
+import io.pika.node.store.cache.RowCache;
+import io.pika.node.store.cache.SlotRangeCache;
+import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.memtable.Memtable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Point lookups in a slot: the memtables first, then the caches, then the storage engine, which may block. The caller
+ * holds the slot's lock. A hot path.
+ */
+public final class SlotLookup {
+  private SlotLookup() {}
+
+  /** Whether a key is there, asked past all caches: for assertions. */
+  public static boolean has(SlotState slot, byte[] key, EngineReader engine) {
+    byte[] found = slot.find(key);
+    return found == null
+        ? slot.isStored() && engine.get(Layout.key(slot.prefix(), key)) != null
+        : found != Memtable.DELETED;
+  }
+
+  /** Caches the neighbours of a key. Returns false if that does not pay, or a flush may be changing them. */
+  public static boolean cacheRange(SlotState slot, byte[] key, SlotRangeCache.Region region,
+      EngineReader engine) {
+    return slot.flushing() == null && slot.ranges().read(key, region, slot.prefix(), engine);
+  }
+
+  /** The value of an element as it is now, or so many bytes of it at least; null: there is none. */
+  public static byte @Nullable [] readElement(SlotState slot, long collection, HashedKey key,
+      EngineReader engine, int maxBytes) {
+    byte[] found = slot.find(key, maxBytes);
+    if (found != null) {
+      return found == Memtable.DELETED ? null : found;
+    }
+    if (!slot.mayStore(collection)) {
+      return null;
+    }
+    byte[] known = slot.reads().get(key, maxBytes);
+    if (known != null) {
+      return known == RowCache.ABSENT ? null : known;
+    }
+    SlotRangeCache.Region region = SlotRangeCache.Region.elements(collection);
+    // A filter errs for one new member in some hundred, and to read neighbours takes as long as a hundred commands.
+    if (slot.reads().isFiltered() && !slot.ranges().knows(key.bytes())) {
+      byte[] read = readStored(slot, key, engine, maxBytes);
+      if (read != null) {
+        cacheRange(slot, key.bytes(), region, engine);
+      }
+      return read;
+    }
+    CachedRange.Reader around = slot.ranges().forLookup(key.bytes());
+    if (around == null && cacheRange(slot, key.bytes(), region, engine)) {
+      around = slot.ranges().forLookup(key.bytes());
+    }
+    return around == null ? readStored(slot, key, engine, maxBytes) : around.value(key.bytes());
+  }
+
+  /** The value of a key as it is now; null: there is none. */
+  public static byte @Nullable [] read(SlotState slot, HashedKey key, EngineReader engine) {
+    return read(slot, key, engine, Integer.MAX_VALUE);
+  }
+
+  /** The same, perhaps without what lies behind the head of an entry: for those who write over it. */
+  public static byte @Nullable [] readHead(SlotState slot, HashedKey key, EngineReader engine) {
+    return read(slot, key, engine, Layout.HEAD_BYTES);
+  }
+
+  private static byte @Nullable [] read(SlotState slot, HashedKey key, EngineReader engine, int maxBytes) {
+    byte[] found = slot.find(key, maxBytes);
+    if (found != null) {
+      return found == Memtable.DELETED ? null : found;
+    }
+    return slot.isStored() ? readBelow(slot, key, engine, maxBytes) : null;
+  }
+
+  private static byte @Nullable [] readBelow(SlotState slot, HashedKey key, EngineReader engine,
+      int maxBytes) {
+    byte[] known = key.stored() == null ? slot.reads().get(key, maxBytes) : key.stored();
+    if (known != null) {
+      return known == RowCache.ABSENT ? null : known;
+    }
+    return readStored(slot, key, engine, maxBytes);
+  }
+
+  private static byte @Nullable [] readStored(SlotState slot, HashedKey key, EngineReader engine,
+      int maxBytes) {
+    byte[] read = engine.get(Layout.key(slot.prefix(), key.bytes()));
+    slot.reads().put(key.bytes(), read, maxBytes);
+    return read;
+  }
+}
