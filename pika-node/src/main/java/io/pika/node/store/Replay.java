@@ -19,7 +19,6 @@ import java.util.function.LongSupplier;
 
 /** Puts the log's records over RocksDB after a restart: those that it does not have yet, each exactly once. */
 public final class Replay implements RecordConsumer {
-
   private final Store store;
   private final Flusher flusher;
   /** Up to where a table's records are of an earlier table with that id, which RocksDB has forgotten. */

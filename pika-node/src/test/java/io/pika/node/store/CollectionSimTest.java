@@ -10,7 +10,10 @@ import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.engine.EngineVolume;
+import io.pika.node.store.engine.MapEngine;
 import io.pika.node.store.format.Layout;
+import io.pika.node.store.rocksdb.RocksMemoryVolume;
 import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WorkMeter;
@@ -36,6 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class CollectionSimTest {
   private static final int SEEDS = Integer.getInteger("pika.seeds", 20);
+  /** Further runs, which show that the store needs nothing of RocksDB beyond the engine interface. */
+  private static final int MAP_ENGINE_SEEDS = SEEDS / 5;
   private static final int STEPS = 150;
   private static final int KEYS = 4;
 
@@ -376,9 +381,10 @@ class CollectionSimTest {
   @Test
   void elementsAreWhatTheModelSaysThroughFlushesAndCrashes() throws LogException {
     int coldReads = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1; seed <= SEEDS + MAP_ENGINE_SEEDS; seed++) {
+      EngineVolume volume = seed <= SEEDS ? new RocksMemoryVolume() : new MapEngine.Volume();
       try (StoreBench bench = new StoreBench(directory.resolve("seed-" + seed),
-          StoreBench.tiny(new SplittableRandom(-seed)))) {
+          StoreBench.tiny(new SplittableRandom(-seed)), volume)) {
         Run run = new Run(bench, seed);
         for (int i = 0; i < STEPS; i++) {
           run.step();

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.fail;
 import io.pika.node.log.LogException;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.engine.EngineVolume;
+import io.pika.node.store.engine.MapEngine;
+import io.pika.node.store.rocksdb.RocksMemoryVolume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -31,6 +34,8 @@ class StoreSimTest {
   private static final int SLOTS = 3;
   private static final int KEYS = 12;
   private static final int SEEDS = Integer.getInteger("pika.seeds", 200);
+  /** Further runs, which show that the store needs nothing of RocksDB beyond the engine interface. */
+  private static final int MAP_ENGINE_SEEDS = SEEDS / 5;
 
   @TempDir Path directory;
 
@@ -302,9 +307,10 @@ class StoreSimTest {
   @Test
   void everySlotIsAPrefixOfItsHistoryWithAllThatWasSafe() {
     Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1; seed <= SEEDS + MAP_ENGINE_SEEDS; seed++) {
+      EngineVolume volume = seed <= SEEDS ? new RocksMemoryVolume() : new MapEngine.Volume();
       try (StoreBench bench = new StoreBench(directory.resolve("seed-" + seed),
-          StoreBench.tiny(new SplittableRandom(-seed)))) {
+          StoreBench.tiny(new SplittableRandom(-seed)), volume)) {
         Run run = new Run(bench, seed);
         for (int i = 0; i < 60; i++) {
           run.step();

@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
 /** RocksDB's size estimates, compaction controls and level-0 write throttling. */
 final class RocksMaintenance implements EngineMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(RocksMaintenance.class);
-  /** With more of them what is written waits, so long for each megabyte and each file. */
+  /** Above this many L0 files, writes are delayed by {@link #BRAKE_NANOS} per MB for each extra file. */
   private static final int FILES_AT_EASE = 20;
   private static final long BRAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(8);
-  /** For a slot with much, which goes in one batch: whoever writes holds up the next round of flushing. */
+  /** Caps the delay of one large batch, which would hold up the next flush. */
   private static final long LONGEST_BRAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final RocksDB db;
@@ -53,10 +53,7 @@ final class RocksMaintenance implements EngineMaintenance {
     giveWay(bytes);
   }
 
-  /**
-   * The more files wait for a compaction, the slower: so it settles where compactions keep up. RocksDB's own brake comes late and hard, and
-   * is only there if this one fails.
-   */
+  /** Slows writes gradually until compactions keep up. RocksDB's own write stall is abrupt and remains as a fallback. */
   private void giveWay(long bytes) {
     int files = filesToCompact();
     if (files > FILES_AT_EASE) {
@@ -78,7 +75,7 @@ final class RocksMaintenance implements EngineMaintenance {
     }
   }
 
-  /** By RocksDB's own threads, which end with it. Until the next write. */
+  /** Lowers the L0 compaction trigger until the next write, or restores it. */
   private synchronized void compactEarly(boolean early) {
     compactsEarly = early;
     setOptions(MutableColumnFamilyOptions.builder()

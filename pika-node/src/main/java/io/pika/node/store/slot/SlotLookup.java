@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Point lookups in a slot: the memtables first, then the caches, then the storage engine, which may block. The caller
  * holds the slot's lock. A hot path.
  */
+@SuppressWarnings("ReferenceEquality") // DELETED and ABSENT are sentinel arrays.
 public final class SlotLookup {
   private SlotLookup() {}
 
-  /** Whether a key is there, asked past all caches: for assertions. */
+  /** For assertions: bypasses the caches. */
   public static boolean has(SlotState slot, byte[] key, EngineReader engine) {
     byte[] found = slot.find(key);
     return found == null
@@ -30,7 +31,7 @@ public final class SlotLookup {
     return slot.flushing() == null && slot.ranges().read(key, region, slot.prefix(), engine);
   }
 
-  /** The value of an element as it is now, or so many bytes of it at least; null: there is none. */
+  /** Returns an element's value, possibly truncated to {@code maxBytes}, or null if it is absent. */
   public static byte @Nullable [] readElement(SlotState slot, long collection, HashedKey key,
       EngineReader engine, int maxBytes) {
     byte[] found = slot.find(key, maxBytes);
@@ -45,7 +46,7 @@ public final class SlotLookup {
       return known == RowCache.ABSENT ? null : known;
     }
     SlotRangeCache.Region region = SlotRangeCache.Region.elements(collection);
-    // A filter errs for one new member in some hundred, and to read neighbours takes as long as a hundred commands.
+    // Rule out a Bloom filter false positive first: caching the neighbours costs as much as a hundred commands.
     if (slot.reads().isFiltered() && !slot.ranges().knows(key.bytes())) {
       byte[] read = readStored(slot, key, engine, maxBytes);
       if (read != null) {
@@ -60,12 +61,12 @@ public final class SlotLookup {
     return around == null ? readStored(slot, key, engine, maxBytes) : around.value(key.bytes());
   }
 
-  /** The value of a key as it is now; null: there is none. */
+  /** Returns null if the key is absent. */
   public static byte @Nullable [] read(SlotState slot, HashedKey key, EngineReader engine) {
     return read(slot, key, engine, Integer.MAX_VALUE);
   }
 
-  /** The same, perhaps without what lies behind the head of an entry: for those who write over it. */
+  /** Like {@link #read}, but may return only the entry's header, which is all that an overwrite needs. */
   public static byte @Nullable [] readHead(SlotState slot, HashedKey key, EngineReader engine) {
     return read(slot, key, engine, Layout.HEAD_BYTES);
   }

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * stays until its table is dropped or its contents are replaced. Thread-safe; a slot's state needs that slot's lock.
  */
 public final class SlotRegistry implements AutoCloseable {
-  /** Two starts are a millisecond apart, in which nobody brings a million slots into memory. */
+  /** Keeps state ids unique across restarts, at up to a million loaded slots per millisecond. */
   private static final int LIFE_SHIFT = 20;
-  /** Keys that are not the slot's own are deleted as if they had expired long ago. */
+  /** A due time in the past: the expirer deletes orphaned keys at once. */
   private static final long AT_ONCE = 1;
 
   private final EngineReader engine;
@@ -54,11 +54,7 @@ public final class SlotRegistry implements AutoCloseable {
     this.lives = new AtomicLong(nowMs << LIFE_SHIFT);
   }
 
-  /**
-   * Under the slot's lock.
-   *
-   * @throws TableGoneException nobody may look
-   */
+  /** Loads a slot. Throws {@link TableGoneException} during a full sync, or while its table is being dropped. */
   public SlotState state(int table, int slot) {
     SlotState state = anyState(table, slot);
     if (!state.copied().whole()) {
@@ -67,7 +63,7 @@ public final class SlotRegistry implements AutoCloseable {
     return state;
   }
 
-  /** The same, also of a slot in copy. */
+  /** Like {@link #state}, but also returns a slot that is in a full sync. */
   public SlotState anyState(int table, int slot) {
     if (isDropping.test(table)) {
       throw new TableGoneException(table);
@@ -97,19 +93,19 @@ public final class SlotRegistry implements AutoCloseable {
         new SlotRowCache(reads, stored), new SlotRangeCache(ranges), slabs, header);
   }
 
-  /** Under the slot's lock: whether this is what is known of the slot. */
+  /** Under the slot's lock: false if the state was replaced or its table dropped. */
   public boolean isCurrent(SlotState state) {
     TableSlots slots = tables.get(state.table());
     return slots != null && slots.find(state.slot()) == state && !isDropping.test(state.table());
   }
 
-  /** What RocksDB has of a slot; null: nothing. */
+  /** Returns null if the engine has no header for the slot. */
   private @Nullable SlotHeader header(byte[] prefix) {
     byte[] stored = engine.get(Layout.key(prefix, Layout.HEADER_KEY));
     return stored == null ? null : Layout.header(stored);
   }
 
-  /** What a slot is, without bringing it into memory. Without its lock, the parts may not fit together. */
+  /** Reads a header without loading the slot. It is consistent only under the slot's lock. */
   public SlotHeader peek(int table, int slot) {
     SlotState known = loaded(table, slot);
     if (known != null) {
@@ -134,7 +130,7 @@ public final class SlotRegistry implements AutoCloseable {
     due.forget(table);
   }
 
-  /** Puts what a record changes into the write tier. Under the slot's lock, or before anybody else has the store. */
+  /** Applies a logged effect to the memtable, under the slot's lock or during recovery. */
   public void apply(SlotState slot, LogRecord.Effect effect) {
     Memtable layer = slot.writable();
     switch (effect) {
@@ -156,14 +152,14 @@ public final class SlotRegistry implements AutoCloseable {
     }
   }
 
-  /** Under the slot's lock: a key of it expires then. */
+  /** Under the slot's lock: schedules the expirer for the slot. */
   public void due(SlotState slot, long atMs) {
     if (slot.scheduleExpiry(atMs)) {
       due.offer(slot.table(), slot.slot(), atMs);
     }
   }
 
-  /** What the tier has beyond RocksDB was offered when it was written. */
+  /** Schedules the expirer for keys in the engine. Keys in memtables were scheduled when they were written. */
   public void findDue(int table, int slot) {
     byte[] prefix = Layout.prefix(table, slot);
     try (EngineIterator index = engine.iterate(Layout.key(prefix, Layout.EXPIRY_FROM),

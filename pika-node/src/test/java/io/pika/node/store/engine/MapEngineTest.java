@@ -1,0 +1,7 @@
+package io.pika.node.store.engine;
+
+class MapEngineTest extends StorageEngineContract {
+  MapEngineTest() {
+    super(new MapEngine.Volume());
+  }
+}
