@@ -49,8 +49,10 @@ final class PeerClient {
   private static final long SILENCE_MS = 5000;
   /** Silence after which a {@link LivenessProbe} is sent, and the minimum time that it gets for its answer. */
   private static final long PROBE_MS = 1000;
-  /** For the answers of a leader that was replaced: one that is alive needs less, it has handed over. */
+  /** The minimum wait for the answers of a leader that was replaced. */
   private static final long LAST_ANSWERS_MS = 500;
+  /** A replaced leader counts as frozen once it owes an answer for this long. A failover takes about as long, so it is not delayed. */
+  private static final long FROZEN_MS = 2500;
 
   /** Numbers in a row would lie in a row in {@link #sent}, which goes through the whole row for each that it takes out. */
   private static final int BETWEEN_IDS = 3;
@@ -191,9 +193,17 @@ final class PeerClient {
       Set<Pending> waiting = Collections.newSetFromMap(new IdentityHashMap<>());
       sent.values().stream().filter(pending -> replaced.test(pending.request)).forEach(waiting::add);
       if (!waiting.isEmpty()) {
-        shared.timer().after(LAST_ANSWERS_MS, () -> loop.execute(() -> endUnknown(waiting)));
+        shared.timer().after(graceMs(waiting), () -> loop.execute(() -> endUnknown(waiting)));
       }
     });
+  }
+
+  /** After a leadership transfer the old leader is alive, but may be slow. It owes blocked requests an answer only from now on. */
+  private long graceMs(Set<Pending> waiting) {
+    long nowMs = shared.timer().nowMs();
+    long owedSinceMs = waiting.stream().filter(pending -> pending.deadlineMs != Long.MAX_VALUE)
+        .mapToLong(pending -> pending.sentMs).min().orElse(nowMs);
+    return Math.max(LAST_ANSWERS_MS, owedSinceMs + FROZEN_MS - nowMs);
   }
 
   private void endUnknown(Set<Pending> waiting) {

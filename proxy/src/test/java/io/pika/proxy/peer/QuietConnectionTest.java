@@ -87,6 +87,34 @@ class QuietConnectionTest {
   }
 
   @Test
+  void slowFormerLeaderCanStillTurnBackABlockedRequest() throws Exception {
+    CompletableFuture<PeerService.Answer> blocked = new CompletableFuture<>();
+    FakePeer peer = new FakePeer() {
+      @Override
+      void answer(PeerRequest request, PeerService.Answer answer) {
+        request.command().release();
+        blocked.complete(answer);
+      }
+    };
+    try (PeerPair pair = new PeerPair(peer);
+        PeerPool pool = new PeerPool(1, pair.topology, PeerPair.SECRET, ONE_CONNECTION, pair.transport, timer,
+            new SecureRandom())) {
+      pair.lead(2, 1);
+      CompletableFuture<PeerOutcome> waiting = send(pool, "wait", PeerRequest.FOR_EVER);
+      await().until(blocked::isDone);
+      pair.lead(3, 2);
+      // Each of these passes through the event loop after what came before it.
+      send(pool, "barrier", PeerRequest.FOR_EVER);
+      await().until(() -> peer.seen.size() == 2);
+      timer.goOn(2_000);
+      send(pool, "barrier", PeerRequest.FOR_EVER);
+      await().until(() -> peer.seen.size() == 3);
+      blocked.get().refuse(PeerStatus.NOT_LEADER, 2);
+      assertThat(waiting.get()).isInstanceOf(PeerOutcome.Refused.class);
+    }
+  }
+
+  @Test
   void slowCommandsLeaveTheConnectionOpenButAFrozenPeerDoesNot() throws Exception {
     CompletableFuture<Boolean> thaw = new CompletableFuture<>();
     FakePeer peer = new FakePeer() {
