@@ -165,7 +165,7 @@ public final class NodeLifecycle {
   private boolean isRunning(int node) {
     NodeStatus status = observations.status(node);
     return !status.hasFailed()
-        || status.contact() == NodeStatus.Contact.OVERDUE && observations.of(node).isAlive();
+        || (status.contact() == NodeStatus.Contact.OVERDUE && observations.of(node).isAlive());
   }
 
   private static Request.Voter process(NodeRecord node) {

@@ -21,6 +21,7 @@ import io.grpc.stub.StreamObserver;
 import io.pika.core.meta.Lease;
 import io.pika.core.meta.MetadataStore;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,8 @@ final class EtcdTokenTest {
   }
 
   private Server startEtcd() throws IOException {
-    return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).addService(new Auth())
+    return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .addService(new Auth())
         .addService(ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
             .addMethod(KVGrpc.getRangeMethod(), authenticated(RangeResponse.getDefaultInstance())).build())
         .addService(ServerServiceDefinition.builder(LeaseGrpc.SERVICE_NAME)

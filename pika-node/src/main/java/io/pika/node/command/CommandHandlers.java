@@ -39,7 +39,11 @@ import java.util.random.RandomGenerator;
 public final class CommandHandlers {
   private CommandHandlers() {}
 
-  /** @param random draws for commands such as SPOP; called from any thread */
+  /**
+   * Binds the handlers of all data commands.
+   *
+   * @param random draws for commands such as SPOP; called from any thread
+   */
   public static HandlerRegistry create(Limits limits, RandomGenerator random) {
     return create(limits, random, Scripts.ofDefaults());
   }

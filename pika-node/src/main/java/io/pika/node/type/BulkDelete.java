@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -51,8 +51,8 @@ public final class BulkDelete {
   }
 
   /** Deletes the names that pass a test, and returns them in order, each once. */
-  public static SortedSet<byte[]> matching(Elements elements, List<byte[]> names, Predicate<byte[]> test) {
-    SortedSet<byte[]> sorted = new TreeSet<>(Arrays::compareUnsigned);
+  public static NavigableSet<byte[]> matching(Elements elements, List<byte[]> names, Predicate<byte[]> test) {
+    NavigableSet<byte[]> sorted = new TreeSet<>(Arrays::compareUnsigned);
     names.stream().filter(test).forEach(sorted::add);
     BulkDelete bulk = new BulkDelete(elements);
     sorted.forEach(bulk::add);
@@ -60,7 +60,11 @@ public final class BulkDelete {
     return sorted;
   }
 
-  /** @param name greater than all names added before */
+  /**
+   * Adds an element to delete.
+   *
+   * @param name greater than all names added before
+   */
   public void add(byte[] name) {
     window.add(name);
     windowBytes += effectBytes(name);

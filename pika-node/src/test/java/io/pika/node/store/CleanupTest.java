@@ -332,7 +332,7 @@ class CleanupTest {
       "XACKDEL s g IDS 9000@,1000", "XACK s g@;XTRIM s MAXLEN 0 ACKED,1000"})
   void pendingEntriesAreRemovedWithinTheEffectLimit(String commands, int length) {
     fillStream();
-    for (String command : commands.split(";")) {
+    for (String command : commands.split(";", 0)) {
       runWithLowLimit(command.replace("@", removed("-1")));
     }
     assertThat(run("XLEN s")).containsExactly(Integer.toString(length));

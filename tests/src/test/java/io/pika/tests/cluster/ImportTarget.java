@@ -51,6 +51,11 @@ final class ImportTarget {
   String runAndChange(int exitCode, Path file, String command) throws IOException {
     InputStream change = new InputStream() {
       @Override
+      public int read(byte[] buffer, int offset, int length) {
+        return length == 0 ? 0 : read();
+      }
+
+      @Override
       public int read() {
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> call(command).number() == 1);
         return -1;

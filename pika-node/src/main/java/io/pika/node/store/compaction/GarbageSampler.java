@@ -41,7 +41,11 @@ public final class GarbageSampler {
     this.maintenance = maintenance;
   }
 
-  /** @param value the new value, or {@link Memtable#DELETED} */
+  /**
+   * Samples a write to estimate the stored bytes that it makes obsolete.
+   *
+   * @param value the new value, or {@link Memtable#DELETED}
+   */
   public void replacing(SlotState slot, byte[] key, byte[] value) {
     if (key[0] == Layout.EXPIRY || value.length > SMALL_VALUE_BYTES) {
       return;

@@ -6,7 +6,11 @@ public interface EngineBatch extends AutoCloseable {
 
   void delete(byte[] key);
 
-  /** @param to exclusive */
+  /**
+   * Deletes a range of keys.
+   *
+   * @param to exclusive
+   */
   void deleteRange(byte[] from, byte[] to);
 
   boolean isEmpty();

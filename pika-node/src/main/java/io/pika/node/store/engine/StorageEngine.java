@@ -8,7 +8,11 @@ package io.pika.node.store.engine;
  * <p>Thread-safe. Failures are {@link io.pika.node.store.api.StoreException}s of kind DISK.
  */
 public interface StorageEngine extends EngineReader, AutoCloseable {
-  /** @param expectedBytes a capacity hint */
+  /**
+   * Starts an empty write batch.
+   *
+   * @param expectedBytes a capacity hint
+   */
   EngineBatch newBatch(int expectedBytes);
 
   default EngineBatch newBatch() {

@@ -174,7 +174,11 @@ public final class SlotRegistry implements AutoCloseable {
     }
   }
 
-  /** @param to inclusive */
+  /**
+   * Opens an iterator over a range of a table's slots.
+   *
+   * @param to inclusive
+   */
   public SlotWalk walk(int table, int from, int to) {
     return new SlotWalk(table, from, to, tables.get(table), engine);
   }

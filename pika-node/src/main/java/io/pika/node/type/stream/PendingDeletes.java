@@ -21,7 +21,11 @@ final class PendingDeletes {
     this.ofGroup = new BulkDelete(elements);
   }
 
-  /** Deletes an entry from the lists of the group and of its consumer. @param id greater than all added before */
+  /**
+   * Deletes an entry from the lists of the group and of its consumer.
+   *
+   * @param id greater than all added before
+   */
   void add(StreamId id, long consumer) {
     ofGroup.add(StreamNames.pending(group, id));
     byConsumer.computeIfAbsent(consumer, _ -> new BulkDelete(elements))
