@@ -33,8 +33,9 @@
     <pika.jdk>[25,26)</pika.jdk>
     <pika.root>${maven.multiModuleProjectDirectory}</pika.root>
 
-    <!-- Its warnings fail nothing and take two fifths of compiling: -Derrorprone.warnings= shows them. -->
+    <!-- The pass over all files skips the warnings. build-config/javac-plugin makes them errors outside the baseline. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
+    <errorprone.strict>-Xplugin:ErrorProneWarnings</errorprone.strict>
     <!-- Null checking and unused imports are errors (Spotless would parse with Maven's own JDK, which knows no record patterns); the rest of Error Prone keeps its own levels. -->
     <errorprone.args>${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</errorprone.args>
     <!-- Most tests are over before code is worth optimising: only what runs very often is, such as hashes of passwords. -->
@@ -222,6 +223,7 @@
       <!-- Every change is checked with it; `-Dquick` leaves the checks out while a change is being written. -->
       <id>checked</id>
       <activation><property><name>!quick</name></property></activation>
+      <modules><module>build-config/javac-plugin</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -233,6 +235,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>-Xplugin:ErrorProne ${errorprone.args}</arg>
+                <arg>${errorprone.strict}</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -247,6 +250,7 @@
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
                 <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                <path><groupId>io.pika</groupId><artifactId>javac-plugin</artifactId><version>${project.version}</version></path>
               </annotationProcessorPaths>
             </configuration>
           </plugin>

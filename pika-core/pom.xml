@@ -40,4 +40,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Maven ignores processor paths when it orders modules. This builds the plugin before every module with Java sources. -->
+      <id>checked</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.pika</groupId><artifactId>javac-plugin</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
