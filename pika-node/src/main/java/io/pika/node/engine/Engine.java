@@ -35,7 +35,11 @@ public sealed interface Engine permits StoreEngine, EmptyEngine {
   /** Runs the leading tasks of several clients with one log append, and returns how many were taken. */
   int runTogether(List<SlotTask> tasks);
 
-  /** A fast path for one event loop. @param self this node's id */
+  /**
+   * A fast path for one event loop.
+   *
+   * @param self this node's id
+   */
   FastPath newFastPath(int self);
 
   /** Reads from a follower replica on this node. Null if the request must go to the leader. */
