@@ -51,7 +51,7 @@ final class AccountCommands implements Runnable {
   @Command(name = "set", mixinStandardHelpOptions = true, description = {
       "Create an account, or change its role or password.",
       "Changing the password ends the account's sessions."}, footer = {
-          "", "Example:", "  ./pika account set ann --role operator --password-prompt"})
+          "", "Example:", "  ./pika account set oncall --role operator --password-prompt"})
   int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin PasswordOptions passwords,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
       @Option(names = "--role", paramLabel = "ROLE", description = "viewer, operator or admin. Default: unchanged.") TokenCommands.@Nullable Role role)

@@ -41,7 +41,7 @@ import tools.jackson.databind.JsonNode;
         "", "Examples:", "  ./pika shell shop                        interactive; type help for help",
         "  ./pika shell shop GET user:1             one command",
         "  ./pika shell shop < commands.txt         one per line; exits with 1 on error",
-        "  ./pika shell shop --user ann SUBSCRIBE news",
+        "  ./pika shell shop --user app SUBSCRIBE news",
         "  ./pika shell --node redis://127.0.0.1:9221 default PING     without a manager"})
 final class ShellCommand implements Callable<Integer> {
   private static final int ATTEMPTS = 3;

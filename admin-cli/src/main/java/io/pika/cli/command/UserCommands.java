@@ -69,8 +69,8 @@ final class UserCommands implements Runnable {
   @picocli.CommandLine.Command(name = "set", mixinStandardHelpOptions = true, description = {
       "Create a user or replace its rules. Keeps its passwords unless you give one."}, footer = {"",
           "Rules use the syntax of ACL SETUSER. Put -- before rules that start with -:",
-          "  ./pika user set shop ann --password-prompt '~app:*' +@read +@write",
-          "  ./pika user set shop ann -- '~*' +@all -@dangerous"})
+          "  ./pika user set shop app --password-prompt '~app:*' +@read +@write",
+          "  ./pika user set shop app -- '~*' +@all -@dangerous"})
   int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin PasswordOptions passwords,
       @Parameters(paramLabel = "TABLE", description = TABLE_HELP) String table,
       @Parameters(paramLabel = "USER", description = USER_HELP) String user,
