@@ -78,11 +78,11 @@ public final class Alerts {
     String name = "node " + node.id() + " at " + node.info().host() + ":" + node.info().clientPort();
     String silent = name + " has been silent for " + observed.silentMs() / 1000 + " s";
     switch (observed.health()) {
-      case DEAD -> add(Code.NODE_DEAD, node.id(), silent + ": what only it has a replica of is not served",
-          "start it again; if it is gone for good: pika node remove " + node.id());
+      case DEAD -> add(Code.NODE_DEAD, node.id(), silent + ": slots with no other replica are unavailable",
+          "restart it; if it is permanently lost: pika node remove " + node.id());
       case SUSPECT -> {
         if (observed.silentMs() > SILENT_MS) {
-          add(Code.NODE_SILENT, node.id(), silent, "look whether its process runs and reaches the manager");
+          add(Code.NODE_SILENT, node.id(), silent, "check that it is running and can reach the manager");
         }
       }
       case ALIVE -> lookAtLiving(node, name, observed);
@@ -91,29 +91,29 @@ public final class Alerts {
 
   private void lookAtLiving(NodeRecord node, String name, Observed observed) {
     if (observed.appliedVersion() < state.counters().topologyVersion()) {
-      add(Code.NODE_OUTDATED, node.id(), name + " does not know the newest topology yet",
-          "its log says why; until it does, changes of tables wait for it");
+      add(Code.NODE_OUTDATED, node.id(), name + " has not applied the latest topology",
+          "check its log; table changes wait for this node");
     }
     Vitals vitals = sources.vitals.apply(node.id());
     if (vitals == null) {
       return;
     }
     if (!vitals.trouble.isEmpty()) {
-      add(Code.NODE_TROUBLE, node.id(), name + " says: " + vitals.trouble, "its log says more");
+      add(Code.NODE_TROUBLE, node.id(), name + " says: " + vitals.trouble, "check its log");
     }
     long all = vitals.diskUsedBytes + vitals.diskFreeBytes;
     if (all > 0 && vitals.diskFreeBytes >= 0
         && (vitals.diskFreeBytes < LITTLE_DISK_BYTES || vitals.diskFreeBytes < all * LITTLE_DISK_SHARE)) {
       add(Code.DISK_NEARLY_FULL, node.id(),
           "the disk of " + name + " has " + (vitals.diskFreeBytes >> 20) + " MB left",
-          "make room or take a larger disk: when it is full, writes are refused");
+          "free space or enlarge the disk; a node with a full disk refuses writes");
     }
   }
 
   private void lookAtLeaders() {
     if (sources.failover.brake() != null) {
       add(Code.FAILOVER_HELD_BACK, 0, sources.failover.brake(),
-          "start the nodes; when only they are gone and not the manager's network: pika failover release");
+          "restart the nodes; if they have failed and the manager's network is healthy: pika failover release");
     }
     sources.failover.alarms().stream().sorted().forEach(
         alarm -> add(Code.REPLICAS_DIFFER, 0, alarm, "a bug or a broken disk: keep both directories"));
@@ -126,7 +126,7 @@ public final class Alerts {
     slots.forEach((table, count) -> found.add(new Alert(Code.SLOTS_WITHOUT_LEADER,
         count + (count == 1 ? " slot" : " slots") + " of table " + name(table) + " have no leader: "
             + reasons.get(table),
-        "start the nodes that are missing; when they are gone for good: pika failover accept-loss", 0,
+        "restart the missing nodes; if they are permanently lost: pika failover accept-loss", 0,
         table)));
   }
 
@@ -149,14 +149,14 @@ public final class Alerts {
         .map(node -> node.getValue() + " on node " + node.getKey()).toList());
     behind.forEach((table, nodes) -> found.add(new Alert(Code.REPLICAS_BEHIND,
         "replicas of table " + name(table) + " are behind their leaders: " + words.apply(nodes),
-        "they catch up by themselves once their nodes run and have the disk and network for it", 0, table)));
+        "they catch up automatically; if the lag grows, check those nodes' disks and network", 0, table)));
   }
 
   private void lookAtWrites() {
     sources.alone.forEach((table, alone) -> found.add(new Alert(Code.WRITES_ON_ONE_NODE,
         alone.records + " writes to table " + name(table) + " of the last " + alone.ms / 1000
             + " s are on one node only",
-        "if that disk were lost now, so were they: start the nodes that have the other replicas", 0, table)));
+        "a disk failure would lose them; restart the nodes that hold the other replicas", 0, table)));
   }
 
   private void lookAtJobs() {
