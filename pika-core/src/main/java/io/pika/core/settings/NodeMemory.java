@@ -18,8 +18,7 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
   private static final long MIB = 1L << 20;
 
   /**
-   * The JVM's code, classes, threads and collector, the native libraries, and what allocators do not give back. Measured:
-   * docs/performance.md.
+   * The JVM's code, classes, threads and collector, the native libraries, and what allocators do not give back.
    */
   public static final long JVM_BYTES = 160 * MIB;
   public static final long LEAST_DATA_BYTES = 16 * MIB;
