@@ -82,6 +82,11 @@ public final class ProcessChecks {
           "./pika logs " + member.name() + "; if it hangs: ./pika down " + member.name()
               + ", then ./pika up");
     }
+    if (answer.get().status() != OK && answer.get().isServing()) {
+      return Finding.warn(member.name(),
+          "process " + process.pid() + " serves clients but is not ready: " + firstLine(answer.get().body()),
+          "wait before you stop another node");
+    }
     return answer.get().status() == OK
         ? Finding.ok(member.name(), "process " + process.pid() + " serves")
         : Finding.fail(member.name(),

@@ -16,9 +16,8 @@ import java.util.Optional;
  */
 public final class Bringup implements AutoCloseable {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
-  private static final Duration STOP_DEADLINE = Duration.ofSeconds(10);
+  private static final Duration STOP_DEADLINE = Duration.ofSeconds(30);
   private static final int LOG_LINES = 15;
-  private static final int OK = 200;
 
   private final LocalCluster cluster;
   private final ClusterDir.Description description;
@@ -121,7 +120,7 @@ public final class Bringup implements AutoCloseable {
 
   private boolean isReady(Member.Fixed member) throws InterruptedException {
     Optional<Probe.Answer> answer = probe.get(description.ports().health(member), "/ready");
-    return answer.isPresent() && answer.get().status() == OK;
+    return answer.isPresent() && answer.get().isServing();
   }
 
   private int mainPort(Member.Fixed member) {

@@ -2,6 +2,7 @@ package io.pika.cli.local;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -22,7 +23,12 @@ public final class Probe {
       .connectTimeout(PATIENCE).build();
 
   /** What a GET was answered with, whatever the status. */
-  public record Answer(int status, String body) {}
+  public record Answer(int status, String body) {
+    /** For {@code /ready}: a node serves clients, but is not ready, while its replicas catch up. */
+    public boolean isServing() {
+      return status == HttpURLConnection.HTTP_OK || body.contains("\"serving\":true");
+    }
+  }
 
   public Optional<Answer> get(int port, String path) throws InterruptedException {
     HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
