@@ -1,67 +1,69 @@
-# Settings of the manager, with their defaults. Start it with: pika-manager --config etc/pika-manager.yaml
-# One setting can be given on the command line instead: --set port=9400. All are in docs/settings.md.
+# Manager settings with their defaults. Start it with: pika server manager --config etc/pika-manager.yaml
+# --set name=value overrides this file. docs/settings.md describes every setting.
 
-# Metadata and the file admin.token. Back up this directory; one process at a time works in it.
+# Holds the metadata and admin.token. Back it up. One process per directory.
 dir: data/manager
 
-# Where to listen. Beyond loopback more is needed: cluster-secret-file, and tls-cert-file or allow-plain-http.
+# Listening beyond loopback needs cluster-secret-file, and either tls-cert-file or allow-plain-http.
 bind: 127.0.0.1
-# REST API, metrics and health.
+# REST API, console, metrics and health.
 port: 9300
 # Nodes connect here.
 rpc-port: 9301
 
-# File with one word of 16 characters or more that manager and nodes share, for example from
-# "openssl rand -base64 32". Empty: none, possible on loopback only.
+# The secret that managers and nodes share: one word of at least 16 characters, such as the output of
+# "openssl rand -base64 32". Optional on loopback.
 cluster-secret-file: ""
-# Certificate and key, PEM; both ports then speak TLS only, and nodes need manager-ca-file. New files are taken without a restart.
+# PEM files that switch both ports to TLS. Nodes then need manager-ca-file. Changed files are reloaded.
 tls-cert-file: ""
 tls-key-file: ""
-# Certificate, its key and who vouches for the nodes' certificates, PEM: then rpc-port lets in only nodes that have one.
+# PEM files for mutual TLS: rpc-port accepts only nodes with a certificate from this CA.
 cluster-cert-file: ""
 cluster-key-file: ""
 cluster-ca-file: ""
-# People reach the port only through a proxy, which says who they are (X-Forwarded-For, X-Forwarded-Proto).
+# Trust X-Forwarded-For and X-Forwarded-Proto. Enable it only if all requests come through a proxy.
 behind-proxy: no
-# Tokens and passwords cross the network in the clear: only behind a proxy with TLS, or in a network that you trust.
+# Allow unencrypted tokens and passwords: only behind a TLS proxy or on a trusted network.
 allow-plain-http: no
 
-# Makes the table "default" (index 0, 64 slots, no password) once nodes are there.
+# Create the table "default" (index 0, 64 slots, no password) once nodes have joined.
 default-table: no
-# Tables are placed only when so many nodes are alive.
+# Number of live nodes required before tables are placed.
 min-nodes: 1
 
-# How often nodes report; silence after which a leader is replaced if no other node keeps it going, after which a node is suspect
-# and its slots with several replicas go to others in any case, and after which it is dead.
+# How often nodes report.
 heartbeat-interval: 500ms
+# Silence after which a leader is replaced, unless other nodes extend its lease.
 failover-after: 2s
+# Silence after which a node is suspect and its replicated slots fail over in any case.
 node-lease: 6s
+# Silence after which a node is dead.
 node-dead-after: 30s
 
-# How long after the silence of the leading manager another one takes over.
+# Silence of the leading manager after which a standby takes over.
 election-lease: 5s
 
-# Where metadata is kept: embedded (in dir, one manager) or etcd (several managers, one of which leads; docs/etcd.md).
+# The metadata store: embedded (in dir, one manager) or etcd (several managers; docs/etcd.md).
 store: embedded
-# Address of the REST API by which people and other managers reach this manager. Empty: http, bind and port.
+# The URL to which standbys redirect while this manager leads. Empty: derived from bind and port.
 advertise-url: ""
-# Members of etcd, and what all keys there begin with.
+# The etcd members, and the prefix of this cluster's keys.
 etcd-endpoints: http://127.0.0.1:2379
 etcd-prefix: /pika/
-# Where etcd asks for a user.
+# For an etcd with authentication.
 etcd-user: ""
 etcd-password-file: ""
-# With https: what etcd's certificates are checked against, and this manager's own where etcd asks for one.
+# For https: the CA of etcd's certificates, and a client certificate if etcd requires one.
 etcd-ca-file: ""
 etcd-cert-file: ""
 etcd-key-file: ""
-# How long a call to etcd may take; at most half of election-lease.
+# Timeout of an etcd call. At most half of election-lease.
 etcd-timeout: 2s
 
-# Lines for people, or json: one object to a line.
+# text, or json for one object per line.
 log-format: text
 
-# A Grafana with the board of etc/grafana, such as https://grafana.example: the console then has links to it.
+# A Grafana that has the dashboard from etc/grafana. The console links to it.
 grafana-url: ""
 
 # Serverless tables (docs/serverless.md).

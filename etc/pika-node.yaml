@@ -1,9 +1,9 @@
-# Settings of a node, each with its default. Take away the # to change one; --set name=value on the command line
-# wins over this file. What each means in full: docs/settings.md, or pika-node --help. Settings marked (changeable)
-# can be changed while the node runs, with CONFIG SET from the node's own machine, until its next start.
+# Node settings with their defaults. Start it with: pika server node --config etc/pika-node.yaml
+# Uncomment a line to change it. --set name=value overrides this file. docs/settings.md describes every setting.
+# CONFIG SET from the node's own machine changes the settings marked (changeable) until the next restart.
 
-# --- Where the data is -------------------------------------------------------------------------------------------
-# One process at a time; a directory belongs to one node of one cluster for good.
+# --- Data --------------------------------------------------------------------------------------------------------
+# One process per directory. A directory stays bound to one node of one cluster.
 #dir: data
 
 # --- Roles -----------------------------------------------------------------------------------------------------
@@ -19,13 +19,13 @@
 #s3-region: ""                                   # storage: empty: AWS_REGION or the AWS profile
 #upload-interval: 10s                            # storage: how long records may wait for upload
 
-# --- Where the node listens --------------------------------------------------------------------------------------
-# Nothing listens beyond this machine without credentials: bind needs require-password, peer-bind needs
-# cluster-secret-file, admin-bind needs admin-token-file.
+# --- Network -----------------------------------------------------------------------------------------------------
+# Listening beyond loopback needs credentials: require-password for bind, cluster-secret-file for peer-bind,
+# and admin-token-file for admin-bind.
 #bind: 127.0.0.1
 #port: 9221
-# With TLS, beside port: bind to this machine and tls-bind beyond it, and nobody from outside sends passwords in the clear.
-# Certificate and key are PEM files; new ones are taken without a restart.
+# An additional TLS port. To require TLS of remote clients, keep bind on loopback and set tls-bind.
+# The certificate and key are PEM files, and are reloaded when they change.
 #tls-port: 0
 #tls-bind: ""
 #tls-cert-file: ""
@@ -34,64 +34,65 @@
 #peer-port: 19221
 #admin-bind: 127.0.0.1
 #admin-port: 8221
-# By which clients and other nodes reach this node; needed when bind is 0.0.0.0.
+# The name by which clients and other nodes reach this node. Required when bind is 0.0.0.0.
 #advertise-host: ""
 
 # --- The cluster -------------------------------------------------------------------------------------------------
-# Internal addresses of the managers, with commas between.
+# RPC addresses of all managers, separated by commas.
 #manager: 127.0.0.1:9301
-# Where managers have tls-cert-file: what their certificates are checked against, PEM.
+# The CA of the managers' certificates (PEM), if they use TLS.
 #manager-ca-file: ""
-# One word, at least 16 characters, the same for all processes of the cluster.
+# One word of at least 16 characters, the same for all processes of the cluster.
 #cluster-secret-file: ""
-# Certificates that nodes and managers show each other beside the secret: all of them, or none. docs/security.md shows how to make them.
+# Mutual TLS within the cluster. Set all three on every process, or on none. See docs/security.md.
 #cluster-cert-file: ""
 #cluster-key-file: ""
 #cluster-ca-file: ""
-# Rack or data centre; replicas are spread over zones.
+# Rack or data centre. Replicas are spread over zones.
 #zone: ""
+# How long a node waits after SIGTERM for other nodes to take over its work.
+#shutdown-timeout: 20s
 
-# --- Who may connect ---------------------------------------------------------------------------------------------
-# yes: a table without a password is served to nobody. no: it is served to clients on this machine.
+# --- Authentication ----------------------------------------------------------------------------------------------
+# yes: tables without a password are not served. no: they are served to local clients only.
 #require-password: no
-# What /metrics and /health ask for as Authorization: Bearer.
+# The bearer token for /metrics, /health and /ready.
 #admin-token-file: ""
 
 # --- Durability --------------------------------------------------------------------------------------------------
-# always: a write is answered when it is on the disk. everysec: when the operating system has it; a crash of the
-# machine may lose a second, a crash of the process nothing. no: the operating system decides. (changeable)
+# always: sync before each reply. everysec: a machine crash can lose a second of writes, a process crash none.
+# no: leave syncing to the operating system. (changeable)
 #fsync: everysec
-# How much of its log a node with replicas keeps for those that come back: who was away for more is copied anew. (changeable)
+# Log retained for replicas that reconnect. A replica that is further behind needs a full sync. (changeable)
 #repl-log-size: 256mb
 
 # --- Memory ------------------------------------------------------------------------------------------------------
-# Of the whole process: the JVM itself, its heap, clients' requests and replies, and data. ./pika up reckons the JVM's
-# limits from it. docs/storage.md says who gets what.
+# Budget of the whole process. pika server and pika up derive the JVM sizes from it. See docs/storage.md.
 #memory: 1536mb
 
-# --- Limits of clients -------------------------------------------------------------------------------------------
+# --- Client limits -----------------------------------------------------------------------------------------------
 #maxclients: 10000                               # (changeable)
-#timeout: 0                                      # seconds of silence; 0: never (changeable)
+#timeout: 0                                      # close idle clients after this many seconds; 0: never (changeable)
 #tcp-keepalive: 300                              # seconds; 0: no probes (changeable)
 #tcp-backlog: 511
 #proto-max-bulk-len: 512mb                       # longest argument (changeable)
-#client-query-buffer-limit: 1gb                  # unanswered requests of one client (changeable)
-#client-output-buffer-limit: normal 1gb 256mb 60 pubsub 32mb 8mb 60  # replies and messages that are not fetched (changeable)
-#maxmemory-clients: 0                            # unanswered requests of all; 0: half of -XX:MaxDirectMemorySize (changeable)
-#long-reply-bytes: 1mb                           # memory of a reply from which on it is sent in pieces (changeable)
-#long-reply-timeout: 60s                         # who takes no more of such a reply for so long goes (changeable)
+#client-query-buffer-limit: 1gb                  # pending requests per client (changeable)
+#client-output-buffer-limit: normal 1gb 256mb 60 pubsub 32mb 8mb 60  # unread replies and messages (changeable)
+#maxmemory-clients: 0                            # pending requests of all clients; 0: half of direct memory (changeable)
+#long-reply-bytes: 1mb                           # larger replies are streamed (changeable)
+#long-reply-timeout: 60s                         # close a client that stops reading a streamed reply (changeable)
 #request-timeout: 5s                             # how long a command waits for another node
 
-# --- Work --------------------------------------------------------------------------------------------------------
-#io-threads: 0                                   # 0: one for each core but one, at most 4
-#io-uring: yes                                   # sockets by io_uring where the kernel allows it; no: by epoll
-#long-command-threads: 0                         # for commands that take long; 0: one for each core, 2 to 8
-#long-command-queue: 256                         # long commands that wait for such a thread
+# --- Threads and scripts -----------------------------------------------------------------------------------------
+#io-threads: 0                                   # 0: number of cores minus one, at most 4
+#io-uring: yes                                   # use io_uring if the kernel allows it; no: epoll
+#long-command-threads: 0                         # workers for long commands; 0: one per core, 2 to 8
+#long-command-queue: 256                         # long commands that may wait for a worker
 #lua-time-limit: 5000                            # milliseconds that a script may run (changeable)
 #lua-memory-limit: 64mb                          # memory that a script may take (changeable)
 
-# --- What it tells -----------------------------------------------------------------------------------------------
-#notify-keyspace-events: ""                      # events of keys as messages, as in KEA or Ex; on every node (changeable)
+# --- Events and logs ---------------------------------------------------------------------------------------------
+#notify-keyspace-events: ""                      # keyspace notifications, such as KEA or Ex (changeable)
 #slowlog-log-slower-than: 10000                  # microseconds; -1: none (changeable)
 #slowlog-max-len: 128                            # for each table (changeable)
 #loglevel: notice                                # debug, verbose, notice, warning (changeable)

@@ -1,5 +1,5 @@
 # A storage server: applies the WAL, uploads it to the object store, and supplies the data of waking tables. Run two or more for failover.
-# Start it with: pika-node --config etc/pika-storage.yaml. Other settings: pika-node.yaml and docs/settings.md.
+# Start it with: pika server node --config etc/pika-storage.yaml. Other settings: pika-node.yaml and docs/settings.md.
 roles: storage
 name: storage-1
 

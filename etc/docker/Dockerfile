@@ -1,24 +1,22 @@
-# Manager and node in one image; what runs is said by the command. Build it from the project's root, after ./pika build:
-#   docker build -f etc/docker/Dockerfile -t pika .
-# Debian or Ubuntu below: RocksDB's library needs glibc.
-FROM eclipse-temurin:25-jre AS jre
+# One image for nodes, managers and the CLI. Build it in the root of a checkout:
+#   ./pika build && docker build -f etc/docker/Dockerfile -t pika:0.1.0-SNAPSHOT .
 
-# A cache for fast starts holds for one build of the JVM: it is made anew with the image's.
-FROM jre AS training
-COPY target/dist/lib /build/target/dist/lib
-COPY etc /build/etc
-WORKDIR /build/target/dist
-RUN mkdir aot native && java -Dpika.home=/build -cp 'lib/*' io.pika.cli.Training && rm aot/pika-manager.aot
+# The package is assembled here, so that its runtime and AOT caches match the image's platform, not the host's.
+FROM eclipse-temurin:25-jdk AS package
+WORKDIR /build
+COPY pika pom.xml LICENSE README.md ./
+COPY docs docs
+COPY etc etc
+COPY target/dist/lib target/dist/lib
+RUN PIKA_NO_BUILD=1 ./pika package && mkdir /opt/pika && tar -xzf target/pika-*.tar.gz -C /opt/pika --strip-components=1
 
-FROM jre
+# The runtime and RocksDB need glibc.
+FROM debian:13-slim
 RUN groupadd --gid 10001 pika && useradd --uid 10001 --gid pika --no-create-home pika \
   && install -d -o pika -g pika -m 0700 /data
-COPY --from=training /build/target/dist /opt/pika
-COPY etc/jvm /opt/pika/jvm
-# See pika-node.service. A node with less memory than 1gb is run with an empty GLIBC_TUNABLES.
-ENV MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=131072 GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864
-ENV ROCKSDB_MUSL_LIBC=false
+COPY --from=package /opt/pika /opt/pika
+ENV PATH=/opt/pika/bin:$PATH LANG=C.UTF-8
 USER 10001:10001
 WORKDIR /data
 VOLUME /data
-ENTRYPOINT ["java"]
+ENTRYPOINT ["/opt/pika/bin/pika"]

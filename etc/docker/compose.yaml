@@ -1,28 +1,24 @@
-# A whole cluster on one machine, to try it: one etcd, two managers, three nodes. On several machines see docs/deployment.md.
-#   ./pika build && openssl rand -base64 32 > cluster.secret && chmod 644 cluster.secret
-#   docker compose -f etc/docker/compose.yaml --project-directory . up --build --detach
-#   docker compose -f etc/docker/compose.yaml --project-directory . exec manager-1 cat /data/admin.token     (or manager-2)
-# Clients connect to 127.0.0.1:9221, 9222 or 9223. Only tables with a password are served.
+# A trial cluster on one machine: one etcd, two managers and three nodes. docs/deployment.md has the commands.
+# On 127.0.0.1: Redis clients at 9221 to 9223, node metrics at 8221 to 8223, the console at 9300 and 9310.
+# Only tables with a password are served.
 
 x-pika: &pika
-  image: pika
-  build:
-    context: .
-    dockerfile: etc/docker/Dockerfile
+  image: pika:0.1.0-SNAPSHOT
+  # The image is built locally; see the Dockerfile.
+  pull_policy: never
   restart: unless-stopped
   read_only: true
   tmpfs: ["/tmp:exec"]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  secrets: [cluster-secret]
+  secrets: [cluster-secret, metrics-token]
   stop_grace_period: 60s
 
 x-manager: &manager
   <<: *pika
   depends_on: [etcd]
   healthcheck: &ready
-    # The image has no curl.
-    test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/9300 && printf 'GET /ready HTTP/1.0\\r\\n\\r\\n' >&3 && head -1 <&3 | grep -q 200"]
+    test: [CMD, /opt/pika/etc/docker/ready.sh, "9300"]
     interval: 5s
     timeout: 3s
     start_period: 20s
@@ -30,16 +26,16 @@ x-manager: &manager
 x-node: &node
   <<: *pika
   depends_on: [manager-1, manager-2]
-  # Of the process: the setting memory, and some room.
+  # The memory setting (1536mb by default) plus headroom.
   mem_limit: 1700m
   ulimits: {nofile: 100000}
   healthcheck:
     <<: *ready
-    test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/8221 && printf 'GET /ready HTTP/1.0\\r\\n\\r\\n' >&3 && head -1 <&3 | grep -q 200"]
+    test: [CMD, /opt/pika/etc/docker/ready.sh, "8221", /run/secrets/metrics-token]
 
 services:
-  # One member is enough to try it; three on three machines survive one of them.
   etcd:
+    # One member is enough for a trial. Production needs three.
     image: quay.io/coreos/etcd:v3.5.21
     restart: unless-stopped
     command:
@@ -53,10 +49,8 @@ services:
   manager-1:
     <<: *manager
     command:
-      - "@/opt/pika/jvm/pika-manager.options"
-      - -cp
-      - /opt/pika/lib/*
-      - io.pika.manager.ManagerMain
+      - server
+      - manager
       - --set=dir=/data
       - --set=bind=0.0.0.0
       - --set=allow-plain-http=yes
@@ -64,17 +58,16 @@ services:
       - --set=min-nodes=3
       - --set=store=etcd
       - --set=etcd-endpoints=http://etcd:2379
-      - --set=advertise-url=http://manager-1:9300
+      # The standby redirects browsers and the CLI here, so the host must be able to reach it.
+      - --set=advertise-url=http://127.0.0.1:9300
     ports: ["127.0.0.1:9300:9300"]
     volumes: ["manager-1:/data"]
 
   manager-2:
     <<: *manager
     command:
-      - "@/opt/pika/jvm/pika-manager.options"
-      - -cp
-      - /opt/pika/lib/*
-      - io.pika.manager.ManagerMain
+      - server
+      - manager
       - --set=dir=/data
       - --set=bind=0.0.0.0
       - --set=allow-plain-http=yes
@@ -82,67 +75,67 @@ services:
       - --set=min-nodes=3
       - --set=store=etcd
       - --set=etcd-endpoints=http://etcd:2379
-      - --set=advertise-url=http://manager-2:9300
+      # The standby redirects browsers and the CLI here, so the host must be able to reach it.
+      - --set=advertise-url=http://127.0.0.1:9310
     ports: ["127.0.0.1:9310:9300"]
     volumes: ["manager-2:/data"]
 
   node-1:
     <<: *node
     command:
-      - "@/opt/pika/jvm/pika-node.options"
-      - -Xmx688m
-      - -XX:MaxDirectMemorySize=344m
-      - "@/opt/pika/jvm/installed-node.options"
-      - io.pika.node.NodeMain
+      - server
+      - node
       - --set=dir=/data
       - --set=bind=0.0.0.0
       - --set=peer-bind=0.0.0.0
+      - --set=admin-bind=0.0.0.0
+      - --set=admin-token-file=/run/secrets/metrics-token
       - --set=require-password=yes
       - --set=advertise-host=node-1
       - --set=manager=manager-1:9301,manager-2:9301
       - --set=cluster-secret-file=/run/secrets/cluster-secret
-    ports: ["127.0.0.1:9221:9221"]
+    ports: ["127.0.0.1:9221:9221", "127.0.0.1:8221:8221"]
     volumes: ["node-1:/data"]
 
   node-2:
     <<: *node
     command:
-      - "@/opt/pika/jvm/pika-node.options"
-      - -Xmx688m
-      - -XX:MaxDirectMemorySize=344m
-      - "@/opt/pika/jvm/installed-node.options"
-      - io.pika.node.NodeMain
+      - server
+      - node
       - --set=dir=/data
       - --set=bind=0.0.0.0
       - --set=peer-bind=0.0.0.0
+      - --set=admin-bind=0.0.0.0
+      - --set=admin-token-file=/run/secrets/metrics-token
       - --set=require-password=yes
       - --set=advertise-host=node-2
       - --set=manager=manager-1:9301,manager-2:9301
       - --set=cluster-secret-file=/run/secrets/cluster-secret
-    ports: ["127.0.0.1:9222:9221"]
+    ports: ["127.0.0.1:9222:9221", "127.0.0.1:8222:8221"]
     volumes: ["node-2:/data"]
 
   node-3:
     <<: *node
     command:
-      - "@/opt/pika/jvm/pika-node.options"
-      - -Xmx688m
-      - -XX:MaxDirectMemorySize=344m
-      - "@/opt/pika/jvm/installed-node.options"
-      - io.pika.node.NodeMain
+      - server
+      - node
       - --set=dir=/data
       - --set=bind=0.0.0.0
       - --set=peer-bind=0.0.0.0
+      - --set=admin-bind=0.0.0.0
+      - --set=admin-token-file=/run/secrets/metrics-token
       - --set=require-password=yes
       - --set=advertise-host=node-3
       - --set=manager=manager-1:9301,manager-2:9301
       - --set=cluster-secret-file=/run/secrets/cluster-secret
-    ports: ["127.0.0.1:9223:9221"]
+    ports: ["127.0.0.1:9223:9221", "127.0.0.1:8223:8221"]
     volumes: ["node-3:/data"]
 
 secrets:
   cluster-secret:
     file: cluster.secret
+  metrics-token:
+    file: metrics.token
 
 volumes:
   etcd:

@@ -1,17 +1,14 @@
-# A cluster on Kubernetes: two managers on an etcd that is there already (http://etcd:2379, change it below), three nodes.
-#   kubectl create secret generic pika-cluster --from-literal=secret="$(openssl rand -base64 32)"
-#   kubectl apply -f etc/kubernetes/pika.yaml
-#   kubectl exec pika-manager-0 -- cat /data/admin.token        (or pika-manager-1: whoever led first has it)
-# Clients connect to the service pika:9221. Only tables with a password are served. Inside, tokens and data cross the network in the
-# clear: keep others out by a NetworkPolicy, or encrypt between machines.
+# Two managers and three nodes. Needs an existing etcd: set etcd-endpoints below. docs/deployment.md has the commands.
+# Clients connect to the service pika:9221. Only tables with a password are served.
+# Traffic is not encrypted: restrict it with a NetworkPolicy, or configure TLS (docs/security.md).
 
-# Every process has a name of its own, by which the others find it, also before it is ready.
 apiVersion: v1
 kind: Service
 metadata:
   name: pika-manager
 spec:
   clusterIP: None
+  # Pods must resolve each other before they are ready.
   publishNotReadyAddresses: true
   selector: {app: pika-manager}
   ports:
@@ -24,13 +21,14 @@ metadata:
   name: pika-node
 spec:
   clusterIP: None
+  # Pods must resolve each other before they are ready.
   publishNotReadyAddresses: true
   selector: {app: pika-node}
   ports:
     - {name: redis, port: 9221}
     - {name: peer, port: 19221}
+    - {name: metrics, port: 8221}
 ---
-# For clients: any node answers for every key.
 apiVersion: v1
 kind: Service
 metadata:
@@ -40,12 +38,12 @@ spec:
   ports:
     - {name: redis, port: 9221}
 ---
-# No Deployment: nodes name all managers, so these need names that stay. A node that is refused by one that stands by goes to the next.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: pika-manager
 spec:
+  # Nodes list every manager by name, so managers need stable names.
   serviceName: pika-manager
   replicas: 2
   podManagementPolicy: Parallel
@@ -59,15 +57,15 @@ spec:
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: manager
-          image: pika
+          # Prefix it with your registry, or load it on every machine.
+          image: pika:0.1.0-SNAPSHOT
+          imagePullPolicy: IfNotPresent
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
           args:
-            - "@/opt/pika/jvm/pika-manager.options"
-            - -cp
-            - /opt/pika/lib/*
-            - io.pika.manager.ManagerMain
+            - server
+            - manager
             - --set=dir=/data
             - --set=bind=0.0.0.0
             - --set=allow-plain-http=yes
@@ -79,11 +77,11 @@ spec:
           ports:
             - {name: rest, containerPort: 9300}
             - {name: rpc, containerPort: 9301}
-          # Ready is who leads or stands by.
           readinessProbe:
+            # Both the leader and a standby are ready.
             httpGet: {path: /ready, port: rest}
             periodSeconds: 5
-          # It answers without etcd too, so a restart would mend nothing else.
+          # /health does not depend on etcd, so an etcd outage causes no restarts.
           livenessProbe:
             httpGet: {path: /health, port: rest}
             initialDelaySeconds: 30
@@ -100,7 +98,7 @@ spec:
       volumes:
         - name: secrets
           secret: {secretName: pika-cluster, defaultMode: 0440}
-        # RocksDB's library is unpacked there.
+        # Native libraries are unpacked here.
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:
@@ -125,7 +123,7 @@ spec:
     spec:
       terminationGracePeriodSeconds: 60
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
-      # Two nodes on one machine would go together.
+      # Nodes on one machine would fail together.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -134,21 +132,21 @@ spec:
             matchLabels: {app: pika-node}
       containers:
         - name: node
-          image: pika
+          # Prefix it with your registry, or load it on every machine.
+          image: pika:0.1.0-SNAPSHOT
+          imagePullPolicy: IfNotPresent
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
           args:
-            - "@/opt/pika/jvm/pika-node.options"
-            # For memory=1536mb; see pika-node.service.
-            - -Xmx688m
-            - -XX:MaxDirectMemorySize=344m
-            - "@/opt/pika/jvm/installed-node.options"
-            - io.pika.node.NodeMain
+            - server
+            - node
             - --set=dir=/data
             - --set=memory=1536mb
             - --set=bind=0.0.0.0
             - --set=peer-bind=0.0.0.0
+            - --set=admin-bind=0.0.0.0
+            - --set=admin-token-file=/secrets/metrics-token
             - --set=require-password=yes
             - --set=advertise-host=$(POD).pika-node
             - --set=manager=pika-manager-0.pika-manager:9301,pika-manager-1.pika-manager:9301
@@ -156,10 +154,11 @@ spec:
           ports:
             - {name: redis, containerPort: 9221}
             - {name: peer, containerPort: 19221}
-          # Metrics and health stay on loopback: beyond it they need admin-bind and admin-token-file.
+            - {name: metrics, containerPort: 8221}
           readinessProbe:
+            # /ready needs the token, which an httpGet probe cannot read from a secret.
             exec:
-              command: [bash, -c, "exec 3<>/dev/tcp/127.0.0.1/8221 && printf 'GET /ready HTTP/1.0\\r\\n\\r\\n' >&3 && head -1 <&3 | grep -q 200"]
+              command: [/opt/pika/etc/docker/ready.sh, "8221", /secrets/metrics-token]
             periodSeconds: 5
             timeoutSeconds: 3
           resources:
@@ -173,6 +172,7 @@ spec:
       volumes:
         - name: secrets
           secret: {secretName: pika-cluster, defaultMode: 0440}
+        # Native libraries are unpacked here.
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:
@@ -181,12 +181,12 @@ spec:
         accessModes: [ReadWriteOnce]
         resources: {requests: {storage: 20Gi}}
 ---
-# Machines are emptied one after the other: slots with several replicas are led by another one meanwhile.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: pika-node
 spec:
+  # Evict one node at a time, so that other replicas can lead its slots.
   maxUnavailable: 1
   selector:
     matchLabels: {app: pika-node}

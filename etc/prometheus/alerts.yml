@@ -1,5 +1,5 @@
-# What should wake somebody, and what can wait until morning (severity: page, ticket). The manager judges most of it itself and says
-# what to do: GET /api/v1/alerts, ./pika doctor, the console. These rules also notice when the manager cannot.
+# Severity page needs immediate attention; ticket can wait. The manager raises most alerts itself, with advice
+# (GET /api/v1/alerts, ./pika doctor, the console). These rules also cover the manager being down.
 groups:
   - name: pika
     rules:
@@ -9,7 +9,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: No manager leads
-          description: Data is served on, but no failover happens and nothing can be changed. Look at the managers' logs.
+          description: Nodes keep serving, but failover and configuration changes stop. Check the managers' logs.
 
       - alert: PikaManagerDown
         expr: up{job="pika-manager"} == 0
@@ -17,14 +17,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The manager at {{ $labels.instance }} does not answer"
-          description: Another one leads or will. Start it again, so that there is one to take over.
+          description: Restart it, so that a standby is available.
 
       - alert: PikaAlert
         expr: max without (instance) (pika_alerts{severity="error"}) > 0
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "The manager sees {{ $value }} things that are wrong"
+          summary: "The manager reports {{ $value }} errors"
           description: ./pika doctor says which, and what to do.
 
       - alert: PikaWarning
@@ -48,8 +48,8 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} is in trouble"
-          description: Its /health and its log say what it is.
+          summary: "{{ $labels.instance }} reports a fault"
+          description: Its /health and its log name the cause.
 
       - alert: PikaDiskFillsUp
         expr: pika_disk_free_bytes < 5e9 or predict_linear(pika_disk_free_bytes[6h], 24 * 3600) < 0
@@ -64,7 +64,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "Writes to {{ $labels.table }} have been on one node only for {{ $value }} s"
-          description: If that disk were lost now, so were they. Start the nodes that have the other replicas.
+          description: Losing that disk would lose them. Start the nodes that have the other replicas.
 
       - alert: PikaSlowCommands
         expr: |
@@ -72,7 +72,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "One command in a hundred takes more than {{ $value }} s at {{ $labels.instance }}"
+          summary: "The p99 command latency is {{ $value }} s at {{ $labels.instance }}"
           description: The node's slow log shows which.
 
   - name: pika-serverless

@@ -1,5 +1,5 @@
-# How Prometheus reads a cluster: an example for one machine as ./pika up starts it. Give the addresses of yours.
-# Both tokens are files with nothing but the token. The manager's is one of the role viewer:
+# Scrapes the cluster of ./pika up. Replace the addresses with your own.
+# Each token file contains only the token. The managers need one with the viewer role:
 #   ./pika token create prometheus --role viewer
 global:
   scrape_interval: 15s
@@ -8,14 +8,14 @@ rule_files:
   - alerts.yml
 
 scrape_configs:
-  # All managers: the one that leads tells of the cluster, the others of themselves and who leads.
+  # List all managers. The leader reports on the cluster; a standby reports on itself.
   - job_name: pika-manager
     authorization:
       credentials_file: manager.token
     static_configs:
       - targets: ["127.0.0.1:9300"]
 
-  # Nodes on loopback ask for no token; beyond it, that of their setting admin-token-file.
+  # Nodes with admin-token-file need that token. The Compose and Kubernetes files set one.
   - job_name: pika-node
     # authorization:
     #   credentials_file: node.token

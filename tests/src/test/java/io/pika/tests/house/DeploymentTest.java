@@ -3,7 +3,6 @@ package io.pika.tests.house;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.NodeRole;
-import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.Settings;
 import io.pika.core.settings.SettingsSpec;
@@ -11,11 +10,13 @@ import io.pika.manager.ManagerSettings;
 import io.pika.node.settings.NodeSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,12 +29,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The files for systemd, Docker Compose and Kubernetes start programs that there are, with settings that these take. */
 class DeploymentTest {
-  private static final Map<String, SettingsSpec> PROGRAMS = Map.of("io.pika.manager.ManagerMain",
-      ManagerSettings.SPEC, "io.pika.node.NodeMain", NodeSettings.SPEC);
-  private static final String OPTIONS = "@/opt/pika/jvm/";
+  private static final Map<String, SettingsSpec> PROGRAMS = Map.of("manager",
+      ManagerSettings.SPEC, "node", NodeSettings.SPEC);
+  private static final String COMPOSE = "etc/docker/compose.yaml";
+  private static final String KUBERNETES = "etc/kubernetes/pika.yaml";
 
   /** The JVM passes over a name that it does not find. */
   @Test
@@ -54,8 +58,8 @@ class DeploymentTest {
     for (String program : List.of("pika-manager", "pika-node", "pika-compute@")) {
       String unit = text("etc/systemd/" + program + ".service").replace("\\\n", " ");
       String start = unit.lines().filter(line -> line.startsWith("ExecStart=")).findFirst().orElseThrow();
-      String limits = unit.lines().filter(line -> line.startsWith("Environment=")).findFirst().orElse("");
-      check(Arrays.asList((start + " " + limits.replaceAll("(Environment|PIKA_\\w+)=", "")).split("\\s+")));
+      assertThat(start).startsWith("ExecStart=/opt/pika/bin/pika server ");
+      check(Stream.of(start.replace("/etc/pika/", "../etc/").split("\\s+")).skip(1).toList());
       assertThat(unit).contains("[Unit]\n", "[Service]\n", "[Install]\n");
     }
   }
@@ -73,17 +77,69 @@ class DeploymentTest {
   }
 
   @Test
-  void deployedNodesGetTheEnvironmentOfLocalOnes() {
-    List<String> variables = NodeMemory.planned(NodeMemory.SETTING.defaultValue()).environment().entrySet()
-        .stream().map(Object::toString).toList();
-    assertThat(words("etc/systemd/pika-node.service", "Environment=")).containsAll(variables);
-    assertThat(words("etc/docker/Dockerfile", "ENV ")).containsAll(variables);
+  void aotCachesHoldNoMachineCode() {
+    for (String program : PROGRAMS.keySet()) {
+      assertThat(text("etc/jvm/pika-" + program + ".options").lines())
+          .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching");
+    }
   }
 
-  /** Of all lines that begin so. */
-  private static List<String> words(String file, String begin) {
-    return text(file).lines().filter(line -> line.startsWith(begin))
-        .flatMap(line -> Stream.of(line.substring(begin.length()).split(" "))).toList();
+  @Test
+  void nodeHasNativeTransportsForBothArchitectures() throws IOException {
+    try (
+        DirectoryStream<Path> jars = Files.newDirectoryStream(Sources.root().resolve("target/dist/lib"),
+            "pika-node-*.jar");
+        URLClassLoader node = new URLClassLoader(new URL[]{jars.iterator().next().toUri().toURL()}, null)) {
+      for (String library : List.of("epoll_x86_64", "epoll_aarch_64", "io_uring42_x86_64",
+          "io_uring42_aarch_64")) {
+        assertThat(node.findResource("META-INF/native/libnetty_transport_native_" + library + ".so"))
+            .as(library).isNotNull();
+      }
+    }
+  }
+
+  @Test
+  void composePublishesRedirectTargetsAndMetricsOnTheHost() {
+    JsonNode services = JsonMapper.shared()
+        .valueToTree(new Load(LoadSettings.builder().build()).loadFromString(text(COMPOSE))).path("services");
+    for (String name : List.of("manager-1", "manager-2")) {
+      Settings settings = check(
+          services.path(name).path("command").valueStream().map(JsonNode::asString).toList());
+      assertThat(services.path(name).path("ports").valueStream().map(JsonNode::asString))
+          .contains(URI.create(settings.get(ManagerSettings.ADVERTISE_URL)).getAuthority() + ":"
+              + settings.get(ManagerSettings.PORT));
+    }
+    for (String name : List.of("node-1", "node-2", "node-3")) {
+      assertThat(services.path(name).path("ports"))
+          .anyMatch(port -> port.asString().endsWith(":" + NodeSettings.ADMIN_PORT.defaultValue()));
+    }
+  }
+
+  @Test
+  void imagesHaveTheProjectVersionAndAPullPolicy() {
+    String image = "pika:" + text("pom.xml").split("</?version>", -1)[1];
+    assertThat(text("etc/docker/Dockerfile")).contains("-t " + image);
+    for (String file : List.of(COMPOSE, KUBERNETES)) {
+      assertThat(
+          Pattern.compile("image: (pika\\S*)\\s+(\\w+)").matcher(text(file).replaceAll("#.*", "")).results())
+          .isNotEmpty().allSatisfy(match -> {
+            assertThat(match.group(1)).isEqualTo(image);
+            assertThat(match.group(2)).isIn("pull_policy", "imagePullPolicy");
+          });
+    }
+  }
+
+  @Test
+  void containerNodesExposeMetricsWithTheTokenThatTheirProbeSends() {
+    for (String file : List.of(COMPOSE, KUBERNETES)) {
+      assertThat(commands(file)).filteredOn(command -> command.contains("node")).isNotEmpty()
+          .allSatisfy(command -> {
+            Settings settings = check(command);
+            assertThat(settings.get(NodeSettings.ADMIN_BIND)).isEqualTo("0.0.0.0");
+            assertThat(text(file)).contains("ready.sh, \"" + settings.get(NodeSettings.ADMIN_PORT) + "\", "
+                + settings.get(NodeSettings.ADMIN_TOKEN_FILE) + "]");
+          });
+    }
   }
 
   /** Each is resolved with its own module's versions, and all share one directory. */
@@ -102,13 +158,15 @@ class DeploymentTest {
 
   @Test
   void containersStartWhatThereIs() {
+    assertThat(commands(COMPOSE)).hasSize(5).allSatisfy(DeploymentTest::check);
+    assertThat(commands(KUBERNETES)).hasSize(2).allSatisfy(DeploymentTest::check);
+  }
+
+  private static List<List<String>> commands(String file) {
     List<List<String>> commands = new ArrayList<>();
-    for (String file : List.of("etc/docker/compose.yaml", "etc/kubernetes/pika.yaml")) {
-      new Load(LoadSettings.builder().build()).loadAllFromString(text(file))
-          .forEach(document -> collect(document, commands));
-    }
-    assertThat(commands).hasSize(5 + 2);
-    commands.forEach(DeploymentTest::check);
+    new Load(LoadSettings.builder().build()).loadAllFromString(text(file))
+        .forEach(document -> collect(document, commands));
+    return commands;
   }
 
   private static String text(String file) {
@@ -132,20 +190,13 @@ class DeploymentTest {
     }
   }
 
-  private static void check(List<String> command) {
-    String program = command.stream().filter(PROGRAMS::containsKey).findFirst().orElseThrow();
-    assertThat(command).filteredOn(word -> word.startsWith(OPTIONS)).isNotEmpty()
-        .allSatisfy(word -> assertThat(text("etc/jvm/" + word.substring(OPTIONS.length()))).isNotEmpty());
-    if (program.contains("Node")) {
-      assertThat(command).contains(OPTIONS + "installed-node.options");
-      assertThat(command).containsAll(NodeMemory.planned(NodeMemory.SETTING.defaultValue()).jvmArguments());
-    }
-    String[] arguments = command.stream().skip(command.indexOf(program) + 1L)
-        .filter(word -> word.startsWith("--set=") || word.contains("=") && !word.startsWith("-"))
-        .map(word -> (word.startsWith("--set=") ? word : "--set=" + word).replace("$(POD)", "pod-0")
-            .replaceAll("%[il]", "1"))
-        .toArray(String[]::new);
-    assertThat(ProcessArguments.parse(arguments, Objects.requireNonNull(PROGRAMS.get(program)), ""))
-        .as("%s %s", program, List.of(arguments)).isInstanceOf(ProcessArguments.Outcome.Run.class);
+  private static Settings check(List<String> command) {
+    assertThat(command).startsWith("server");
+    String[] arguments = command.stream().skip(2)
+        .map(word -> word.replace("$(POD)", "pod-0").replaceAll("%[il]", "1")).toArray(String[]::new);
+    ProcessArguments.Outcome outcome = ProcessArguments.parse(arguments,
+        Objects.requireNonNull(PROGRAMS.get(command.get(1))), "");
+    assertThat(outcome).as("%s", command).isInstanceOf(ProcessArguments.Outcome.Run.class);
+    return ((ProcessArguments.Outcome.Run) outcome).settings();
   }
 }
