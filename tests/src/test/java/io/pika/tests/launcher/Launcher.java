@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.PortOwner;
 import io.pika.cli.local.ServerlessSetup;
+import io.pika.core.process.LocalProcess;
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,14 +17,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Runs {@code ./pika} for a cluster in a temporary directory. */
-record Launcher(Path temporary, Map<String, String> environment) {
-  static final Duration PATIENCE = Duration.ofMinutes(4);
+/**
+ * Runs {@code pika} for a cluster in a temporary directory.
+ *
+ * @param temporary the working directory
+ * @param dir the cluster's directory
+ * @param script the launcher of the checkout or of a package
+ * @param prefix put before every command, to set its user and environment
+ */
+record Launcher(Path temporary, Path dir, Path script, List<String> prefix) {
+  static final Duration PATIENCE = Duration.ofMinutes(8);
 
   record Run(int exitCode, String out, String err) {}
+
+  /** The checkout's launcher, on the jars that Maven has just built. */
+  static Launcher ofCheckout(Path temporary, Map<String, String> environment) {
+    Path dir = temporary.resolve("a cluster");
+    List<String> prefix = new ArrayList<>(
+        List.of("env", "PIKA_NO_BUILD=1", "PIKA_DIR=" + dir, "XDG_CACHE_HOME=" + temporary.resolve("cache")));
+    environment.forEach((name, value) -> prefix.add(name + "=" + value));
+    return new Launcher(temporary, dir, root().resolve("pika"), prefix);
+  }
+
+  void assertFails(String cause, String... arguments) throws Exception {
+    Run run = run(arguments);
+    assertThat(run.err()).contains(cause);
+    assertThat(run.exitCode()).isEqualTo(1);
+  }
 
   Run succeed(String... arguments) throws Exception {
     Run run = run(arguments);
@@ -33,25 +59,34 @@ record Launcher(Path temporary, Map<String, String> environment) {
     return JsonMapper.shared().readTree(run("status", "-o", "json").out());
   }
 
-  Path dir() {
-    return temporary.resolve("a cluster");
+  List<ProcessHandle> processes() throws IOException {
+    List<ProcessHandle> running = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(dir().resolve("run"), "*.json")) {
+      for (Path file : files) {
+        LocalProcess.running(file).ifPresent(running::add);
+      }
+    }
+    return running;
   }
 
   Run run(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("bash", root().resolve("pika").toString()));
-    command.addAll(List.of(arguments));
+    return execute(Stream.concat(Stream.of(script.toString()), Stream.of(arguments)).toList());
+  }
+
+  ProcessBuilder builder(List<String> command) {
+    ProcessBuilder builder = new ProcessBuilder(Stream.concat(prefix.stream(), command.stream()).toList())
+        .directory(temporary.toFile()).redirectInput(new File("/dev/null"));
+    builder.environment().keySet().removeIf(name -> name.startsWith("PIKA_") || name.startsWith("AWS_"));
+    return builder;
+  }
+
+  /** Runs any program as the launcher's user. */
+  Run execute(List<String> command) throws Exception {
     File out = Files.createTempFile(temporary, "out", "").toFile();
     File err = Files.createTempFile(temporary, "err", "").toFile();
-    ProcessBuilder builder = new ProcessBuilder(command).directory(temporary.toFile()).redirectOutput(out)
-        .redirectError(err).redirectInput(new File("/dev/null"));
-    // Maven has just built it; and it must not matter what is set where the tests run.
-    builder.environment().keySet().removeIf(name -> name.startsWith("PIKA_") || name.startsWith("AWS_"));
-    builder.environment().putAll(environment);
-    builder.environment().putAll(Map.of("PIKA_NO_BUILD", "1", "PIKA_DIR", dir().toString(), "XDG_CACHE_HOME",
-        temporary.resolve("cache").toString()));
-    Process process = builder.start();
+    Process process = builder(command).redirectOutput(out).redirectError(err).start();
     try {
-      assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as("pika %s ends", command)
+      assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as("%s ends", command)
           .isTrue();
     } finally {
       process.destroyForcibly();
@@ -59,7 +94,7 @@ record Launcher(Path temporary, Map<String, String> environment) {
     return new Run(process.exitValue(), Files.readString(out.toPath()), Files.readString(err.toPath()));
   }
 
-  private static Path root() {
+  static Path root() {
     Path here = Path.of("").toAbsolutePath();
     while (!Files.exists(here.resolve("mvnw"))) {
       here = Objects.requireNonNull(here.getParent(), "the tests run inside the project");

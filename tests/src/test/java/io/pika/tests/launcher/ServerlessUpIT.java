@@ -5,17 +5,14 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.core.process.LocalFiles;
-import io.pika.core.process.LocalProcess;
 import io.pika.testkit.s3.MinioServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.launcher.Launcher.Run;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's first commands, and what an operator does next with a local serverless cluster. */
+/** Long scenarios of a local serverless cluster. {@link PackageIT} has the short ones. */
 class ServerlessUpIT {
   private final Path temporary;
   private final int base = Launcher.freeBase(10_520);
@@ -33,36 +30,12 @@ class ServerlessUpIT {
 
   ServerlessUpIT(@TempDir Path temporary) {
     this.temporary = temporary;
-    this.pika = new Launcher(temporary, Map.of());
+    this.pika = Launcher.ofCheckout(temporary, Map.of());
   }
 
   @AfterEach
   void stopEverything() throws Exception {
     pika.run("down", "--purge", "--yes", "--kill");
-  }
-
-  @Test
-  void tableSurvivesASuspendAndTheDeathOfEveryProcess() throws Exception {
-    pika.succeed("up", "--serverless", "--base-port", Integer.toString(base));
-    writeSuspendAndRead();
-    assertThat(pika.status().path("processes"))
-        .anyMatch(row -> row.path("process").asString().equals("gateway-1"))
-        .anyMatch(row -> row.path("process").asString().startsWith("compute-")
-            && row.path("table").asString("").equals("shop"));
-    assertFails("cannot switch the object store", "up", "--object-store", "elsewhere");
-
-    assertThat(shop("SET", "last", "acknowledged")).isEqualTo(RespValue.OK);
-    await().atMost(Launcher.PATIENCE).until(() -> {
-      processes().forEach(ProcessHandle::destroyForcibly);
-      return processes().isEmpty();
-    });
-    pika.succeed("up");
-    assertThat(shop("MGET", "greeting", "last").toString()).contains("hello", "acknowledged");
-
-    List<ProcessHandle> running = processes();
-    pika.succeed("down", "--purge", "--yes");
-    assertThat(running).hasSizeGreaterThan(5).noneMatch(ProcessHandle::isAlive);
-    assertThat(pika.dir()).doesNotExist();
   }
 
   @Test
@@ -73,18 +46,19 @@ class ServerlessUpIT {
       String store = minio.createBucket("tables") + "/pika";
       Map<String, String> wrongKey = new HashMap<>(minio.environment());
       wrongKey.put("AWS_SECRET_ACCESS_KEY", "mistyped");
-      pika = new Launcher(temporary, minio.environment());
+      pika = Launcher.ofCheckout(temporary, minio.environment());
       pika.succeed("up", "--nodes", "1", "--base-port", Integer.toString(base));
-      assertFails("bucket 'absent' does not exist", "up", "--serverless", "--object-store", "s3://absent",
+      pika.assertFails("bucket 'absent' does not exist", "up", "--serverless", "--object-store",
+          "s3://absent",
           "--s3-endpoint", minio.endpoint());
       Run up = pika.succeed("up", "--serverless", "--object-store", store, "--s3-endpoint", minio.endpoint());
       assertThat(up.out()).doesNotContain(MinioServer.ACCESS_KEY);
       writeSuspendAndRead();
 
       pika.succeed("down");
-      pika = new Launcher(temporary, wrongKey);
-      assertFails("the credentials were rejected", "up");
-      pika = new Launcher(temporary, minio.environment());
+      pika = Launcher.ofCheckout(temporary, wrongKey);
+      pika.assertFails("the credentials were rejected", "up");
+      pika = Launcher.ofCheckout(temporary, minio.environment());
       pika.succeed("up");
       assertThat(shop("GET", "greeting").toString()).contains("hello");
 
@@ -111,7 +85,7 @@ class ServerlessUpIT {
     pika.succeed("down", "--kill", "node-2");
     assertThat(shop("SET", "quorum", "includes the wiped node")).isEqualTo(RespValue.OK);
     pika.succeed("up");
-    List<ProcessHandle> before = processes();
+    List<ProcessHandle> before = pika.processes();
     pika.succeed("restart", "--accept-pause");
     await().atMost(Launcher.PATIENCE).until(() -> before.stream().noneMatch(ProcessHandle::isAlive));
     assertThat(shop("MGET", "greeting", "quorum").toString()).contains("hello", "includes the wiped node");
@@ -125,12 +99,6 @@ class ServerlessUpIT {
     assertThat(shop("GET", "greeting").toString()).contains("hello");
   }
 
-  private void assertFails(String cause, String... arguments) throws Exception {
-    Run run = pika.run(arguments);
-    assertThat(run.err()).contains(cause);
-    assertThat(run.exitCode()).isEqualTo(1);
-  }
-
   private RespValue shop(String... command) throws IOException {
     try (RespConnection client = RespConnection.open("127.0.0.1", base, Launcher.PATIENCE)) {
       assertThat(client.call("AUTH", "shop", "shop-secret")).isEqualTo(RespValue.OK);
@@ -138,13 +106,4 @@ class ServerlessUpIT {
     }
   }
 
-  private List<ProcessHandle> processes() throws IOException {
-    List<ProcessHandle> running = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(pika.dir().resolve("run"), "*.json")) {
-      for (Path file : files) {
-        LocalProcess.running(file).ifPresent(running::add);
-      }
-    }
-    return running;
-  }
 }
