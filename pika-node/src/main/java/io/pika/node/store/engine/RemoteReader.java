@@ -1,0 +1,36 @@
+package io.pika.node.store.engine;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An engine whose reads may wait for the network. The store calls the blocking methods, including the inherited ones, only with no slot
+ * lock held and never on an event loop. There are two exceptions, which must not block: {@link #snapshot} and its {@code close}, and
+ * {@link #get} of a slot header.
+ *
+ * <p>Blocking calls have a deadline. They fail with a {@link io.pika.node.store.api.StoreException} whose message is shown to the client.
+ * The engine may evict anything at any time, because a waiting command keeps what was fetched for it.
+ */
+public interface RemoteReader extends EngineReader {
+  /**
+   * Like {@link #get}, but never waits for the network.
+   *
+   * @throws io.pika.node.store.api.CacheMissException if the cache cannot tell
+   */
+  byte @Nullable [] getCached(byte[] key);
+
+  /**
+   * Like {@link #iterate(byte[], byte[], byte[])} within one slot, but never waits for the network. Any method of the iterator except
+   * {@code close} may throw {@link io.pika.node.store.api.CacheMissException}; the iterator is then closed. It need not be a snapshot: keys
+   * of a batch that commits meanwhile may appear in their old or new state.
+   */
+  EngineIterator iterateCached(byte[] prefix, byte[] from, byte[] to);
+
+  /**
+   * Reads whole values of keys in one slot, in as few round trips as possible. Blocks.
+   *
+   * @param enoughBytes it may stop once the values total this size
+   * @return the values of the first keys, at least one; null for each absent key
+   */
+  List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes);
+}
