@@ -4,9 +4,10 @@
 roles: compute
 name: compute-1
 
-# Scratch space, wiped at every start. It must hold the largest table. One directory per process.
+# Scratch space, wiped at every start. One directory per process.
 dir: data/compute
 #memory: 1536mb
+#compute-cache: 1gb
 
 # 0 picks a free port, so several processes can share this file. Gateways must be able to reach peer-port.
 port: 0

@@ -14,6 +14,8 @@
 #service-port: 29221                             # wal and storage: their gRPC services, on peer-bind
 #raft-port: 28221                                # wal: traffic between WAL servers, on peer-bind
 #wal-table-limit: 256mb                          # wal: a table's log that may wait for upload
+#storage-cache: 2gb                              # storage: local disk for hot data and temporary files
+#compute-cache: 1gb                              # compute: cache of the data read from storage servers
 #object-store: ""                                # storage: a directory or s3://bucket/prefix
 #s3-endpoint: ""                                 # storage: an S3-compatible server; empty: Amazon S3
 #s3-region: ""                                   # storage: empty: AWS_REGION or the AWS profile

@@ -1,10 +1,11 @@
-# A storage server: applies the WAL, uploads it to the object store, and supplies the data of waking tables. Run two or more for failover.
+# A storage server: applies the WAL, uploads it to the object store, and serves the reads of compute nodes. Run two or more for failover.
 # Start it with: pika server node --config etc/pika-storage.yaml. Other settings: pika-node.yaml and docs/settings.md.
 roles: storage
 name: storage-1
 
 # Can be rebuilt from the object store and the WAL.
 dir: data/storage
+#storage-cache: 2gb
 
 # The same store for all storage servers: s3://bucket/prefix, or a directory that they share.
 # S3 credentials come from the standard AWS chain (environment, profile, instance role), never from this file.

@@ -186,7 +186,8 @@ final class Roles implements AutoCloseable {
     if (objects != null) {
       add(StorageServer
           .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
-              node.topology(), wal::group, objects, settings.get(NodeSettings.UPLOAD_INTERVAL))));
+              node.topology(), wal::group, objects, settings.get(NodeSettings.UPLOAD_INTERVAL),
+              settings.get(NodeSettings.STORAGE_CACHE))));
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
     try {

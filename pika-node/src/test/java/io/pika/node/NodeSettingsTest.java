@@ -71,6 +71,8 @@ class NodeSettingsTest {
         s3-endpoint:
         s3-region:
         upload-interval: 10s
+        storage-cache: 2gb
+        compute-cache: 1gb
         wal-table-limit: 256mb
         wake-timeout: 30s
         shutdown-timeout: 20s

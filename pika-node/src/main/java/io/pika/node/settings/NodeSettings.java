@@ -154,6 +154,12 @@ public final class NodeSettings {
       "Role storage: region of the bucket; empty: AWS_REGION or the AWS profile, else us-east-1.");
   public static final Setting<Duration> UPLOAD_INTERVAL = Setting.duration("upload-interval", "10s",
       "Role storage: how long committed records may wait before they are uploaded.").between("100ms", "1h");
+  public static final Setting<Long> STORAGE_CACHE = Setting.bytes("storage-cache", "2gb",
+      "Role storage: local disk space for cached blocks, the index of recent writes, and temporary files.")
+      .between("1mb", "1024gb");
+  public static final Setting<Long> COMPUTE_CACHE = Setting.bytes("compute-cache", "1gb",
+      "Role compute: memory for the read caches, at most what the memory setting leaves for them.")
+      .between("64kb", "1024gb");
   public static final Setting<Long> WAL_TABLE_LIMIT = Setting.bytes("wal-table-limit", "256mb",
       "Role wal: how much of a table's log may wait for upload. Beyond it, writes to the table get WALFULL.")
       .between("64kb", "64gb");
@@ -201,7 +207,8 @@ public final class NodeSettings {
       CLIENT_QUERY_BUFFER_LIMIT,
       CLIENT_OUTPUT_BUFFER_LIMIT, MAXMEMORY_CLIENTS, LONG_REPLY_BYTES, LONG_REPLY_TIMEOUT, REQUEST_TIMEOUT,
       FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE, OBJECT_STORE,
-      S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, WAL_TABLE_LIMIT, WAKE_TIMEOUT, SHUTDOWN_TIMEOUT, MEMORY,
+      S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, STORAGE_CACHE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
+      SHUTDOWN_TIMEOUT, MEMORY,
       NOTIFY_KEYSPACE_EVENTS,
       LUA_TIME_LIMIT, LUA_MEMORY_LIMIT, SLOWLOG_LOG_SLOWER_THAN,
       SLOWLOG_MAX_LEN, LOGLEVEL, LOG_FORMAT);

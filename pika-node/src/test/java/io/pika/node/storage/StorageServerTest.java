@@ -68,7 +68,7 @@ class StorageServerTest {
 
   private StorageServer start(int node, Duration interval) throws IOException {
     StorageServer server = StorageServer.start(new StorageServer.Options(node, ManualServer.CLUSTER,
-        directory.resolve("node" + node), topology, group -> wal, store, interval));
+        directory.resolve("node" + node), topology, group -> wal, store, interval, 256 << 20));
     resources.push(server);
     serve(node, server.services());
     return server;

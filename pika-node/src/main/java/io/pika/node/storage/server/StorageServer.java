@@ -31,7 +31,6 @@ import java.util.stream.Stream;
  * nothing durable, so any other storage server can take over.
  */
 public final class StorageServer implements Role {
-  private static final long CACHE_BYTES = 1L << 30;
   private static final int MAX_REPORTED_TABLES = 100;
   private static final int MAX_PROBLEMS = 10;
 
@@ -45,7 +44,7 @@ public final class StorageServer implements Role {
    */
   public record Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
       ObjectStore objects,
-      Duration uploadInterval) {}
+      Duration uploadInterval, long cacheBytes) {}
 
   private final Topology topology;
   private final MeteredObjectStore objects;
@@ -60,7 +59,7 @@ public final class StorageServer implements Role {
     Semaphore failures = new Semaphore(0);
     objects = new MeteredObjectStore(options.objects(), failures::release);
     probe = new StoreProbe(objects, "probe-" + options.clusterId() + "-" + options.self() + "/", failures);
-    cache = new DiskCache(options.directory(), CACHE_BYTES);
+    cache = new DiskCache(options.directory(), options.cacheBytes());
     tables = new TableScheduler(options,
         new StoredTable.Context(options.clusterId(), new BlockStore(objects, cache), new ManifestCache()),
         probe);

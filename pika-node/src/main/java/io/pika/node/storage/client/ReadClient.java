@@ -1,0 +1,63 @@
+package io.pika.node.storage.client;
+
+import io.grpc.StatusRuntimeException;
+import io.pika.core.rpc.ReadsProto.ReadHeader;
+import io.pika.core.rpc.ReadsProto.ReadOperation;
+import io.pika.core.topology.Topology;
+import io.pika.node.service.ServiceChannels;
+import io.pika.node.storage.TableReads;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads tables from the storage servers over gRPC. */
+public final class ReadClient implements TableReads.Source {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadClient.class);
+  /** No real table has this id. */
+  private static final int NO_TABLE = Integer.MAX_VALUE;
+  private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(1);
+
+  private final Topology topology;
+  private final ServiceChannels channels;
+  private final Duration timeout;
+
+  /**
+   * Opens no connection.
+   *
+   * @param timeout for the first bytes of a read, with all its retries; a large value may take longer while it makes progress
+   */
+  public ReadClient(Topology topology, ServiceChannels channels, Duration timeout) {
+    this.topology = topology;
+    this.channels = channels;
+    this.timeout = timeout;
+  }
+
+  @Override
+  public TableReads open(int table, LongSupplier pin) {
+    RemoteTable reads = new RemoteTable(table, new ReadRouter(topology, channels, table, timeout), pin);
+    reads.start();
+    return reads;
+  }
+
+  /** Connects to each server and runs the code of a read, so that a wake has to do neither for the first time. */
+  public void warmUp() {
+    ReadRouter router = new ReadRouter(topology, channels, NO_TABLE, timeout);
+    ReadHeader nothing = ReadHeader.newBuilder().setOperation(ReadOperation.READ_WARM).setTable(NO_TABLE)
+        .build();
+    for (int node : router.servers(0)) {
+      try {
+        router.attempt(node, nothing, List.of(), WARM_UP_TIMEOUT);
+      } catch (StatusRuntimeException e) {
+        LOG.debug("Cannot connect to the storage server on node {}", node, e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+    }
+    try (TableReads reads = open(NO_TABLE, () -> 0)) {
+      byte[] _ = reads.hotSet();
+    }
+  }
+}
