@@ -213,6 +213,7 @@ public final class ManagerMain {
     ServerlessControl.Options serverless = new ServerlessControl.Options(
         settings.get(ManagerSettings.POOL_SIZE),
         settings.get(ManagerSettings.MAX_COMPUTE_NODES), settings.get(ManagerSettings.WAL_GROUPS),
+        settings.get(ManagerSettings.WAL_MODE),
         settings.get(ManagerSettings.COMPUTE_TIMEOUT), settings.get(ManagerSettings.HEARTBEAT), provisioner);
     Leader.Options options = new Leader.Options(url(settings), settings.get(ManagerSettings.ELECTION_LEASE),
         silence(settings), rules, serverless);

@@ -2,6 +2,7 @@ package io.pika.manager;
 
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.SettingsSpec;
+import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.ProvisionerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,8 +98,10 @@ public final class ManagerSettings {
           + " table needs one.")
       .between("1", "1000");
   public static final Setting<Integer> WAL_GROUPS = Setting.integer("wal-groups", 2,
-      "Raft groups of the WAL service, with three members each. Raising it adds groups for new tables; lowering it removes none.")
+      "Raft groups of the WAL service. Raising it adds groups for new tables; lowering it removes none.")
       .between("1", "64");
+  public static final Setting<WalMode> WAL_MODE = Setting.choice("wal-mode", WalMode.RAFT,
+      "Members of a new WAL group. raft: three servers. block: one server, whose directory must be on a replicated volume.");
   public static final Setting<Duration> COMPUTE_TIMEOUT = Setting.duration("compute-timeout", "1500ms",
       "Time without heartbeats before an active serverless table fails over to an idle compute node. The effective"
           + " value is at least three times heartbeat-interval.")
@@ -123,7 +126,7 @@ public final class ManagerSettings {
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,
       ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, LOG_FORMAT, GRAFANA_URL,
-      POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, COMPUTE_TIMEOUT, ProvisionerSettings.PROVISIONER,
+      POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, COMPUTE_TIMEOUT, ProvisionerSettings.PROVISIONER,
       ProvisionerSettings.DIR, ProvisionerSettings.COMMAND_FILE);
 
   private ManagerSettings() {}

@@ -13,6 +13,7 @@ import io.pika.manager.plan.TwinsWanted;
 import io.pika.manager.plan.serverless.ComputePlanner;
 import io.pika.manager.plan.serverless.NodeStatus;
 import io.pika.manager.plan.serverless.StoragePlanner;
+import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.plan.serverless.WalPlanner;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.Change;
@@ -50,9 +51,9 @@ public final class ServerlessControl {
    *
    * @param poolSize idle compute nodes to keep
    */
-  public record Options(int poolSize, int maxComputeNodes, int walGroups, Duration computeTimeout,
+  public record Options(int poolSize, int maxComputeNodes, int walGroups, WalMode walMode, Duration computeTimeout,
       Duration heartbeat, Provisioner provisioner) {
-    public static final Options DEFAULT = new Options(2, 16, 2, Duration.ofMillis(1500),
+    public static final Options DEFAULT = new Options(2, 16, 2, WalMode.RAFT, Duration.ofMillis(1500),
         Duration.ofMillis(500),
         new Provisioner.None());
   }
@@ -150,7 +151,7 @@ public final class ServerlessControl {
           status.silentMs());
       steps.add(remove);
     }
-    wal.plan(options.walGroups()).ifPresent(steps::add);
+    wal.plan(options.walGroups(), options.walMode()).ifPresent(steps::add);
     steps.addAll(storage.plan());
     return steps;
   }

@@ -364,7 +364,7 @@ public final class Planner {
     String missing = observed.isAlive()
         ? Restarting.missing(tables.after(-1), observations, node.id())
         : null;
-    Optional<WalGroup> degraded = isNew ? wal.laggingOn(node.id()) : wal.dependingOn(node.id());
+    Optional<WalGroup> degraded = isNew ? wal.laggingOn(node.id()) : wal.delayingRestartOf(node.id());
     if (missing != null) {
       waiting.put(job.id(), "waiting for " + missing);
     } else if (observed.isAlive() && degraded.isPresent()) {

@@ -23,6 +23,7 @@ import io.pika.core.rpc.StorageStatus;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyCodec;
 import io.pika.manager.plan.Planner;
+import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Decision;
@@ -134,7 +135,7 @@ final class ServerlessSim implements AutoCloseable {
     Controller controller = new Controller(state, states,
         new Controller.Nodes(feed, reports, orders, new Overrides(this::nanos)),
         new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
-        new ServerlessControl.Options(2, 3, 1, Duration.ofMillis(1500), Duration.ofMillis(500), provisioner),
+        new ServerlessControl.Options(2, 3, 1, WalMode.RAFT, Duration.ofMillis(1500), Duration.ofMillis(500), provisioner),
         () -> nowMs);
     CompletableFuture<?> founded = controller.submit(new Request.FoundCluster("sim"));
     controller.pass();

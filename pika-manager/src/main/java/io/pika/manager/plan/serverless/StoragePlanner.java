@@ -39,7 +39,7 @@ public final class StoragePlanner {
     Optional<WalGroup> group = new WalPlanner(state, statuses).groupForNewTable();
     if (group.isEmpty()) {
       return missing("no_wal_group", "the cluster has no WAL group",
-          "start three nodes with the wal role; on one machine: ./pika up --serverless");
+          "start three nodes with the wal role, or one with wal-mode block; on one machine: ./pika up --serverless");
     }
     SortedMap<Integer, Integer> loads = loads();
     if (loads.isEmpty()) {

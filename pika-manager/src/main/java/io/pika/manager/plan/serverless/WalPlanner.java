@@ -19,7 +19,6 @@ import java.util.stream.Stream;
  * voters. That one rule keeps the quorum and allows one change at a time, because a new member is no voter until it has caught up.
  */
 public final class WalPlanner {
-  private static final int GROUP_SIZE = 3;
   /** Members report at different moments, so under load their indexes never match exactly. */
   private static final long MAX_LAG_ENTRIES = 1000;
 
@@ -32,14 +31,14 @@ public final class WalPlanner {
   }
 
   /** At most one step, so that each choice sees the load of the previous one. Groups are never deleted. */
-  public Optional<Request.PutWalGroup> plan(int wantedGroups) {
+  public Optional<Request.PutWalGroup> plan(int wantedGroups, WalMode mode) {
     List<WalGroup> groups = state.config().walGroups();
-    if (groups.size() < wantedGroups && candidates().count() >= GROUP_SIZE) {
+    if (groups.size() < wantedGroups && candidates().count() >= mode.members()) {
       List<Integer> members = new ArrayList<>();
-      for (int i = 0; i < GROUP_SIZE; i++) {
+      for (int i = 0; i < mode.members(); i++) {
         choose(members).ifPresent(members::add);
       }
-      return members.size() < GROUP_SIZE
+      return members.size() < mode.members()
           ? Optional.empty()
           : Optional.of(new Request.PutWalGroup(new WalGroup(groups.size() + 1, members, members)));
     }
@@ -48,12 +47,21 @@ public final class WalPlanner {
 
   private Optional<WalGroup> repair(WalGroup group) {
     for (int member : group.members()) {
-      if (mustLeave(member) && worksWithout(group, member)) {
+      if (mustLeave(member) && canReplace(group, member)) {
         return choose(others(group, member)).map(spare -> new WalGroup(group.id(), group.founders(),
             group.members().stream().map(id -> id == member ? spare : id).toList()));
       }
     }
     return Optional.empty();
+  }
+
+  /** The only member of a group has the only copy, so it must be running to hand it over. */
+  private boolean canReplace(WalGroup group, int member) {
+    return isBlock(group) ? leader(group).isPresent() : worksWithout(group, member);
+  }
+
+  private static boolean isBlock(WalGroup group) {
+    return group.members().size() == 1;
   }
 
   private boolean mustLeave(int member) {
@@ -88,6 +96,11 @@ public final class WalPlanner {
   /** A group that is not known to keep its quorum if the node stops. */
   public Optional<WalGroup> dependingOn(int node) {
     return groupsOf(node).filter(group -> !worksWithout(group, node)).findFirst();
+  }
+
+  /** Like {@link #dependingOn}, without block groups: waiting cannot spare them the pause. */
+  public Optional<WalGroup> delayingRestartOf(int node) {
+    return groupsOf(node).filter(group -> !isBlock(group) && !worksWithout(group, node)).findFirst();
   }
 
   /** A group in which the node is a member that has not caught up with the leader. */
@@ -128,7 +141,7 @@ public final class WalPlanner {
     long working = others(group, node).stream().filter(voters::contains)
         .flatMap(id -> statuses.apply(id).walGroup(group.id()).stream())
         .filter(status -> status.getLeader() || status.getError().isEmpty()).count();
-    return working > GROUP_SIZE / 2;
+    return working > group.members().size() / 2;
   }
 
   private static List<Integer> others(WalGroup group, int node) {
