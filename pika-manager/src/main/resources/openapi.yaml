@@ -131,6 +131,7 @@ paths:
                 name: {type: string, pattern: "^[A-Za-z_][A-Za-z0-9_.-]{0,62}$"}
                 slots: {type: integer, minimum: 1, maximum: 16384, description: "A power of two. Default: 64. For a serverless table at most 1024, default 1"}
                 serverless: {type: boolean, default: false, description: "Create a serverless table, initially suspended. Needs feature level 2; cannot be combined with replicas or acks"}
+                retention: {$ref: "#/components/schemas/Retention"}
                 suspendAfter: {$ref: "#/components/schemas/SuspendAfter"}
                 password: {type: string, minLength: 1, maxLength: 512, description: "Without a password, only loopback clients can use the table"}
                 crossSlot: {type: string, enum: [refuse, serve], default: refuse, description: Policy for commands whose keys span slots}
@@ -241,6 +242,81 @@ paths:
       responses:
         "200": {description: The table, content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}
         default: {$ref: "#/components/responses/Error"}
+  /api/v1/tables/{table}/retention:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    put:
+      summary: Set how long a serverless table keeps its history
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/match"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [retention], properties: {retention: {$ref: "#/components/schemas/Retention"}}}}}}
+      responses:
+        "200": {description: The table, content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/tables/{table}/branches:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    get:
+      summary: The branch tree that contains a table
+      x-role: viewer
+      responses:
+        "200": {description: Parents come first, content: {application/json: {schema: {type: object, properties: {tables: {type: array, items: {$ref: "#/components/schemas/Branch"}}}}}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      summary: Branch a serverless table, without copying data
+      description: The branch gets the source's current settings, users and functions. A time outside the retention window returns 409 `outside_window`.
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [name]
+              properties:
+                name: {type: string}
+                at: {type: string, default: now, description: "ISO 8601 (UTC without an offset), a Unix time, or an age such as 10m"}
+                password: {type: string, minLength: 1, maxLength: 512, description: "Default: the source's"}
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/timeline:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    get:
+      summary: The times at which a serverless table can be branched
+      x-role: viewer
+      responses:
+        "200": {description: The timeline, content: {application/json: {schema: {$ref: "#/components/schemas/Timeline"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/recovery:
+    get:
+      summary: List the tables that other clusters have left in the object store
+      x-role: admin
+      responses: {"200": {$ref: "#/components/responses/Recovery"}, default: {$ref: "#/components/responses/Error"}}
+    post:
+      summary: Recover tables from the object store
+      description: Starts one job per table. Idempotent. Check each table's `status`, and that of its job.
+      x-role: admin
+      parameters: [{$ref: "#/components/parameters/wait"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                tables: {type: array, items: {type: string}, description: "Names or prefixes. Default: every recoverable table"}
+                as: {type: string, description: A new name; needs exactly one table}
+      responses: {"200": {$ref: "#/components/responses/Recovery"}, "202": {$ref: "#/components/responses/Recovery"}, default: {$ref: "#/components/responses/Error"}}
+    delete:
+      summary: Delete a lost cluster's table from the object store
+      description: Objects that a recovered table shares stay. The cluster that wrote the table must not be running.
+      x-role: admin
+      parameters:
+        - {name: prefix, in: query, required: true, schema: {type: string}}
+        - {name: force, in: query, description: Needed unless the table's status is recovered, schema: {type: boolean, default: false}}
+        - {$ref: "#/components/parameters/wait"}
+        - {$ref: "#/components/parameters/key"}
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/accept-loss:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
@@ -566,6 +642,7 @@ components:
     Error: {description: An error, content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
     Verification: {description: Results so far, content: {application/json: {schema: {$ref: "#/components/schemas/Verification"}}}}
     Upgrade: {description: The feature levels, content: {application/json: {schema: {$ref: "#/components/schemas/Upgrade"}}}}
+    Recovery: {description: Tables in the object store, content: {application/json: {schema: {type: object, properties: {objectStore: {type: string}, tables: {type: array, items: {$ref: "#/components/schemas/StoredTable"}}}}}}}
     Activation:
       description: The table; 200 if the change is complete, 202 if not
       content:
@@ -576,6 +653,69 @@ components:
               - {type: object, properties: {done: {type: boolean}, waiting: {type: string, description: What it waits for; empty when done}}}
   schemas:
     SuspendAfter: {type: string, default: 5m, description: "Idle time before a serverless table is suspended: a duration such as 30s, 5m or 2h, or never"}
+    Retention: {type: string, default: 24h, description: "How far back a serverless table can be branched: 0 to 365d"}
+    Branch:
+      type: object
+      properties:
+        id: {type: integer}
+        name: {type: string}
+        dropped: {type: boolean, description: A dropped parent has only id and name}
+        state: {type: string, enum: [creating, ready, dropping]}
+        createdAt: {type: string, format: date-time}
+        parentId: {type: integer, description: Absent for the root}
+        at: {type: string, format: date-time, description: The point in the parent's history}
+    Lineage:
+      type: object
+      description: Absent for a table that was created empty.
+      properties:
+        kind: {type: string, enum: [branch, recovery, backup]}
+        source: {type: string, description: Name of the source table}
+        sourceId: {type: integer, description: Branches only}
+        sourceDropped: {type: boolean, description: Branches only}
+        at: {type: string, format: date-time, description: The time that the inherited data reaches}
+    Timeline:
+      type: object
+      properties:
+        table: {type: string}
+        retention: {$ref: "#/components/schemas/Retention"}
+        retentionMs: {type: integer}
+        earliest: {type: string, format: date-time}
+        latest: {type: string, format: date-time}
+        uploadedUntil: {type: string, format: date-time, description: The newest write in the object store; absent if there is none}
+        storedBytes: {type: integer}
+        points: {type: array, description: Write activity since the previous point, items: {type: object, properties: {at: {type: string, format: date-time}, writtenBytes: {type: integer}}}}
+        branches: {type: array, items: {$ref: "#/components/schemas/Branch"}}
+    StoredTable:
+      type: object
+      properties:
+        name: {type: string}
+        prefix: {type: string}
+        clusterId: {type: string}
+        slots: {type: integer}
+        keys: {type: integer}
+        bytes: {type: integer}
+        users: {type: integer}
+        libraries: {type: integer}
+        password: {type: boolean}
+        reaches: {type: string, format: date-time, description: The newest uploaded write; absent if there is none}
+        status: {type: string, enum: [recoverable, recovered, superseded, name-taken, damaged]}
+        error: {type: string, description: Why it is skipped; may be empty}
+        table: {type: string, description: Its name in this cluster}
+        job: {$ref: "#/components/schemas/Job"}
+    Tiering:
+      type: object
+      description: Counters start with each storage server's process. A table has the first six fields, while a server reports it.
+      properties:
+        hotBytes: {type: integer, description: In the disk caches of storage servers}
+        coldBytes: {type: integer, description: Size of the current data in the object store}
+        cacheHits: {type: integer}
+        cacheMisses: {type: integer}
+        cacheHitRate: {type: number, description: 0 to 1; absent before the first read}
+        requestCount: {type: integer, description: Object store requests}
+        cacheCapacityBytes: {type: integer}
+        uploadedBytes: {type: integer}
+        downloadedBytes: {type: integer}
+        requests: {type: object, description: Object store requests by operation, additionalProperties: {type: integer}}
     ServerlessTable:
       type: object
       description: Present on serverless tables only. Each server reports its 100 largest backlogs; smaller ones read as 0.
@@ -590,6 +730,10 @@ components:
         objectPrefix: {type: string}
         suspendAfter: {$ref: "#/components/schemas/SuspendAfter"}
         suspendAfterMs: {type: integer, description: "0: never"}
+        retention: {$ref: "#/components/schemas/Retention"}
+        retentionMs: {type: integer}
+        descriptorCurrent: {type: boolean, description: "The object store has the current settings, users and functions"}
+        tiering: {$ref: "#/components/schemas/Tiering"}
         retainedWalBytes: {type: integer, description: Committed and not yet trimmed}
         uploadLagBytes: {type: integer}
         uploadLagMs: {type: integer, description: Age of the oldest record that is not in the object store}
@@ -599,6 +743,7 @@ components:
       type: object
       properties:
         tables: {type: object, description: Number of serverless tables by state, additionalProperties: {type: integer}}
+        tiering: {$ref: "#/components/schemas/Tiering"}
         pool:
           type: object
           properties:
@@ -636,6 +781,7 @@ components:
               tables: {type: integer}
               uploadLagBytes: {type: integer}
               uploadLagMs: {type: integer}
+              tiering: {$ref: "#/components/schemas/Tiering"}
         gateways: {type: array, items: {type: object, properties: {id: {type: integer}, name: {type: string}, state: {type: string}, host: {type: string}, clientPort: {type: integer}, tlsPort: {type: integer}, connections: {type: integer}}}}
     Upgrade:
       type: object
@@ -735,6 +881,7 @@ components:
         aloneMs: {type: integer, description: Upper bound on the age of those writes}
         ranges: {type: array, description: Omitted in lists, items: {$ref: "#/components/schemas/SlotRange"}}
         job: {$ref: "#/components/schemas/Job"}
+        lineage: {$ref: "#/components/schemas/Lineage"}
         serverless: {$ref: "#/components/schemas/ServerlessTable"}
     Node:
       type: object
@@ -782,8 +929,10 @@ components:
         node: {type: string}
         nodeId: {type: integer}
         tables: {type: string, description: Set for a job that covers several tables}
-        controls: {type: array, items: {type: string, enum: [pause, resume, cancel]}, description: Available actions; move jobs only}
+        controls: {type: array, items: {type: string, enum: [pause, resume, cancel]}, description: Available actions}
         slots: {type: object, properties: {done: {type: integer}, total: {type: integer}}}
+        work: {type: object, description: Progress of a backup or restore, properties: {done: {type: integer}, total: {type: integer}, unit: {type: string}}}
+        result: {type: object, description: "For a branch or recovery, `at` is the time that the table reaches", additionalProperties: {type: string}}
         etaSeconds: {type: integer, description: Estimated time remaining}
         by: {type: string, description: Name of the token}
         createdAt: {type: string, format: date-time}

@@ -21,6 +21,7 @@ import io.pika.manager.rest.RestServer;
 import io.pika.manager.rest.Standby;
 import io.pika.manager.rpc.RpcServer;
 import io.pika.manager.store.StateStore;
+import io.pika.manager.task.NodeChannels;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -129,15 +130,7 @@ public final class ManagerMain {
         awaitQuietly(ended);
       }));
       leader.start();
-      Thread token = Thread.ofVirtual().name("admin-token").unstarted(() -> {
-        try {
-          AdminToken.ensure(disk, firstTerm(leader, fatal, Duration.ofDays(36_500)), random, newToken);
-        } catch (IOException | RuntimeException trouble) {
-          log.error("no administrator's token was made: {}", trouble.getMessage());
-        } catch (InterruptedException stopping) {
-          Thread.currentThread().interrupt();
-        }
-      });
+      Thread token = adminTokenThread(disk, leader, fatal, newToken, log);
       if (alone) {
         AdminToken.ensure(disk, firstTerm(leader, fatal, FIRST_TERM), random, newToken);
       } else {
@@ -148,12 +141,14 @@ public final class ManagerMain {
               identity, cluster, secret, settings.get(ManagerSettings.HEARTBEAT), silence(settings)),
           leader::term, leader::rival);
           Recorder recorder = new Recorder(disk, leader::term, System::currentTimeMillis);
+          NodeChannels channels = new NodeChannels(secret, cluster == null ? null : cluster.rpcClient(null));
+          BackgroundWork _ = new BackgroundWork(leader::term, channels);
           RestServer rest = new RestServer(options(settings, entrance, () -> {
             exitCode.set(RESTART);
             end.countDown();
           }), leader::term,
               new Standby(leader::rival, () -> StateStore.tokens(store), System::currentTimeMillis), recorder,
-              random, System::currentTimeMillis)) {
+              channels, random, System::currentTimeMillis)) {
         recorder.start();
         log.info("pika-manager {} serves people on {}:{} and nodes on port {}", version(),
             address.getHostAddress(), rest.port(), rpc.port());
@@ -170,6 +165,20 @@ public final class ManagerMain {
     }
     log.info(exitCode.get() == RESTART ? "stopped, to be started again" : "stopped");
     return exitCode.get();
+  }
+
+  private static Thread adminTokenThread(DirectoryDisk disk, Leader leader,
+      AtomicReference<@Nullable String> fatal, AdminToken.When newToken, Logger log) {
+    return Thread.ofVirtual().name("admin-token").unstarted(() -> {
+      try {
+        AdminToken.ensure(disk, firstTerm(leader, fatal, Duration.ofDays(36_500)), new SecureRandom(),
+            newToken);
+      } catch (IOException | RuntimeException trouble) {
+        log.error("no administrator's token was made: {}", trouble.getMessage());
+      } catch (InterruptedException stopping) {
+        Thread.currentThread().interrupt();
+      }
+    });
   }
 
   private static MetadataStore store(Settings settings, DirectoryDisk disk, Logger log)

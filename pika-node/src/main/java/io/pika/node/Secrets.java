@@ -1,5 +1,6 @@
 package io.pika.node;
 
+import io.pika.core.grpc.SecretCheck;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.core.text.SecretText;
@@ -51,7 +52,7 @@ record Secrets(String cluster, @Nullable String admin) {
   }
 
   String betweenNodes(String clusterId) {
-    return cluster.isEmpty() ? "no secret, loopback only: " + clusterId : cluster;
+    return SecretCheck.ofNodes(cluster, clusterId);
   }
 
   @Override

@@ -41,4 +41,9 @@ public final class SecretCheck implements ServerInterceptor {
       throw new IllegalStateException("this JDK has no SHA-256", missing);
     }
   }
+
+  /** The secret that nodes require. A loopback cluster without one uses its id, which keeps other local clusters out. */
+  public static String ofNodes(String clusterSecret, String clusterId) {
+    return clusterSecret.isEmpty() ? "no secret, loopback only: " + clusterId : clusterSecret;
+  }
 }

@@ -8,9 +8,17 @@ import io.pika.core.bytes.Bytes;
  *
  * @param walGroup id of the {@link WalGroup} that holds its log; never changes
  * @param suspendAfterMs idle time before it is suspended; 0: never
+ * @param retentionMs how far back a branch can start; 0: only at the present
  */
-public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Activation activation) {
+public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Activation activation,
+    long retentionMs) {
   public static final int MAX_SLOTS = 1024;
+  public static final long DEFAULT_RETENTION_MS = 24 * 3_600_000L;
+
+  /** With the default retention. */
+  public Serverless(int walGroup, Storage storage, long suspendAfterMs, Activation activation) {
+    this(walGroup, storage, suspendAfterMs, activation, DEFAULT_RETENTION_MS);
+  }
 
   /**
    * The storage server assigned to a table, and the location of its objects.
@@ -52,10 +60,18 @@ public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Act
   }
 
   public Serverless with(Activation changed) {
-    return new Serverless(walGroup, storage, suspendAfterMs, changed);
+    return new Serverless(walGroup, storage, suspendAfterMs, changed, retentionMs);
   }
 
   public Serverless with(Storage changed) {
-    return new Serverless(walGroup, changed, suspendAfterMs, activation);
+    return new Serverless(walGroup, changed, suspendAfterMs, activation, retentionMs);
+  }
+
+  public Serverless withSuspendAfter(long ms) {
+    return new Serverless(walGroup, storage, ms, activation, retentionMs);
+  }
+
+  public Serverless withRetention(long ms) {
+    return new Serverless(walGroup, storage, suspendAfterMs, activation, ms);
   }
 }

@@ -51,7 +51,7 @@ public final class ServerlessCodec {
     return ServerlessEntry.newBuilder().setWalGroup(table.walGroup()).setStorageNode(table.storage().node())
         .setStorageGeneration(table.storage().generation()).setObjectPrefix(table.storage().prefix())
         .setSuspendAfterMs(table.suspendAfterMs()).setPhase(encode(activation.phase()))
-        .setError(activation.error()).setKeys(activation.keys())
+        .setError(activation.error()).setKeys(activation.keys()).setRetentionMs(table.retentionMs())
         .setIdleWaits(ByteString.copyFrom(activation.idleWaits().array())).build();
   }
 
@@ -59,7 +59,8 @@ public final class ServerlessCodec {
     return new Serverless(entry.getWalGroup(),
         new Serverless.Storage(entry.getStorageNode(), entry.getStorageGeneration(), entry.getObjectPrefix()),
         entry.getSuspendAfterMs(), new Serverless.Activation(decode(entry.getPhase()), entry.getError(),
-            entry.getKeys(), Bytes.of(entry.getIdleWaits().toByteArray())));
+            entry.getKeys(), Bytes.of(entry.getIdleWaits().toByteArray())),
+        entry.hasRetentionMs() ? entry.getRetentionMs() : Serverless.DEFAULT_RETENTION_MS);
   }
 
   private static TablePhase encode(Serverless.Phase phase) {

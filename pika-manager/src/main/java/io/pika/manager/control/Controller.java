@@ -225,6 +225,9 @@ public final class Controller {
     }
   }
 
+  /** Whether the term has ended. */
+  public boolean isStopped() { return stopped; }
+
   void stop() {
     stopped = true;
     work.release();

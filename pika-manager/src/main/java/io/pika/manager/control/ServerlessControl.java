@@ -51,7 +51,8 @@ public final class ServerlessControl {
    *
    * @param poolSize idle compute nodes to keep
    */
-  public record Options(int poolSize, int maxComputeNodes, int walGroups, WalMode walMode, Duration computeTimeout,
+  public record Options(int poolSize, int maxComputeNodes, int walGroups, WalMode walMode,
+      Duration computeTimeout,
       Duration heartbeat, Provisioner provisioner) {
     public static final Options DEFAULT = new Options(2, 16, 2, WalMode.RAFT, Duration.ofMillis(1500),
         Duration.ofMillis(500),
@@ -84,6 +85,11 @@ public final class ServerlessControl {
   /** For a new table. */
   public Request.Backends backends() {
     return storage.backendsForNewTable();
+  }
+
+  /** A live storage server, preferably one that can use the object store. */
+  public Optional<Integer> anyStorageServer() {
+    return storage.anyServer();
   }
 
   /** Also counts the table as waiting for a compute node. */

@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -79,6 +80,25 @@ public final class TopologyFeed {
     lock.lock();
     try {
       return version;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A table and its attachments at one topology version. */
+  public record TableSnapshot(long version, TableRecord table, Map<AttachmentKey, Attachment> attachments) {}
+
+  /** Unlike a read of the state, this never sees half of a transaction. Empty unless the table is placed. */
+  public Optional<TableSnapshot> table(int id) {
+    lock.lock();
+    try {
+      Map<AttachmentKey, Attachment> own = new TreeMap<>();
+      for (AttachmentKind kind : AttachmentKind.values()) {
+        attachments.tailMap(new AttachmentKey(id, kind, "")).entrySet().stream()
+            .takeWhile(each -> each.getKey().table() == id && each.getKey().kind() == kind)
+            .forEach(each -> own.put(each.getKey(), each.getValue()));
+      }
+      return Optional.ofNullable(tables.get(id)).map(table -> new TableSnapshot(version, table, own));
     } finally {
       lock.unlock();
     }

@@ -139,13 +139,15 @@ final class Comparison {
     String what = job.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + job.name();
     Occurrence occurrence = job.status() == JobStatus.FAILED
         ? Occurrence.of(Kind.JOB_FAILED, Severity.ERROR, what + " has failed: " + job.error())
-        : Occurrence.of(done(job.kind()), Severity.INFO, what + " is done");
+        : job.status() == JobStatus.CANCELLED
+            ? Occurrence.of(Kind.JOB_DONE, Severity.INFO, what + " was cancelled")
+            : Occurrence.of(done(job.kind()), Severity.INFO, what + " is done");
     Occurrence ofJob = occurrence.ofJob(job.id());
     return job.kind().isAboutATable() ? ofJob.ofTable(job.name()) : ofJob.ofNode(job.subject());
   }
 
   private static Kind done(JobKind kind) {
-    if (kind == JobKind.CREATE_TABLE) {
+    if (kind == JobKind.CREATE_TABLE || kind.restoresTable()) {
       return Kind.TABLE_CREATED;
     }
     return kind == JobKind.DROP_TABLE ? Kind.TABLE_DROPPED : Kind.JOB_DONE;

@@ -3,6 +3,7 @@ package io.pika.manager.history;
 import io.pika.core.journal.Disk;
 import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.core.rpc.TableTiering;
 import io.pika.manager.control.Activities;
 import io.pika.manager.control.Activity;
 import io.pika.manager.control.NodeReports;
@@ -13,6 +14,7 @@ import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.TableRecord;
 import io.pika.manager.status.ServerlessAlerts;
 import io.pika.manager.status.ServerlessStatus;
+import io.pika.manager.status.Tiering;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -178,6 +180,10 @@ public final class Recorder implements AutoCloseable {
     for (int id : tables(term)) {
       TableRecord table = term.state().table(id);
       Activities.Size size = table == null ? null : activities.size(table);
+      if (size != null && table != null && table.isServerless()) {
+        size = new Activities.Size(size.keys(),
+            Tiering.ofTable(term, id).map(TableTiering::getStoredBytes).orElse(0L));
+      }
       figures.put(Subject.table(id), new Figures(activities.table(id), Double.NaN,
           size == null ? Double.NaN : size.bytes(), Double.NaN, size == null ? Double.NaN : size.keys()));
     }

@@ -103,8 +103,15 @@ public final class Planner {
       case MOVE, TAKE_BACK -> move(job, jobs, tables);
       case RESTART -> restart(job, jobs, tables);
       case DOUBLE -> addSlots(job, jobs);
-      case RESERVE, CHANGE, MARK, PLAN -> throw new IllegalStateException(
+      case RUN -> reportRetry(job);
+      case ACCEPT, RESERVE, CHANGE, MARK, PLAN -> throw new IllegalStateException(
           "job " + job.id() + " stands at step " + job.step() + ", which is done with accepting it");
+    }
+  }
+
+  private void reportRetry(JobRecord job) {
+    if (!job.task().waiting().isEmpty()) {
+      waiting.put(job.id(), job.task().waiting());
     }
   }
 
@@ -342,7 +349,7 @@ public final class Planner {
       case MOVE, RESTART, TAKE_BACK -> other.id() < job.id()
           && other.moves().stream().anyMatch(move -> move.table() == table.id() && move.isLeft(table));
       case DOUBLE -> other.id() < job.id() && other.subject() == table.id();
-      case RESERVE, PLACE, CONFIRM, ANNOUNCE, CHANGE, MARK, PURGE, REPLACE, PLAN -> false;
+      case RESERVE, PLACE, CONFIRM, ANNOUNCE, CHANGE, MARK, PURGE, REPLACE, PLAN, ACCEPT, RUN -> false;
     }).findFirst().orElse(null);
   }
 

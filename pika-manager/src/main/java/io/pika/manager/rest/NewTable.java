@@ -1,6 +1,7 @@
 package io.pika.manager.rest;
 
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Serverless;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.JobRecord.Origin;
 import io.pika.manager.state.Replication;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 record NewTable(String name, int slots, @Nullable String password, CrossSlot crossSlot,
     Replication replication,
-    @Nullable Long suspendAfterMs) {
+    @Nullable Long suspendAfterMs, long retentionMs) {
   private static final int DEFAULT_CLASSIC_SLOTS = 64;
 
   static NewTable parse(JsonFields body) {
@@ -28,32 +29,36 @@ record NewTable(String name, int slots, @Nullable String password, CrossSlot cro
     Replication replication = new Replication(body.integer("replicas", 1),
         TablesApi.acks(body.optionalText("acks")));
     String suspendAfter = body.optionalText("suspendAfter");
+    String retention = body.optionalText("retention");
     body.end();
     if (serverless && !replication.equals(Replication.NONE)) {
       throw ApiError.badRequest("invalid_field", "a serverless table takes neither replicas nor acks",
           "every write is committed by a majority of three WAL servers");
     }
-    if (!serverless && suspendAfter != null) {
-      throw ApiError.badRequest("invalid_field", "suspendAfter is for serverless tables only",
+    if (!serverless && (suspendAfter != null || retention != null)) {
+      throw ApiError.badRequest("invalid_field",
+          (suspendAfter == null ? "retention" : "suspendAfter") + " is for serverless tables only",
           "set serverless to true");
     }
     return new NewTable(name, slots, password, crossSlot, replication,
         serverless
             ? SuspendAfter.parseMs(Objects.requireNonNullElse(suspendAfter, SuspendAfter.DEFAULT))
-            : null);
+            : null,
+        retention == null ? Serverless.DEFAULT_RETENTION_MS : Durations.fieldMs("retention", retention));
   }
 
   Request.Order order(Term term, String passwordHash, Origin origin) {
     return suspendAfterMs == null
         ? new Request.CreateTable(name, slots, passwordHash, crossSlot, replication, origin)
-        : new Request.CreateServerlessTable(name, slots, passwordHash, crossSlot, suspendAfterMs,
+        : new Request.CreateServerlessTable(name, slots, passwordHash, crossSlot, suspendAfterMs, retentionMs,
             term.serverless().backends(), origin);
   }
 
   /** Compares everything except the password's value. */
   boolean hasSettingsOf(TableRecord table) {
     return table.slots() == slots && table.crossSlot() == crossSlot && table.replication().equals(replication)
-        && table.passwordHash().isEmpty() == (password == null)
+        && table.passwordHash().isEmpty() == (password == null) && table.details().lineage() == null
+        && (!table.isServerless() || table.asServerless().retentionMs() == retentionMs)
         && Objects.equals(suspendAfterMs,
             table.isServerless() ? table.asServerless().suspendAfterMs() : null);
   }
@@ -65,7 +70,7 @@ record NewTable(String name, int slots, @Nullable String password, CrossSlot cro
         + (replication.equals(Replication.NONE)
             ? ""
             : " replicas " + replication.replicas() + " acks " + Views.acks(replication.acks()))
-        + (suspendAfterMs == null ? "" : " serverless " + suspendAfterMs);
+        + (suspendAfterMs == null ? "" : " serverless " + suspendAfterMs + " " + retentionMs);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pika.manager.rest;
 
+import io.grpc.StatusRuntimeException;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
@@ -11,6 +12,7 @@ import io.pika.core.model.PasswordHash;
 import io.pika.manager.control.Term;
 import io.pika.manager.history.Recorder;
 import io.pika.manager.state.Role;
+import io.pika.manager.task.NodeChannels;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +76,7 @@ public final class RestServer implements AutoCloseable {
    * @param standby what there is to know while another one leads
    */
   public RestServer(Options options, Supplier<@Nullable Term> terms, Standby standby,
-      Recorder recorder, SecureRandom random,
+      Recorder recorder, NodeChannels channels, SecureRandom random,
       LongSupplier nowMs) {
     this.terms = terms;
     this.standby = standby;
@@ -83,13 +85,13 @@ public final class RestServer implements AutoCloseable {
     this.garbageCollection = metrics.bindGarbageCollection();
     this.history = new HistoryApi(recorder, nowMs);
     this.events = new EventsApi(terms, history);
-    this.routes = List.copyOf(table(options, random));
+    this.routes = List.copyOf(table(options, channels, random));
     this.server = Javalin.create(config -> configure(config, options));
     server.start();
   }
 
   /** The one table of routes. */
-  private List<Route> table(Options options, SecureRandom random) {
+  private List<Route> table(Options options, NodeChannels channels, SecureRandom random) {
     List<Route> all = new ArrayList<>();
     ClusterApi cluster = new ClusterApi(options.version(), options.self(), options.grafana());
     all.addAll(cluster.routes());
@@ -100,6 +102,8 @@ public final class RestServer implements AutoCloseable {
     Passwords passwords = new Passwords(random, options.hashesAtATime(), options.hashIterations());
     all.addAll(new TablesApi(passwords).routes());
     all.addAll(new ServerlessApi().routes());
+    all.addAll(new BranchesApi(passwords, channels, nowMs).routes());
+    all.addAll(new RecoveryApi(channels).routes());
     all.addAll(new UpgradeApi().routes());
     all.addAll(new UsersApi(passwords).routes());
     all.addAll(new FailoverApi().routes());
@@ -139,6 +143,9 @@ public final class RestServer implements AutoCloseable {
         answer(context, ofJavalin(error));
       }
     });
+    config.routes.exception(StatusRuntimeException.class, (error, context) -> answer(context,
+        new ApiError(503, "storage_unavailable", NodeChannels.describe(error),
+            "check the storage servers with: pika serverless")));
     config.routes.exception(InterruptedException.class, (stopping, context) -> answer(context,
         new ApiError(503, "stopping", "the manager is stopping", "try again in a second")));
     config.routes.exception(Exception.class, (bug, context) -> {

@@ -17,7 +17,8 @@ final class ServerlessApi {
     return List.of(Route.get("/api/v1/serverless", Role.VIEWER, ServerlessApi::status),
         Route.post(TABLE + "/suspend", Role.OPERATOR, ServerlessApi::suspend),
         Route.post(TABLE + "/wake", Role.OPERATOR, ServerlessApi::wake),
-        Route.put(TABLE + "/suspend-after", Role.OPERATOR, ServerlessApi::setSuspendAfter));
+        Route.put(TABLE + "/suspend-after", Role.OPERATOR, ServerlessApi::setSuspendAfter),
+        Route.put(TABLE + "/retention", Role.OPERATOR, ServerlessApi::setRetention));
   }
 
   private static void status(Call call) {
@@ -85,9 +86,20 @@ final class ServerlessApi {
     JsonFields body = call.body();
     long suspendAfterMs = SuspendAfter.parseMs(body.text("suspendAfter"));
     body.end();
-    int id = TablesApi.find(call).id();
-    Orders.decideIfUnchanged(call, new Request.SetSuspendAfter(id, suspendAfterMs), id);
-    TableRecord table = current(call, id);
+    change(call, new Request.SetSuspendAfter(TablesApi.find(call).id(), suspendAfterMs));
+  }
+
+  private static void setRetention(Call call) throws InterruptedException {
+    call.allowQuery();
+    JsonFields body = call.body();
+    long retentionMs = Durations.fieldMs("retention", body.text("retention"));
+    body.end();
+    change(call, new Request.SetRetention(TablesApi.find(call).id(), retentionMs));
+  }
+
+  private static void change(Call call, Request.OfServerless setting) throws InterruptedException {
+    Orders.decideIfUnchanged(call, setting, setting.table());
+    TableRecord table = current(call, setting.table());
     call.answerVersion(table.settingsVersion());
     call.answer(200, Views.wholeTable(call.term(), table));
   }
@@ -111,7 +123,7 @@ final class ServerlessApi {
   private static String progress(TableRecord table) {
     return switch (phase(table)) {
       case SUSPENDED -> "no compute node is assigned yet";
-      case WAKING -> "compute node " + table.computeNode() + " is loading the table";
+      case WAKING -> "compute node " + table.computeNode() + " is opening the table";
       case SUSPENDING -> "compute node " + table.computeNode() + " is committing its last writes";
       case ACTIVE -> "";
     };

@@ -4,9 +4,11 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.pika.core.model.Serverless.Phase;
+import io.pika.core.rpc.TieringStatus;
 import io.pika.manager.status.PoolStatus;
 import io.pika.manager.status.ServerlessStatus;
 import io.pika.manager.status.StorageHealth;
+import io.pika.manager.status.Tiering;
 import io.pika.manager.status.WalGroupHealth;
 
 /** One {@link ServerlessStatus} as Prometheus text. No label names a node or table, so the number of series is fixed. */
@@ -18,6 +20,7 @@ final class ServerlessMetrics {
   static String text(ServerlessStatus status) {
     ServerlessMetrics metrics = new ServerlessMetrics();
     metrics.register(status);
+    metrics.registerTiering(Tiering.total(status.storage()));
     return metrics.registry.scrape();
   }
 
@@ -46,6 +49,13 @@ final class ServerlessMetrics {
         status.storage().stream().mapToLong(StorageHealth::uploadLagMs).max().orElse(0) / 1000.0);
     gauge("pika_serverless_object_store_errors", "Storage servers that cannot use the object store",
         status.storage().stream().filter(server -> !server.report().getError().isEmpty()).count());
+  }
+
+  /** Hits and requests are counters of the storage servers: a sum would fall whenever one of them restarts. */
+  private void registerTiering(TieringStatus tiering) {
+    gauge("pika_serverless_hot_bytes", "Data in the disk caches of storage servers", tiering.getCacheBytes());
+    gauge("pika_serverless_cold_bytes", "Object store size of the tables that storage servers have opened",
+        tiering.getStoredBytes());
   }
 
   private void gauge(String name, String description, Number value, String... tags) {

@@ -3,6 +3,8 @@ package io.pika.manager.rest;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless;
+import io.pika.core.rpc.TableTiering;
+import io.pika.core.rpc.TieringStatus;
 import io.pika.core.settings.HostPort;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.NodeRecord;
@@ -11,8 +13,10 @@ import io.pika.manager.status.Backlog;
 import io.pika.manager.status.PoolStatus;
 import io.pika.manager.status.ServerlessStatus;
 import io.pika.manager.status.StorageHealth;
+import io.pika.manager.status.Tiering;
 import io.pika.manager.status.WalGroupHealth;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -35,6 +39,9 @@ final class ServerlessViews {
         .put("objectPrefix", serverless.storage().prefix())
         .put("suspendAfter", SuspendAfter.format(serverless.suspendAfterMs()))
         .put("suspendAfterMs", serverless.suspendAfterMs())
+        .put("retention", Durations.format(serverless.retentionMs()))
+        .put("retentionMs", serverless.retentionMs())
+        .put("descriptorCurrent", table.details().unpublishedVersion() == 0)
         .put("retainedWalBytes", backlog.retainedWalBytes())
         .put("uploadLagBytes", backlog.upload().getLagBytes()).put("uploadLagMs", backlog.upload().getLagMs())
         .put("uploadError", backlog.upload().getError());
@@ -68,6 +75,7 @@ final class ServerlessViews {
       tables.put(Views.word(phase), status.count(phase));
     }
     json.set("pool", pool(status.pool()));
+    json.set("tiering", tiering(Tiering.total(status.storage())));
     status.walGroups().stream().map(ServerlessViews::walGroup).forEach(json.putArray("walGroups")::add);
     status.storage().stream().map(server -> storage(term, server)).forEach(json.putArray("storage")::add);
     term.state().nodes().stream().filter(node -> node.info().has(NodeRole.GATEWAY))
@@ -111,6 +119,28 @@ final class ServerlessViews {
         .put("state", Views.word(term.reports().of(server.node().id()).health()))
         .put("objectStore", server.report().getObjectStore()).put("error", server.report().getError())
         .put("tables", server.tables()).put("uploadLagBytes", server.uploadLagBytes())
-        .put("uploadLagMs", server.uploadLagMs());
+        .put("uploadLagMs", server.uploadLagMs()).set("tiering", tiering(server.report().getTiering()));
+  }
+
+  static ObjectNode tiering(TableTiering table) {
+    return cacheReads(table.getCacheHits(), table.getCacheMisses()).put("hotBytes", table.getCachedBytes())
+        .put("coldBytes", table.getStoredBytes()).put("requestCount", table.getRequests());
+  }
+
+  private static ObjectNode tiering(TieringStatus status) {
+    ObjectNode json = cacheReads(status.getCacheHits(), status.getCacheMisses())
+        .put("hotBytes", status.getCacheBytes()).put("cacheCapacityBytes", status.getCacheCapacityBytes())
+        .put("coldBytes", status.getStoredBytes()).put("uploadedBytes", status.getUploadedBytes())
+        .put("downloadedBytes", status.getDownloadedBytes())
+        .put("requestCount", status.getRequestsMap().values().stream().mapToLong(Long::longValue).sum());
+    ObjectNode requests = json.putObject("requests");
+    List.of("get", "put", "list", "delete")
+        .forEach(operation -> requests.put(operation, status.getRequestsOrDefault(operation, 0)));
+    return json;
+  }
+
+  private static ObjectNode cacheReads(long hits, long misses) {
+    ObjectNode json = Call.object().put("cacheHits", hits).put("cacheMisses", misses);
+    return hits + misses == 0 ? json : json.put("cacheHitRate", (double) hits / (hits + misses));
   }
 }

@@ -2,9 +2,11 @@ package io.pika.manager.rest;
 
 import io.pika.core.model.Acks;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Serverless;
 import io.pika.core.model.TableState;
-import io.pika.manager.control.Activity;
+import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.control.Activities;
+import io.pika.manager.control.Activity;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Decision;
@@ -181,7 +183,21 @@ final class TablesApi {
   private static void drop(Call call) throws InterruptedException {
     call.allowQuery("wait");
     call.refuseBody();
-    order(call, "drop", Request.DropTable::new);
+    order(call, "drop", (id, origin) -> {
+      if (find(call).serverless() instanceof Serverless serverless) {
+        requireNoReader(call, serverless.storage().prefix());
+      }
+      return new Request.DropTable(id, origin);
+    });
+  }
+
+  /** Deleting the source of an unfinished branch or recovery would lose both copies. */
+  static void requireNoReader(Call call, String prefix) {
+    BranchTasks.jobReading(call.term().state(), prefix).ifPresent(job -> {
+      throw new ApiError(409, "table_in_use",
+          "job " + job.id() + " is creating table " + job.name() + " from this table",
+          "wait for the job, or cancel it");
+    });
   }
 
   private static void rename(Call call) throws InterruptedException {

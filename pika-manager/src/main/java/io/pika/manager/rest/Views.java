@@ -15,10 +15,13 @@ import io.pika.manager.state.JobKind;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.JobStatus;
 import io.pika.manager.state.JobStep;
+import io.pika.manager.state.Lineage;
 import io.pika.manager.state.Move;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TaskState;
 import io.pika.manager.state.TokenRecord;
+import io.pika.manager.status.Tiering;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
@@ -57,7 +60,15 @@ final class Views {
       if (size == null) {
         json.put("keys", serverless.activation().keys());
       }
-      json.set("serverless", ServerlessViews.table(term, table, serverless));
+      ObjectNode view = ServerlessViews.table(term, table, serverless);
+      Tiering.ofTable(term, table.id()).ifPresent(tiering -> {
+        json.put("bytes", tiering.getStoredBytes());
+        view.set("tiering", ServerlessViews.tiering(tiering));
+      });
+      json.set("serverless", view);
+    }
+    if (table.details().lineage() instanceof Lineage lineage) {
+      json.set("lineage", LineageViews.lineage(term.state(), lineage));
     }
     return json;
   }
@@ -167,8 +178,28 @@ final class Views {
     json.put("progress", finished + "/" + job.kind().steps().size());
     if (job.kind().canBeHeld()) {
       moves(json, term, job);
+    } else if (job.kind().runsTask()) {
+      task(json, job);
     }
     return json;
+  }
+
+  private static void task(ObjectNode json, JobRecord job) {
+    ArrayNode controls = json.putArray("controls");
+    if (job.isRunning() && job.step() != JobStep.ANNOUNCE) {
+      controls.add("cancel");
+    }
+    ObjectNode result = json.putObject("result");
+    job.task().values().forEach((name, value) -> {
+      if (name.startsWith(TaskState.RESULT)) {
+        result.put(name.substring(TaskState.RESULT.length()), value);
+      }
+    });
+    TaskState.Progress work = job.task().progress();
+    if (!work.unit().isEmpty()) {
+      json.putObject("work").put("done", work.done()).put("total", work.total()).put("unit", work.unit());
+      putEta(json, job, work.done(), work.total() - work.done());
+    }
   }
 
   /** How far the slots are, and how long it takes at the speed so far. */
@@ -207,9 +238,13 @@ final class Views {
   private static void progress(ObjectNode json, JobRecord job, int left, int total) {
     int done = total - left;
     json.putObject("slots").put("done", done).put("total", total);
+    putEta(json, job, done, left);
+  }
+
+  private static void putEta(ObjectNode json, JobRecord job, long done, long left) {
     long sinceMs = System.currentTimeMillis() - job.steps().getLast().startedAtMs();
     if (job.status() == JobStatus.RUNNING && done > 0 && left > 0) {
-      json.put("etaSeconds", Math.ceilDiv(sinceMs * left / done, 1000L));
+      json.put("etaSeconds", Math.ceilDiv((long) ((double) sinceMs * left / done), 1000L));
     }
   }
 

@@ -5,6 +5,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
+import io.pika.core.model.TableState;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,6 +27,10 @@ final class Activations {
   private Activations() {}
 
   static Decision wake(StateView state, TableRecord table, Request.WakeTable wake) {
+    if (table.state() == TableState.CREATING) {
+      return new Decision.Rejected(Refusal.conflict("table_not_ready",
+          "table " + table.name() + " is being restored", "wait until its job is done"));
+    }
     if (table.asServerless().phase() != Phase.SUSPENDED) {
       return NOTHING;
     }

@@ -66,6 +66,12 @@ final class Audit {
 
   /** SetPassword is "set-password". */
   private static String word(Request request) {
+    if (request instanceof Request.RestoreTable restore) {
+      return AuditFacts.word(restore.kind());
+    }
+    if (request instanceof Request.StartTask start) {
+      return AuditFacts.word(start.kind());
+    }
     return request.getClass().getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
   }
 }

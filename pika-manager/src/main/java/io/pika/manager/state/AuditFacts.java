@@ -46,8 +46,9 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
           facts(put.node()));
       case Change.NodeGone gone -> difference("node " + gone.id(), facts(state.node(gone.id())),
           facts((NodeRecord) null));
-      case Change.JobPut put -> new AuditFacts("", new TreeMap<>(),
-          new TreeMap<>(Map.of("job", Long.toString(put.job().id()))));
+      case Change.JobPut put ->
+        new AuditFacts(put.job().kind().runsTask() ? "table " + put.job().name() : "", new TreeMap<>(),
+            new TreeMap<>(Map.of("job", Long.toString(put.job().id()))));
       case Change.TokenPut put ->
         difference("token " + put.token().name(), new TreeMap<>(), facts(put.token()));
       case Change.TokenGone gone -> {
@@ -112,6 +113,12 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       if (table.isServerless()) {
         facts.put("serverless", word(table.asServerless().phase()));
         facts.put("suspendAfterMs", Long.toString(table.asServerless().suspendAfterMs()));
+        facts.put("retentionMs", Long.toString(table.asServerless().retentionMs()));
+      }
+      Lineage lineage = table.details().lineage();
+      if (lineage != null) {
+        facts.put("source", lineage.sourceName()
+            + (lineage.atMs() == 0 ? "" : " at " + Instant.ofEpochMilli(lineage.atMs())));
       }
     }
     return facts;
@@ -192,7 +199,7 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
     return text.length() <= MAX_CHARS ? text : text.substring(0, MAX_CHARS) + "...";
   }
 
-  private static String word(Enum<?> constant) {
+  static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

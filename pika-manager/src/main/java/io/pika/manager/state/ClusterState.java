@@ -101,7 +101,7 @@ public final class ClusterState implements StateView {
         interned(changed.ranges()),
         changed.createdAtMs(),
         changed.changedVersion(), changed.attached(), changed.earlier(), changed.coming(),
-        changed.serverless());
+        changed.serverless(), changed.details());
     TableRecord before = tables.put(table.id(), table);
     serverless.update(before, table);
     if (table.state() != TableState.DROPPING) {
@@ -154,7 +154,7 @@ public final class ClusterState implements StateView {
     if (!job.origin().requestId().isEmpty()) {
       jobsByRequest.put(job.origin().requestId(), job);
     }
-    boolean life = job.kind() == JobKind.CREATE_TABLE || job.kind() == JobKind.DROP_TABLE;
+    boolean life = job.kind().createsOrDropsTable();
     if (job.isRunning()) {
       runningJobs.put(job.id(), job);
       if (life) {

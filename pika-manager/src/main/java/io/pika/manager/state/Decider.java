@@ -37,7 +37,7 @@ public final class Decider {
       case Request.Elect elect -> Elections.elect(state, elect);
       case Request.HandOver handOver -> HandOvers.decide(state, handOver);
       case Request.Vacate vacate -> HandOvers.vacate(state, vacate);
-      case Request.HoldJob hold -> Moving.hold(state, hold);
+      case Request.HoldJob hold -> Moving.hold(state, hold, nowMs);
       case Request.UndrainNode undrain -> Moving.undrain(state, undrain);
       case Request.FoundCluster found -> found(state, found, nowMs);
       case Request.CreateDefaultTable create -> createDefault(state, nowMs);
@@ -70,6 +70,8 @@ public final class Decider {
     return switch (order) {
       case Request.CreateTable create -> create(state, create, nowMs);
       case Request.CreateServerlessTable create -> ServerlessTables.create(state, create, nowMs);
+      case Request.RestoreTable restore -> TaskJobs.restore(state, restore, nowMs);
+      case Request.StartTask start -> TaskJobs.start(state, start, nowMs);
       case Request.TableOrder table -> changeTable(state, table, nowMs);
       case Request.RemoveNode remove -> removeNode(state, remove, nowMs);
       case Request.MoveSlots move -> Moving.order(state, move, nowMs);
@@ -80,12 +82,23 @@ public final class Decider {
   }
 
   private static Decision create(StateView state, Request.CreateTable create, long nowMs) {
+    return Names.isName(create.name()) && Integer.bitCount(create.slots()) != 1
+        ? rejected(invalidSlots(create.slots()))
+        : createWithAnySlotCount(state, create, nowMs);
+  }
+
+  private static Refusal invalidSlots(int slots) {
+    return Refusal.invalid("invalid_slots", slots + " slots are not possible",
+        "a power of two from 1 to " + Table.MAX_SLOTS);
+  }
+
+  /** A restored table has the slot count of its source, which is no power of two after a cancelled split. */
+  static Decision createWithAnySlotCount(StateView state, Request.CreateTable create, long nowMs) {
     if (!Names.isName(create.name())) {
       return rejected(invalidName(create.name()));
     }
-    if (create.slots() < 1 || create.slots() > Table.MAX_SLOTS || Integer.bitCount(create.slots()) != 1) {
-      return rejected(Refusal.invalid("invalid_slots", create.slots() + " slots are not possible",
-          "a power of two from 1 to " + Table.MAX_SLOTS));
+    if (create.slots() < 1 || create.slots() > Table.MAX_SLOTS) {
+      return rejected(invalidSlots(create.slots()));
     }
     Refusal impossible = refusal(state, create.replication());
     if (impossible != null) {
@@ -219,7 +232,7 @@ public final class Decider {
    * A job that is still creating the table ends here; it has done what it was for if the table is ready, and only some
    * node was not told yet. A table that no node knows of is gone at once.
    */
-  private static Decision drop(StateView state, TableRecord table, Request.DropTable drop, long nowMs) {
+  static Decision.Accepted drop(StateView state, TableRecord table, Request.DropTable drop, long nowMs) {
     List<Change> changes = new ArrayList<>();
     changes.add(new Change.CountersPut(state.counters().jobTaken()));
     JobRecord creating = state.lifeJob(table.id());

@@ -66,13 +66,7 @@ public final class Draft implements StateView {
 
   private void add(Change change) {
     switch (change) {
-      case Change.TablePut put -> {
-        if (put.table().isPlaced()) {
-          topologyChanged();
-        }
-        table(put.table().id(), put.table());
-        note("table", put.table().id(), change);
-      }
+      case Change.TablePut put -> put(put.table());
       case Change.TableGone gone -> {
         TableRecord before = table(gone.id());
         if (before != null && before.isPlaced()) {
@@ -127,6 +121,20 @@ public final class Draft implements StateView {
       case Change.ConfigPut put -> configure(put);
       case Change.CountersPut put -> counters = put.counters();
     }
+  }
+
+  /** Marks the descriptor as outdated here, so that no kind of request can forget to. */
+  private void put(TableRecord table) {
+    if (table.isPlaced()) {
+      topologyChanged();
+    }
+    TableRecord before = table(table.id());
+    boolean outdatesDescriptor = table.isServerless() && before != null
+        && (before.settingsVersion() != table.settingsVersion()
+            || !before.attached().equals(table.attached()));
+    TableRecord after = outdatesDescriptor ? table.with(table.details().withUnpublished(nextVersion)) : table;
+    table(after.id(), after);
+    note("table", after.id(), new Change.TablePut(after));
   }
 
   private void configure(Change.ConfigPut put) {
@@ -317,7 +325,7 @@ public final class Draft implements StateView {
   public @Nullable JobRecord lifeJob(int table) {
     for (Optional<JobRecord> job : jobs.values()) {
       if (job.isPresent() && job.get().isRunning() && job.get().subject() == table
-          && (job.get().kind() == JobKind.CREATE_TABLE || job.get().kind() == JobKind.DROP_TABLE)) {
+          && job.get().kind().createsOrDropsTable()) {
         return job.get();
       }
     }

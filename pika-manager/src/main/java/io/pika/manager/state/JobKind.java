@@ -19,7 +19,14 @@ public enum JobKind {
   REPLACE_NODE(JobStep.PLAN, JobStep.MOVE),
   RESTART_NODE(JobStep.PLAN, JobStep.RESTART, JobStep.TAKE_BACK),
   REBALANCE(JobStep.PLAN, JobStep.MOVE),
-  DOUBLE_SLOTS(JobStep.PLAN, JobStep.DOUBLE);
+  DOUBLE_SLOTS(JobStep.PLAN, JobStep.DOUBLE),
+  BRANCH_TABLE(JobStep.RESERVE, JobStep.RUN, JobStep.ANNOUNCE),
+  RECOVER_TABLE(JobStep.RESERVE, JobStep.RUN, JobStep.ANNOUNCE),
+  RESTORE_BACKUP(JobStep.RESERVE, JobStep.PLACE, JobStep.CONFIRM, JobStep.RUN, JobStep.ANNOUNCE),
+  CREATE_BACKUP(JobStep.ACCEPT, JobStep.RUN),
+  VERIFY_BACKUP(JobStep.ACCEPT, JobStep.RUN),
+  DELETE_BACKUP(JobStep.ACCEPT, JobStep.RUN),
+  DELETE_PREFIX(JobStep.ACCEPT, JobStep.RUN);
 
   private final List<JobStep> steps;
 
@@ -48,5 +55,18 @@ public enum JobKind {
   /** Whether it is as far as its slots are. */
   public boolean movesSlots() {
     return steps.contains(JobStep.MOVE);
+  }
+
+  public boolean runsTask() {
+    return steps.contains(JobStep.RUN);
+  }
+
+  /** Whether it creates a table that a task fills. */
+  public boolean restoresTable() {
+    return runsTask() && steps.contains(JobStep.RESERVE);
+  }
+
+  boolean createsOrDropsTable() {
+    return steps.contains(JobStep.RESERVE) || this == DROP_TABLE;
   }
 }

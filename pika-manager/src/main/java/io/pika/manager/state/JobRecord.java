@@ -19,7 +19,7 @@ import java.util.List;
  */
 public record JobRecord(long id, JobKind kind, int subject, String name, JobStatus status, String error,
     List<StepTimes> steps, long version, int cursor, Origin origin, List<Move> moves,
-    int successor) {
+    int successor, TaskState task) {
   /** A transaction of etcd takes so many with room for what else changes. */
   public static final int MOST_MOVES = 1000;
 
@@ -64,33 +64,39 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
     List<StepTimes> steps = List.of(new StepTimes(kind.steps().get(0), nowMs, nowMs),
         new StepTimes(kind.steps().get(1), nowMs, 0));
     return new JobRecord(id, kind, subject, name, JobStatus.RUNNING, "", steps, version, -1, origin,
-        List.of(), 0);
+        List.of(), 0, TaskState.NONE);
   }
 
   JobRecord next(JobStep step, long newVersion, long nowMs) {
     List<StepTimes> longer = finished(nowMs);
     longer.add(new StepTimes(step, nowMs, 0));
     return new JobRecord(id, kind, subject, name, status, error, longer, newVersion, -1, origin, moves,
-        successor);
+        successor, task);
   }
 
   JobRecord waitingFor(long newVersion, int newCursor) {
     return new JobRecord(id, kind, subject, name, status, error, steps, newVersion, newCursor, origin, moves,
-        successor);
+        successor, task);
   }
 
   JobRecord withMoves(List<Move> wanted) {
     return new JobRecord(id, kind, subject, name, status, error, steps, version, cursor, origin, wanted,
-        successor);
+        successor, task);
   }
 
   JobRecord withSuccessor(int node) {
-    return new JobRecord(id, kind, subject, name, status, error, steps, version, cursor, origin, moves, node);
+    return new JobRecord(id, kind, subject, name, status, error, steps, version, cursor, origin, moves, node,
+        task);
+  }
+
+  JobRecord with(TaskState changed) {
+    return new JobRecord(id, kind, subject, name, status, error, steps, version, cursor, origin, moves,
+        successor, changed);
   }
 
   JobRecord withStatus(JobStatus now) {
     return new JobRecord(id, kind, subject, name, now, error, steps, version, cursor, origin, moves,
-        successor);
+        successor, task);
   }
 
   JobRecord done(long nowMs) {
@@ -103,7 +109,7 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
 
   JobRecord over(JobStatus how, String why, long nowMs) {
     return new JobRecord(id, kind, subject, name, how, why, finished(nowMs), version, cursor, origin, moves,
-        successor);
+        successor, task);
   }
 
   private List<StepTimes> finished(long nowMs) {

@@ -2,6 +2,8 @@ package io.pika.manager.state;
 
 /** One step of a job; doing it twice is doing it once. */
 public enum JobStep {
+  /** The arguments of a task are stored. */
+  ACCEPT("accept the request"),
   /** The name and the id are taken. */
   RESERVE("reserve name and id"),
   /** Nodes for the slots are chosen and written down. */
@@ -30,6 +32,8 @@ public enum JobStep {
   TAKE_BACK("have it lead its slots again"),
   /** Slots are added while clients work, each with half of the keys of another one. */
   DOUBLE("add slots with half of the keys of others"),
+  /** A task calls nodes, outside the controller's loop. */
+  RUN("process the data"),
   /** The slots of a removed node get other leaders, without their data. */
   REPLACE("give its slots to other nodes");
 

@@ -20,6 +20,8 @@ final class JobSteps {
       return NOTHING;
     }
     return switch (step) {
+      case Request.OfTask report ->
+        job.step() == JobStep.RUN ? TaskJobs.advance(state, job, report, nowMs) : NOTHING;
       case Request.PlaceTable place -> place(state, job, place, nowMs);
       case Request.MakeReady ready -> makeReady(state, job, nowMs);
       case Request.RemoveTable remove -> removeTable(state, job, nowMs);
@@ -79,6 +81,15 @@ final class JobSteps {
     if (table == null || table.state() != TableState.CREATING || job.step() != JobStep.CONFIRM) {
       return NOTHING;
     }
+    if (job.kind().restoresTable()) {
+      return new Decision.Accepted(List.of(new Change.JobPut(job.next(JobStep.RUN, job.version(), nowMs))),
+          job.id());
+    }
+    return open(state, job, table, nowMs);
+  }
+
+  /** Lets clients use a new table. */
+  static Decision open(StateView state, JobRecord job, TableRecord table, long nowMs) {
     long version = state.nextVersion();
     return new Decision.Accepted(List.of(new Change.TablePut(table.withState(TableState.READY, version)),
         new Change.JobPut(job.next(JobStep.ANNOUNCE, version, nowMs))), job.id());
@@ -151,7 +162,7 @@ final class JobSteps {
   }
 
   /** A job that is over; the oldest one makes room for it. */
-  private static List<Change> over(StateView state, JobRecord job) {
+  static List<Change> over(StateView state, JobRecord job) {
     JobRecord surplus = state.surplusJob();
     return surplus == null
         ? List.of(new Change.JobPut(job))

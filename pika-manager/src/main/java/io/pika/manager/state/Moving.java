@@ -136,12 +136,15 @@ final class Moving {
   }
 
   /** Saying it twice is saying it once; what is being cancelled does not go on any more. */
-  static Decision hold(StateView state, Request.HoldJob hold) {
+  static Decision hold(StateView state, Request.HoldJob hold, long nowMs) {
     JobRecord job = state.job(hold.job());
     if (job == null || !job.isRunning()) {
       return new Decision.Rejected(job == null
           ? Refusal.notFound("job_not_found", "there is no job " + hold.job(), "")
           : Refusal.conflict("job_over", "job " + job.id() + " is over", ""));
+    }
+    if (job.kind().runsTask()) {
+      return TaskJobs.hold(state, job, hold.hold(), nowMs);
     }
     if (!job.kind().canBeHeld()) {
       return new Decision.Rejected(Refusal.conflict("job_cannot_be_held",

@@ -20,6 +20,9 @@ public sealed interface Request {
     Origin origin();
   }
 
+  /** Creates an empty table. */
+  sealed interface Creation extends Order {}
+
   /** What happens to a table that exists. */
   sealed interface TableOrder extends Order {
     int table();
@@ -32,7 +35,7 @@ public sealed interface Request {
 
   /** @param passwordHash empty: open, for clients on loopback only */
   record CreateTable(String name, int slots, String passwordHash, CrossSlot crossSlot,
-      Replication replication, Origin origin) implements Order {
+      Replication replication, Origin origin) implements Creation {
     /** A table with nothing special about it. */
     public CreateTable(String name, int slots, String passwordHash, Origin origin) {
       this(name, slots, passwordHash, CrossSlot.REFUSE, Replication.NONE, origin);
@@ -41,7 +44,30 @@ public sealed interface Request {
 
   /** @param suspendAfterMs 0: never */
   record CreateServerlessTable(String name, int slots, String passwordHash, CrossSlot crossSlot,
-      long suspendAfterMs, Backends backends, Origin origin) implements Order {}
+      long suspendAfterMs, long retentionMs, Backends backends, Origin origin) implements Creation {}
+
+  /** Creates a table that stays in state CREATING until the job's task has filled it, and is dropped if the task fails. */
+  record RestoreTable(JobKind kind, Creation table, Lineage lineage, Map<String, String> values,
+      Origin origin)
+      implements
+        Order {}
+
+  /** Starts a job that only runs a task. The table is -1 if it is not in this cluster. */
+  record StartTask(JobKind kind, int table, String name, Map<String, String> values, Origin origin)
+      implements
+        Order {}
+
+  /** From a running task. Ignored once its job has left the RUN step. */
+  sealed interface OfTask extends Step {}
+
+  record SaveTask(long job, TaskState task) implements OfTask {}
+
+  /** Records what a table's restored data holds: its highest epoch, its key count and the time that it reaches. */
+  record DataRestored(long job, long epoch, long keys, long atMs) implements OfTask {}
+
+  record FinishTask(long job, TaskState task) implements OfTask {}
+
+  record FailTask(long job, String error) implements OfTask {}
 
   /** The servers for a new serverless table, chosen from what nodes report. */
   sealed interface Backends {
@@ -71,6 +97,11 @@ public sealed interface Request {
 
   /** @param suspendAfterMs 0: never */
   record SetSuspendAfter(int table, long suspendAfterMs) implements OfServerless {}
+
+  record SetRetention(int table, long retentionMs) implements OfServerless {}
+
+  /** The object store has the table's descriptor as of a topology version. */
+  record DescriptorPublished(int table, long version) implements OfServerless {}
 
   /** Another storage server takes a table over. */
   record AssignStorage(int table, int node) implements Request {}

@@ -75,7 +75,8 @@ final class Reshaping {
     return switch (job.step()) {
       case RESHAPE -> job.subject() == table.id();
       case EVACUATE, MOVE -> true;
-      case RESERVE, PLACE, CONFIRM, ANNOUNCE, CHANGE, MARK, PURGE, REPLACE, PLAN, RESTART, TAKE_BACK,
+      case ACCEPT, RUN, RESERVE, PLACE, CONFIRM, ANNOUNCE, CHANGE, MARK, PURGE, REPLACE, PLAN, RESTART,
+          TAKE_BACK,
           DOUBLE ->
         false;
     };

@@ -43,7 +43,7 @@ final class RoleRules {
     for (WalGroup group : state.config().walGroups()) {
       if (before.has(NodeRole.WAL) && !after.has(NodeRole.WAL) && group.members().contains(id)
           && (group.members().size() == 1 || !group.members().stream().map(state::node)
-.allMatch(member -> member != null && member.has(NodeRole.WAL)))) {
+              .allMatch(member -> member != null && member.has(NodeRole.WAL)))) {
         return Refusal.conflict("role_in_use",
             "node " + id + " cannot drop the wal role: WAL group " + group.id() + " would lose its quorum",
             "start it with that role, and add other wal nodes first");

@@ -15,11 +15,17 @@ public final class ServerlessIndex {
   private final Map<Integer, TableRecord> byCompute = new ConcurrentHashMap<>();
   private final Map<Integer, Set<Integer>> byStorage = new ConcurrentSkipListMap<>();
   private final Map<Integer, Integer> countByWalGroup = new ConcurrentHashMap<>();
+  private final Set<Integer> needingDescriptor = new ConcurrentSkipListSet<>();
 
   ServerlessIndex() {}
 
   /** Adds before it removes, so that readers never miss an entry that stays. */
   void update(@Nullable TableRecord before, @Nullable TableRecord after) {
+    if (after != null && after.needsDescriptor()) {
+      needingDescriptor.add(after.id());
+    } else if (before != null) {
+      needingDescriptor.remove(before.id());
+    }
     if (after != null && after.isServerless()) {
       if (after.computeNode() != SlotRange.NO_LEADER) {
         byCompute.put(after.computeNode(), after);
@@ -79,5 +85,10 @@ public final class ServerlessIndex {
   /** All serverless tables, including those being dropped. */
   public int count() {
     return countByWalGroup.values().stream().mapToInt(Integer::intValue).sum();
+  }
+
+  /** Table ids, ascending; see {@link TableRecord#needsDescriptor}. */
+  public Set<Integer> needingDescriptor() {
+    return Collections.unmodifiableSet(needingDescriptor);
   }
 }

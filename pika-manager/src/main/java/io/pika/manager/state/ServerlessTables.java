@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides the creation and the settings of serverless tables. */
 public final class ServerlessTables {
   private static final long MAX_SUSPEND_AFTER_MS = Duration.ofDays(365).toMillis();
+  private static final long MAX_RETENTION_MS = Duration.ofDays(365).toMillis();
 
   private ServerlessTables() {}
 
@@ -26,6 +27,17 @@ public final class ServerlessTables {
 
   /** The table is ready and suspended at once; its job only waits for the nodes to learn of it. */
   static Decision create(StateView state, Request.CreateServerlessTable create, long nowMs) {
+    return Integer.bitCount(create.slots()) == 1
+        ? createWithAnySlotCount(state, create, nowMs)
+        : new Decision.Rejected(invalidSlots(create.slots()));
+  }
+
+  private static Refusal invalidSlots(int slots) {
+    return Refusal.invalid("invalid_slots", "a serverless table cannot have " + slots + " slots",
+        "a power of two from 1 to " + Serverless.MAX_SLOTS);
+  }
+
+  static Decision createWithAnySlotCount(StateView state, Request.CreateServerlessTable create, long nowMs) {
     Refusal refusal = refusal(state, create);
     if (refusal != null) {
       return new Decision.Rejected(refusal);
@@ -43,10 +55,8 @@ public final class ServerlessTables {
     if (!Names.isName(create.name())) {
       return Decider.invalidName(create.name());
     }
-    if (create.slots() < 1 || create.slots() > Serverless.MAX_SLOTS
-        || Integer.bitCount(create.slots()) != 1) {
-      return Refusal.invalid("invalid_slots", "a serverless table cannot have " + create.slots() + " slots",
-          "a power of two from 1 to " + Serverless.MAX_SLOTS);
+    if (create.slots() < 1 || create.slots() > Serverless.MAX_SLOTS) {
+      return invalidSlots(create.slots());
     }
     if (state.table(create.name()) != null) {
       return Decider.nameTaken(create.name());
@@ -56,7 +66,14 @@ public final class ServerlessTables {
       return Refusal.conflict("default_table", "the table default cannot be serverless",
           "choose another name");
     }
-    return suspendAfterRefusal(create.suspendAfterMs());
+    Refusal retention = retentionRefusal(create.retentionMs());
+    return retention != null ? retention : suspendAfterRefusal(create.suspendAfterMs());
+  }
+
+  private static @Nullable Refusal retentionRefusal(long ms) {
+    return ms < 0 || ms > MAX_RETENTION_MS
+        ? Refusal.invalid("invalid_retention", "retention is out of range", "0 to 365 days")
+        : null;
   }
 
   private static @Nullable Refusal suspendAfterRefusal(long ms) {
@@ -75,11 +92,11 @@ public final class ServerlessTables {
         + Long.toString(nowMs, Character.MAX_RADIX) + "/";
     Serverless serverless = new Serverless(backends.walGroup(),
         new Serverless.Storage(backends.storageNode(), 1, prefix), create.suspendAfterMs(),
-        Activation.of(Phase.SUSPENDED, 0));
+        Activation.of(Phase.SUSPENDED, 0), create.retentionMs());
     TableRecord table = new TableRecord(id, create.name(), create.slots(), TableState.READY, false,
         create.passwordHash(), create.crossSlot(), Replication.NONE,
         Activations.ranges(create.slots(), 1, SlotRange.NO_LEADER), nowMs, version, Map.of(), List.of(), 0,
-        serverless);
+        serverless, TableDetails.NONE);
     JobRecord job = Moving.job(state, JobKind.CREATE_TABLE, id, create.name(), create.origin(), nowMs)
         .next(JobStep.CONFIRM, version, nowMs).next(JobStep.ANNOUNCE, version, nowMs);
     return new Decision.Accepted(List.of(new Change.CountersPut(state.counters().jobTaken().tableTaken()),
@@ -95,21 +112,36 @@ public final class ServerlessTables {
     if (!table.isServerless()) {
       return new Decision.Rejected(
           Refusal.conflict("not_serverless", "table " + table.name() + " is not serverless",
-              "only tables created with --serverless suspend and wake"));
+              "only tables created with --serverless suspend, wake and keep history"));
     }
     return switch (request) {
       case Request.WakeTable wake -> Activations.wake(state, table, wake);
       case Request.SuspendTable suspend -> Activations.suspend(state, table);
       case Request.SetSuspendAfter set -> setSuspendAfter(state, table, set.suspendAfterMs());
+      case Request.SetRetention set -> setRetention(state, table, set.retentionMs());
+      case Request.DescriptorPublished published -> markPublished(table, published.version());
     };
+  }
+
+  private static Decision markPublished(TableRecord table, long version) {
+    long unpublished = table.details().unpublishedVersion();
+    return new Decision.Accepted(unpublished == 0 || unpublished > version
+        ? List.of()
+        : List.of(new Change.TablePut(table.with(table.details().withUnpublished(0)))), table.id());
+  }
+
+  private static Decision setRetention(StateView state, TableRecord table, long ms) {
+    Refusal refusal = retentionRefusal(ms);
+    return refusal != null
+        ? new Decision.Rejected(refusal)
+        : put(state, table, table.asServerless().withRetention(ms));
   }
 
   private static Decision setSuspendAfter(StateView state, TableRecord table, long ms) {
     Refusal refusal = suspendAfterRefusal(ms);
-    Serverless before = table.asServerless();
     return refusal != null
         ? new Decision.Rejected(refusal)
-        : put(state, table, new Serverless(before.walGroup(), before.storage(), ms, before.activation()));
+        : put(state, table, table.asServerless().withSuspendAfter(ms));
   }
 
   /** Also for a table that is being dropped: its storage server deletes the objects. */

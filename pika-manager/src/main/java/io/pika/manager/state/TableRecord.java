@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 public record TableRecord(int id, String name, int slots, TableState state, boolean blocked,
     String passwordHash, CrossSlot crossSlot, Replication replication, List<SlotRange> ranges,
     long createdAtMs, long changedVersion, Map<AttachmentKind, Long> attached, List<Earlier> earlier,
-    int coming, @Nullable Serverless serverless) {
+    int coming, @Nullable Serverless serverless, TableDetails details) {
   /** A classic table. */
   public TableRecord(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
       CrossSlot crossSlot, Replication replication, List<SlotRange> ranges, long createdAtMs,
       long changedVersion, Map<AttachmentKind, Long> attached, List<Earlier> earlier, int coming) {
     this(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges, createdAtMs,
-        changedVersion, attached, earlier, coming, null);
+        changedVersion, attached, earlier, coming, null, TableDetails.NONE);
   }
 
   /** A table that gets no more slots now. */
@@ -89,69 +89,74 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
   TableRecord withName(String newName, long version) {
     return new TableRecord(id, newName, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs,
-        version, attached, earlier, coming, serverless);
+        version, attached, earlier, coming, serverless, details);
   }
 
   TableRecord withState(TableState newState, long version) {
     return new TableRecord(id, name, slots, newState, blocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs,
-        version, attached, earlier, coming, serverless);
+        version, attached, earlier, coming, serverless, details);
   }
 
   TableRecord withBlocked(boolean nowBlocked, long version) {
     return new TableRecord(id, name, slots, state, nowBlocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs,
-        version, attached, earlier, coming, serverless);
+        version, attached, earlier, coming, serverless, details);
   }
 
   TableRecord withPasswordHash(String newHash, long version) {
     return new TableRecord(id, name, slots, state, blocked, newHash, crossSlot, replication, ranges,
-        createdAtMs, version, attached, earlier, coming, serverless);
+        createdAtMs, version, attached, earlier, coming, serverless, details);
   }
 
   TableRecord withCrossSlot(CrossSlot now, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, now, replication, ranges,
-        createdAtMs, version, attached, earlier, coming, serverless);
+        createdAtMs, version, attached, earlier, coming, serverless, details);
   }
 
   TableRecord withRanges(List<SlotRange> newRanges, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, newRanges,
         createdAtMs,
-        version, attached, earlier, coming, serverless);
+        version, attached, earlier, coming, serverless, details);
   }
 
   /** @param before by what leaders answer until they know of this */
   TableRecord withReplication(Replication wanted, List<Earlier> before, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, wanted, ranges,
         createdAtMs,
-        version, attached, before, coming, serverless);
+        version, attached, before, coming, serverless, details);
   }
 
   TableRecord reshaped(List<SlotRange> newRanges, List<Earlier> before, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, newRanges,
-        createdAtMs, version, attached, before, coming, serverless);
+        createdAtMs, version, attached, before, coming, serverless, details);
   }
 
   TableRecord with(Serverless changed, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
-        createdAtMs, version, attached, earlier, coming, changed);
+        createdAtMs, version, attached, earlier, coming, changed, details);
+  }
+
+  TableRecord with(TableDetails changed) {
+    return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
+        createdAtMs, changedVersion, attached, earlier, coming, serverless, changed);
   }
 
   TableRecord withComing(int more, long version) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
-        createdAtMs, version, attached, earlier, more, serverless);
+        createdAtMs, version, attached, earlier, more, serverless, details);
   }
 
   TableRecord withMoreSlots(int more, List<SlotRange> newRanges, long version) {
     return new TableRecord(id, name, slots + more, state, blocked, passwordHash, crossSlot, replication,
-        newRanges, createdAtMs, version, attached, earlier, 0, serverless);
+        newRanges, createdAtMs, version, attached, earlier, 0, serverless, details);
   }
 
   /** All leaders go by what is written here. */
   TableRecord settled() {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs,
-        changedVersion, attached, List.of(), coming, serverless);
+        changedVersion, attached, List.of(), coming, serverless, details);
   }
 
   TableRecord withAttached(AttachmentKind kind, long version) {
@@ -159,7 +164,7 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
     after.put(kind, version);
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs,
-        changedVersion, after, earlier, coming, serverless);
+        changedVersion, after, earlier, coming, serverless, details);
   }
 
   /**
@@ -169,13 +174,19 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
   public long settingsVersion() {
     String settings = name + '\n' + blocked + '\n' + passwordHash + '\n' + crossSlot.name() + '\n'
         + replication.replicas() + '\n' + replication.acks().followers() + '\n'
-        + replication.acks().majority() + (serverless == null ? "" : "\n" + serverless.suspendAfterMs());
+        + replication.acks().majority()
+        + (serverless == null ? "" : "\n" + serverless.suspendAfterMs() + "\n" + serverless.retentionMs());
     long hash = 0;
     for (int i = 0; i < settings.length(); i++) {
       hash = (hash ^ settings.charAt(i)) * 0x9E3779B97F4A7C15L;
       hash ^= hash >>> 32;
     }
     return (hash & Long.MAX_VALUE) % 1_000_000_000_000_000L;
+  }
+
+  /** Whether the descriptor in the object store is missing or outdated. */
+  public boolean needsDescriptor() {
+    return isServerless() && state == TableState.READY && details.unpublishedVersion() != 0;
   }
 
   /** Of the last change; 0: there never was one. */

@@ -25,6 +25,7 @@ public final class ServerlessAlerts {
   public static List<Alert> of(StateView state, ServerlessStatus status) {
     ServerlessAlerts checks = new ServerlessAlerts(state, status);
     checks.checkPool();
+    checks.checkDescriptors();
     checks.checkWal(WalGroupHealth.State.UNAVAILABLE, Code.WAL_QUORUM_LOST, "has no quorum",
         "its tables cannot serve or wake; start the WAL servers that are down");
     checks.checkWal(WalGroupHealth.State.DEGRADED, Code.WAL_MEMBER_DOWN, "is degraded",
@@ -58,6 +59,13 @@ public final class ServerlessAlerts {
     if (!text.isEmpty()) {
       alerts.add(new Alert(code, text, hint, 0, Alert.NO_TABLE));
     }
+  }
+
+  private void checkDescriptors() {
+    state.serverless().needingDescriptor().stream().findFirst().ifPresent(table -> addForTable(
+        Code.DESCRIPTOR_OUTDATED,
+        table, "has settings or users that are not in the object store, so a recovery would miss them",
+        "check the object store, and that the manager can reach the service-port of the storage servers"));
   }
 
   private void checkStorage(StorageHealth server) {

@@ -31,12 +31,15 @@ import io.pika.manager.state.JobRecord.Origin;
 import io.pika.manager.state.JobRecord.StepTimes;
 import io.pika.manager.state.JobStatus;
 import io.pika.manager.state.JobStep;
+import io.pika.manager.state.Lineage;
 import io.pika.manager.state.LoginRecord;
 import io.pika.manager.state.Move;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Replication;
 import io.pika.manager.state.Role;
+import io.pika.manager.state.TableDetails;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TaskState;
 import io.pika.manager.state.TokenRecord;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -144,6 +147,9 @@ final class Records {
     if (table.isServerless()) {
       write(table.asServerless(), json.putObject("sl"));
     }
+    if (!table.details().equals(TableDetails.NONE)) {
+      write(table.details(), json.putObject("details"));
+    }
     ArrayNode ranges = json.putArray("r");
     table.ranges().forEach(range -> write(range, ranges.addArray()));
     ObjectNode attached = json.putObject("a");
@@ -158,6 +164,28 @@ final class Records {
         .put("suspendAfter", table.suspendAfterMs()).put("phase", activation.phase().name())
         .put("error", activation.error()).put("keys", activation.keys())
         .put("waits", Base64.getEncoder().encodeToString(activation.idleWaits().array()));
+    if (table.retentionMs() != Serverless.DEFAULT_RETENTION_MS) {
+      json.put("retention", table.retentionMs());
+    }
+  }
+
+  private static void write(TableDetails details, ObjectNode json) {
+    json.put("unpublished", details.unpublishedVersion());
+    Lineage lineage = details.lineage();
+    if (lineage != null) {
+      json.putObject("lineage").put("kind", lineage.kind().name()).put("name", lineage.sourceName())
+          .put("id", lineage.sourceId()).put("location", lineage.location()).put("at", lineage.atMs());
+    }
+  }
+
+  private static TableDetails details(JsonNode json) {
+    return new TableDetails(json.has("lineage") ? lineage(json.get("lineage")) : null,
+        json.path("unpublished").asLong());
+  }
+
+  private static Lineage lineage(JsonNode json) {
+    return new Lineage(Lineage.Kind.valueOf(text(json, "kind")), text(json, "name"), json.path("id").asInt(),
+        text(json, "location"), json.path("at").asLong());
   }
 
   private static Serverless serverless(JsonNode json) {
@@ -166,7 +194,8 @@ final class Records {
             text(json, "prefix")),
         json.path("suspendAfter").asLong(),
         new Activation(Phase.valueOf(text(json, "phase")), text(json, "error"), json.path("keys").asLong(),
-            Bytes.of(Base64.getDecoder().decode(text(json, "waits")))));
+            Bytes.of(Base64.getDecoder().decode(text(json, "waits")))),
+        json.path("retention").asLong(Serverless.DEFAULT_RETENTION_MS));
   }
 
   private static void write(SlotRange range, ArrayNode json) {
@@ -237,7 +266,8 @@ final class Records {
         CrossSlot.valueOf(json.path("x").asString(CrossSlot.REFUSE.name())), replication(json), ranges,
         json.path("at").asLong(), json.path("v").asLong(), attached(json.path("a")),
         json.path("e").valueStream().map(Records::earlier).toList(), json.path("c").asInt(),
-        json.has("sl") ? serverless(json.get("sl")) : null);
+        json.has("sl") ? serverless(json.get("sl")) : null,
+        json.has("details") ? details(json.get("details")) : TableDetails.NONE);
   }
 
   static Bytes write(NodeRecord node) {
@@ -294,7 +324,22 @@ final class Records {
     if (job.successor() != 0) {
       json.put("successor", job.successor());
     }
+    if (job.kind().runsTask()) {
+      write(job.task(), json.putObject("task"));
+    }
     return bytes(json);
+  }
+
+  private static void write(TaskState task, ObjectNode json) {
+    json.put("done", task.progress().done()).put("total", task.progress().total())
+        .put("unit", task.progress().unit()).put("waiting", task.waiting());
+    task.values().forEach(json.putObject("values")::put);
+  }
+
+  private static TaskState task(JsonNode json) {
+    return new TaskState(texts(json.path("values")),
+        new TaskState.Progress(json.path("done").asLong(), json.path("total").asLong(), text(json, "unit")),
+        text(json, "waiting"));
   }
 
   static JobRecord job(Bytes value) {
@@ -308,7 +353,8 @@ final class Records {
         json.path("subject").asInt(), text(json, "name"), JobStatus.valueOf(text(json, "status")),
         text(json, "error"), steps, json.path("v").asLong(), json.path("cursor").asInt(),
         new Origin(text(json, "by"), text(json, "request"), text(json, "print")),
-        json.path("moves").valueStream().map(Records::move).toList(), json.path("successor").asInt());
+        json.path("moves").valueStream().map(Records::move).toList(), json.path("successor").asInt(),
+        json.has("task") ? task(json.get("task")) : TaskState.NONE);
   }
 
   private static Move move(JsonNode json) {

@@ -135,7 +135,8 @@ final class ServerlessSim implements AutoCloseable {
     Controller controller = new Controller(state, states,
         new Controller.Nodes(feed, reports, orders, new Overrides(this::nanos)),
         new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
-        new ServerlessControl.Options(2, 3, 1, WalMode.RAFT, Duration.ofMillis(1500), Duration.ofMillis(500), provisioner),
+        new ServerlessControl.Options(2, 3, 1, WalMode.RAFT, Duration.ofMillis(1500), Duration.ofMillis(500),
+            provisioner),
         () -> nowMs);
     CompletableFuture<?> founded = controller.submit(new Request.FoundCluster("sim"));
     controller.pass();
@@ -236,7 +237,7 @@ final class ServerlessSim implements AutoCloseable {
   }
 
   Request creation(String name) {
-    return new Request.CreateServerlessTable(name, 4, "", CrossSlot.REFUSE, 1000,
+    return new Request.CreateServerlessTable(name, 4, "", CrossSlot.REFUSE, 1000, 0,
         term.serverless().backends(), Origin.MANAGER);
   }
 

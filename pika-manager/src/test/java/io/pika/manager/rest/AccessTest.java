@@ -3,21 +3,22 @@ package io.pika.manager.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.manager.history.Recorder;
-import io.pika.testkit.disk.FakeDisk;
 import io.pika.manager.rest.RestTestServer.Answer;
 import io.pika.manager.state.Role;
 import io.pika.manager.state.TokenRecord;
+import io.pika.manager.task.NodeChannels;
+import io.pika.testkit.disk.FakeDisk;
 import java.io.InputStream;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -154,7 +155,7 @@ final class AccessTest {
             new RestServer.Options(RestTestServer.ANYWHERE, "test", 1, RestTestServer.SELF),
             () -> null,
             new Standby(() -> "http://leading:9300", List::of, () -> 0),
-            new Recorder(new FakeDisk(), () -> null, () -> 0), new SecureRandom(),
+            new Recorder(new FakeDisk(), () -> null, () -> 0), new NodeChannels("", null), new SecureRandom(),
             () -> 0);
         HttpClient http = HttpClient.newHttpClient()) {
       URI here = URI.create("http://127.0.0.1:" + standby.port());
@@ -182,7 +183,8 @@ final class AccessTest {
         RestServer standby = new RestServer(
             new RestServer.Options(RestTestServer.ANYWHERE, "test", 1, RestTestServer.SELF),
             () -> null, new Standby(() -> "http://leading:9300", () -> List.of(good, old), () -> 10),
-            new Recorder(new FakeDisk(), () -> null, () -> 0), new SecureRandom(), () -> 10);
+            new Recorder(new FakeDisk(), () -> null, () -> 0), new NodeChannels("", null), new SecureRandom(),
+            () -> 10);
         HttpClient http = HttpClient.newHttpClient()) {
       HttpRequest.Builder metrics = HttpRequest
           .newBuilder(URI.create("http://127.0.0.1:" + standby.port() + "/metrics"));

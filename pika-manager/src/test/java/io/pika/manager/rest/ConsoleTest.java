@@ -3,8 +3,9 @@ package io.pika.manager.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.manager.history.Recorder;
-import io.pika.testkit.disk.FakeDisk;
 import io.pika.manager.rest.RestTestServer.Answer;
+import io.pika.manager.task.NodeChannels;
+import io.pika.testkit.disk.FakeDisk;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -109,7 +110,7 @@ final class ConsoleTest {
             new RestServer.Options(RestTestServer.ANYWHERE, "test", 1, RestTestServer.SELF),
             () -> null,
             new Standby(() -> "http://leading:9300", List::of, () -> 0),
-            new Recorder(new FakeDisk(), () -> null, () -> 0), new SecureRandom(),
+            new Recorder(new FakeDisk(), () -> null, () -> 0), new NodeChannels("", null), new SecureRandom(),
             () -> 0);
         HttpClient http = HttpClient.newHttpClient()) {
       HttpResponse<String> sent = http.send(

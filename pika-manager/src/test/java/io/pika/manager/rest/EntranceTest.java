@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.pika.core.tls.PemFiles;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.manager.history.Recorder;
+import io.pika.manager.task.NodeChannels;
 import io.pika.testkit.disk.FakeDisk;
 import io.pika.testkit.tls.TestCertificate;
 import java.io.IOException;
@@ -54,7 +55,8 @@ final class EntranceTest {
     try (RestServer rest = new RestServer(new RestServer.Options(entrance, "test", 1, RestTestServer.SELF),
         () -> null,
         new Standby(() -> "", List::of, () -> 0),
-        new Recorder(new FakeDisk(), () -> null, () -> 0), new SecureRandom(), () -> 0)) {
+        new Recorder(new FakeDisk(), () -> null, () -> 0), new NodeChannels("", null), new SecureRandom(),
+        () -> 0)) {
       HttpResponse<String> health = health(rest, "https", old, Map.of());
       assertThat(health.statusCode()).isEqualTo(200);
       assertThat(health.headers().firstValue("Strict-Transport-Security")).isPresent();
@@ -106,7 +108,8 @@ final class EntranceTest {
       try (RestServer rest = new RestServer(new RestServer.Options(entrance, "test", 1, RestTestServer.SELF),
           () -> null,
           new Standby(() -> "", List::of, () -> 0),
-          new Recorder(new FakeDisk(), () -> null, () -> 0), new SecureRandom(), () -> 0)) {
+          new Recorder(new FakeDisk(), () -> null, () -> 0), new NodeChannels("", null), new SecureRandom(),
+          () -> 0)) {
         assertThat(
             health(rest, "http", unused, said).headers().firstValue("Strict-Transport-Security").isPresent())
             .isEqualTo(way == Entrance.Way.PROXY);

@@ -16,6 +16,7 @@ import io.pika.manager.state.Decision;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
 import io.pika.manager.store.StateStore;
+import io.pika.manager.task.NodeChannels;
 import io.pika.testkit.disk.FakeDisk;
 import java.io.IOException;
 import java.net.URI;
@@ -49,6 +50,7 @@ final class RestTestServer implements AutoCloseable {
   private final EmbeddedMetadataStore store;
   private final Leader leader;
   final Recorder recorder;
+  final NodeChannels channels = new NodeChannels("", null);
   final RestServer rest;
   private final HttpClient http = HttpClient.newHttpClient();
   private final SecureRandom random = new SecureRandom();
@@ -62,7 +64,8 @@ final class RestTestServer implements AutoCloseable {
         new Leader.Options("test", Duration.ofSeconds(10),
             new NodeReports.Silence(Duration.ofMinutes(5), Duration.ofMinutes(5), Duration.ofMinutes(10)),
             new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
-            new ServerlessControl.Options(2, 16, 1, WalMode.RAFT, Duration.ofMinutes(5), Duration.ofMinutes(1),
+            new ServerlessControl.Options(2, 16, 1, WalMode.RAFT, Duration.ofMinutes(5),
+                Duration.ofMinutes(1),
                 new Provisioner.None())),
         new Leader.Sources(nowMs::get, System::nanoTime, () -> "cluster-of-the-test"), why -> {
           throw new IllegalStateException(why);
@@ -72,7 +75,7 @@ final class RestTestServer implements AutoCloseable {
     recorder = new Recorder(new FakeDisk(), leader::term, nowMs::get);
     rest = new RestServer(new RestServer.Options(RestTestServer.ANYWHERE, "test", 2, 1000, SELF, ""),
         leader::term,
-        new Standby(leader::rival, () -> StateStore.tokens(store), nowMs::get), recorder, random,
+        new Standby(leader::rival, () -> StateStore.tokens(store), nowMs::get), recorder, channels, random,
         nowMs::get);
   }
 
@@ -171,6 +174,7 @@ final class RestTestServer implements AutoCloseable {
     http.close();
     rest.close();
     recorder.close();
+    channels.close();
     leader.close();
     store.close();
   }

@@ -3,9 +3,12 @@ package io.pika.manager.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.Serverless.Phase;
+import io.pika.core.model.StorageRanking;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.manager.rest.RestTestServer.Answer;
 import io.pika.manager.state.Role;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -174,5 +177,17 @@ final class ServerlessApiTest {
   private void assertRefused(String code, String method, String path, String body) throws Exception {
     assertThat(cluster.call(method, path, body).json().path("code").asString("")).as("%s %s", path, body)
         .isEqualTo(code);
+  }
+
+  @Test
+  void theWarmFollowerTakesOverFromARemovedStorageServer() throws Exception {
+    int follower = Collections.min(List.of(2, 3), StorageRanking.forTakeover(cluster.shop().id()));
+    cluster.call("DELETE", "/nodes/1?force=true", "");
+
+    assertThat(
+        cluster.server.term().controller().await(() -> cluster.shop().asServerless().storage().node() != 1,
+            Duration.ofMinutes(1)))
+        .isTrue();
+    assertThat(cluster.shop().asServerless().storage().node()).isEqualTo(follower);
   }
 }

@@ -12,6 +12,7 @@ import io.pika.core.rpc.ComputeReport;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.StorageStatus;
 import io.pika.core.rpc.WalGroupStatus;
+import io.pika.core.settings.HostPort;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.rest.RestTestServer.Answer;
 import io.pika.manager.state.Decision;
@@ -34,9 +35,16 @@ final class ServerlessFixture implements AutoCloseable {
 
   final RestTestServer server = new RestTestServer();
   private final String token = server.token(Role.ADMIN);
+  private final HostPort services;
   private int nextPort = 9221;
 
   ServerlessFixture() throws Exception {
+    this(new HostPort("host", 29_221));
+  }
+
+  /** All nodes have their services at one address. */
+  ServerlessFixture(HostPort services) throws Exception {
+    this.services = services;
     for (int i = 1; i <= 3; i++) {
       serverReports(register("node-" + i, Set.of(NodeRole.DATA, NodeRole.WAL, NodeRole.STORAGE)),
           healthy -> {});
@@ -106,8 +114,8 @@ final class ServerlessFixture implements AutoCloseable {
 
   private int register(String name, Set<NodeRole> roles) {
     int port = nextPort++;
-    NodeInfo info = new NodeInfo(0, "host", port, 0, port + 10_000, port - 1000, "",
-        new NodeProfile(name, roles, port + 20_000, port + 19_000));
+    NodeInfo info = new NodeInfo(0, services.host(), port, 0, port + 10_000, port - 1000, "",
+        new NodeProfile(name, roles, services.port(), port + 19_000));
     int id = (int) submit(new Request.RegisterNode(info, "", "store" + port, "1", 1));
     server.term().registered(id, NodeReports.Process.NEW);
     server.term().heard(id, heartbeat(id).build());

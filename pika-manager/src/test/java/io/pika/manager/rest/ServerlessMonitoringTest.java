@@ -125,6 +125,21 @@ final class ServerlessMonitoringTest {
     assertThat(picture.look()).extracting(LivePicture.Event::name).doesNotContain("node-gone");
   }
 
+  @Test
+  void cachesAddUpOverServersButStoredBytesDoNot() throws Exception {
+    for (int node : List.of(1, 2)) {
+      cluster.serverReports(node,
+          heartbeat -> heartbeat.getStorageBuilder().getTieringBuilder().setCacheBytes(10)
+              .putRequests("get", 4).addTablesBuilder().setTable(cluster.shop().id()).setCachedBytes(10)
+              .setStoredBytes(500).setCacheHits(3).setCacheMisses(1));
+    }
+
+    assertThat(cluster.get("/tables/shop").at("/serverless/tiering").toString())
+        .contains("\"hotBytes\":20", "\"coldBytes\":500", "\"cacheHitRate\":0.75");
+    assertThat(cluster.get("/serverless").at("/tiering/requests/get").asInt()).isEqualTo(8);
+    assertThat(cluster.metrics()).contains("pika_serverless_hot_bytes 20.0");
+  }
+
   private void idleOut() {
     cluster.computeReports(ComputeEvent.COMPUTE_IDLE, "");
     cluster.computeReports(ComputeEvent.COMPUTE_RELEASED, "");

@@ -3,12 +3,16 @@ package io.pika.manager.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.meta.Compare;
 import io.pika.core.meta.EmbeddedMetadataStore;
 import io.pika.core.meta.MetadataStore;
 import io.pika.core.meta.Write;
+import io.pika.core.model.Acks;
+import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
@@ -16,16 +20,25 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.WalGroup;
+import io.pika.core.rpc.TableDescriptor;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.JobRecord;
+import io.pika.manager.state.JobRecord.Origin;
+import io.pika.manager.state.Lineage;
 import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.Replication;
+import io.pika.manager.state.Request;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TaskState;
+import io.pika.manager.task.Descriptors;
 import io.pika.manager.transfer.MetadataTransfer;
 import io.pika.testkit.disk.FakeDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -69,5 +82,33 @@ final class FeatureLevelFixtureTest {
     assertThatThrownBy(() -> StateStore.check(List.of(new Write.Put(Layout.CONFIG, config))))
         .isInstanceOf(StateStore.UnknownLayout.class)
         .hasMessageContaining("feature level " + (FeatureLevel.MAX + 1));
+  }
+
+  @Test
+  void aBranchAndItsJobAreReadAndWrittenUnchanged() throws Exception {
+    List<Bytes> fixture = Files.readAllLines(Path.of("src/test/resources/fixtures/branch-job.txt")).stream()
+        .map(Bytes::of).toList();
+    TableRecord table = Records.table(fixture.getFirst());
+    JobRecord job = Records.job(fixture.getLast());
+
+    assertThat(table.details().lineage()).isEqualTo(new Lineage(Lineage.Kind.BRANCH, "shop", 7, "c/7-5/", 4));
+    assertThat(job.task())
+        .isEqualTo(new TaskState(Map.of("atMs", "4"), new TaskState.Progress(1, 2, "slots"), "w"));
+    assertThat(List.of(Records.write(table), Records.write(job))).isEqualTo(fixture);
+  }
+
+  @Test
+  void aTableDescriptorOfVersionOneIsRead() throws Exception {
+    TableDescriptor table = Descriptors.parse(ByteString.fromHex(
+        Files.readString(Path.of("src/test/resources/fixtures/table-descriptor-v1.txt")).strip()));
+    Request.Backends backends = new Request.Backends.Chosen(1, 1);
+
+    assertThat(Descriptors.serverless(table, backends)).isEqualTo(
+        new Request.CreateServerlessTable("shop", 4, "hash", CrossSlot.SERVE, 100, 50, backends,
+            Origin.MANAGER));
+    assertThat(Descriptors.classic(table).replication()).isEqualTo(new Replication(3, Acks.of(2)));
+    assertThat(table.getBlocked()).isTrue();
+    assertThat(Descriptors.attachments(table, AttachmentKind.USER))
+        .extracting(user -> user.getName() + "=" + user.getContent().toStringUtf8()).containsExactly("ann=x");
   }
 }

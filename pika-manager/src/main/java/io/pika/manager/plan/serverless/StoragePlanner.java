@@ -1,6 +1,7 @@
 package io.pika.manager.plan.serverless;
 
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.StorageRanking;
 import io.pika.core.model.TableState;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.StorageStatus;
@@ -59,7 +60,7 @@ public final class StoragePlanner {
     return new Request.Backends.Missing(Refusal.conflict(code, message, hint));
   }
 
-  /** Moves tables off servers that have failed or are leaving; those with a compute node first. */
+  /** Moves tables off servers that have failed or are leaving, each to its warm follower. Tables with a compute node go first. */
   public List<Request.AssignStorage> plan() {
     List<Integer> lost = state.serverless().storageNodes().stream().filter(this::mustHandOver).toList();
     if (lost.isEmpty()) {
@@ -77,8 +78,8 @@ public final class StoragePlanner {
         .forEach(tables::add));
     List<Request.AssignStorage> steps = new ArrayList<>();
     for (int table : tables) {
-      int target = best(loads);
-      loads.merge(target, 1, Integer::sum);
+      int target = Collections.min(loads.keySet(),
+          workingStoreFirst().thenComparing(StorageRanking.forTakeover(table)));
       steps.add(new Request.AssignStorage(table, target));
     }
     return steps;
@@ -98,9 +99,18 @@ public final class StoragePlanner {
     return loads;
   }
 
+  /** A server for calls that any of them can answer. */
+  public Optional<Integer> anyServer() {
+    return loads().keySet().stream().min(workingStoreFirst());
+  }
+
+  private Comparator<Integer> workingStoreFirst() {
+    return Comparator.comparing(id -> !storage(id).getError().isEmpty());
+  }
+
   private int best(SortedMap<Integer, Integer> loads) {
     return Collections.min(loads.keySet(),
-        Comparator.comparing((Integer id) -> !storage(id).getError().isEmpty())
+        workingStoreFirst()
             .thenComparing(id -> loads.getOrDefault(id, 0)));
   }
 

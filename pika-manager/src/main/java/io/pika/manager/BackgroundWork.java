@@ -1,0 +1,31 @@
+package io.pika.manager;
+
+import io.pika.manager.branch.BranchTasks;
+import io.pika.manager.branch.DescriptorPublisher;
+import io.pika.manager.control.Term;
+import io.pika.manager.state.JobKind;
+import io.pika.manager.task.NodeChannels;
+import io.pika.manager.task.Task;
+import io.pika.manager.task.TaskRunner;
+import io.pika.manager.task.Workers;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Wires and starts the work that calls nodes outside the controller's loop. */
+final class BackgroundWork implements AutoCloseable {
+  private final List<Workers<?>> workers;
+
+  BackgroundWork(Supplier<@Nullable Term> terms, NodeChannels channels) {
+    Map<JobKind, Task> tasks = new BranchTasks(channels).byKind();
+    workers = List.of(new Workers<>("tasks", terms, new TaskRunner(channels, tasks)),
+        new Workers<>("descriptors", terms, new DescriptorPublisher(channels)));
+    workers.forEach(Workers::start);
+  }
+
+  @Override
+  public void close() {
+    workers.forEach(Workers::close);
+  }
+}

@@ -1,0 +1,171 @@
+package io.pika.manager.branch;
+
+import io.pika.core.model.AttachmentKind;
+import io.pika.core.rpc.HistoryProto.BucketTable;
+import io.pika.core.rpc.HistoryProto.ListTablesReply;
+import io.pika.core.rpc.HistoryProto.StoredState;
+import io.pika.core.rpc.TableDescriptor;
+import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.Lineage;
+import io.pika.manager.state.TableRecord;
+import io.pika.manager.task.Descriptors;
+import io.pika.manager.task.TaskFailure;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The tables in the object store that do not belong to this cluster, and whether each can be recovered. */
+public final class Catalog {
+  public enum Status {
+    RECOVERABLE,
+    /** This cluster has recovered it, or is doing so. */
+    RECOVERED,
+    /** It was recovered before. That copy has newer data, or was dropped. */
+    SUPERSEDED,
+    NAME_TAKEN,
+    DAMAGED
+  }
+
+  /**
+   * One table in the object store.
+   *
+   * @param page the position in the listing from which it is found again
+   * @param settings its descriptor without the attachments, which may take megabytes
+   * @param error empty unless an object cannot be read
+   */
+  public record Entry(String prefix, String page, TableDescriptor settings, int users, int libraries,
+      StoredState data, boolean superseded, String error) {
+    public String name() {
+      return settings.getName();
+    }
+  }
+
+  private final ClusterState state;
+  private final List<Entry> entries;
+  private final Map<String, Long> candidatesByName;
+  private final Map<String, TableRecord> recoveredByPrefix = new HashMap<>();
+
+  private Catalog(ClusterState state, List<Entry> entries) {
+    this.state = state;
+    this.entries = List.copyOf(entries);
+    this.candidatesByName = entries.stream().filter(entry -> !entry.superseded())
+        .collect(Collectors.groupingBy(Entry::name, Collectors.counting()));
+    for (TableRecord table : state.tablesByName().values()) {
+      if (table.details().lineage() instanceof Lineage lineage && lineage.kind() == Lineage.Kind.RECOVERY) {
+        recoveredByPrefix.put(lineage.location(), table);
+      }
+    }
+  }
+
+  public static Catalog read(ClusterState state, StorageCalls storage) {
+    // Tables are created and dropped during the listing.
+    Set<String> own = new HashSet<>(prefixes(state));
+    List<Entry> entries = new ArrayList<>();
+    String page = "";
+    do {
+      ListTablesReply reply = storage.listTables(page);
+      for (BucketTable table : reply.getTablesList()) {
+        entries.add(entry(table, page));
+      }
+      page = reply.getNext();
+    } while (!page.isEmpty());
+    own.addAll(prefixes(state));
+    entries.removeIf(entry -> own.contains(entry.prefix()));
+    entries.sort(Comparator.comparing(Entry::name));
+    return new Catalog(state, entries);
+  }
+
+  private static List<String> prefixes(ClusterState state) {
+    return state.tables().values().stream().filter(TableRecord::isServerless)
+        .map(table -> table.asServerless().storage().prefix()).toList();
+  }
+
+  private static Entry entry(BucketTable table, String page) {
+    TableDescriptor descriptor = TableDescriptor.newBuilder().setClusterId(table.getClusterId()).build();
+    String error = table.getError();
+    try {
+      descriptor = Descriptors.parse(table.getTableDescriptor().getContent());
+    } catch (TaskFailure unreadable) {
+      error = error.isEmpty() ? table.getPrefix() + ": " + unreadable.getMessage() : error;
+    }
+    return new Entry(table.getPrefix(), page, descriptor.toBuilder().clearAttachments().build(),
+        Descriptors.attachments(descriptor, AttachmentKind.USER).size(),
+        Descriptors.attachments(descriptor, AttachmentKind.LIBRARY).size(), table.getState(),
+        table.getRecoveredAsCount() > 0, error);
+  }
+
+  /** Reads an entry's whole descriptor again. */
+  static TableDescriptor descriptor(StorageCalls storage, String prefix, String firstPage) {
+    String page = firstPage;
+    do {
+      ListTablesReply reply = storage.listTables(page);
+      for (BucketTable table : reply.getTablesList()) {
+        if (table.getPrefix().equals(prefix)) {
+          if (!table.getError().isEmpty()) {
+            throw new TaskFailure(table.getError());
+          }
+          return Descriptors.parse(table.getTableDescriptor().getContent());
+        }
+      }
+      page = reply.getNext();
+    } while (!page.isEmpty());
+    throw new TaskFailure("the object store no longer has a table under " + prefix);
+  }
+
+  /** The same listing, compared with the cluster's current tables. */
+  public Catalog refreshed() {
+    return new Catalog(state, entries);
+  }
+
+  /** By name. */
+  public List<Entry> entries() {
+    return entries;
+  }
+
+  /** The entries with this prefix or name. A superseded one matches only if no other does. */
+  public List<Entry> find(String nameOrPrefix) {
+    List<Entry> matches = entries.stream().filter(entry -> entry.name().equals(nameOrPrefix)
+        || entry.prefix().equals(nameOrPrefix) || entry.prefix().equals(nameOrPrefix + "/")).toList();
+    List<Entry> current = matches.stream().filter(entry -> status(entry) != Status.SUPERSEDED).toList();
+    return current.isEmpty() ? matches : current;
+  }
+
+  public Optional<TableRecord> recoveredAs(Entry entry) {
+    return Optional.ofNullable(recoveredByPrefix.get(entry.prefix()));
+  }
+
+  public Status status(Entry entry) {
+    if (recoveredAs(entry).isPresent()) {
+      return Status.RECOVERED;
+    }
+    if (entry.superseded()) {
+      return Status.SUPERSEDED;
+    }
+    if (!entry.error().isEmpty()) {
+      return Status.DAMAGED;
+    }
+    return state.table(entry.name()) != null || candidatesByName.getOrDefault(entry.name(), 0L) > 1
+        ? Status.NAME_TAKEN
+        : Status.RECOVERABLE;
+  }
+
+  /** Why recovering all tables skips an entry; empty if it is recoverable or recovered. */
+  public String obstacle(Entry entry) {
+    return switch (status(entry)) {
+      case RECOVERABLE, RECOVERED -> "";
+      case DAMAGED -> entry.error();
+      case SUPERSEDED ->
+        "it was recovered before; to recover this older copy, give its prefix " + entry.prefix();
+      case NAME_TAKEN -> state.table(entry.name()) != null
+          ? "this cluster has another table " + entry.name() + "; recover it under a new name"
+          : "several tables are named " + entry.name() + "; to recover this one, give its prefix "
+              + entry.prefix();
+    };
+  }
+}

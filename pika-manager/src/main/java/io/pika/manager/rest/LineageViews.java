@@ -1,0 +1,79 @@
+package io.pika.manager.rest;
+
+import io.pika.core.model.TableState;
+import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.Lineage;
+import io.pika.manager.state.TableRecord;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The JSON of a table's origin and of its branch tree. A dropped table is known only from the lineage of its branches. */
+final class LineageViews {
+  private static final int NO_PARENT = -1;
+
+  private LineageViews() {}
+
+  static ObjectNode lineage(ClusterState state, Lineage lineage) {
+    ObjectNode json = Call.object().put("kind", Views.word(lineage.kind())).put("source",
+        lineage.sourceName());
+    if (lineage.kind() == Lineage.Kind.BRANCH) {
+      Optional<TableRecord> source = live(state, lineage.sourceId());
+      json.put("sourceId", lineage.sourceId()).put("sourceDropped", source.isEmpty());
+      source.ifPresent(table -> json.put("source", table.name()));
+    }
+    return lineage.atMs() == 0 ? json : json.put("at", Views.time(lineage.atMs()));
+  }
+
+  /** The tree that contains a table. A branch has a higher id than its parent, so one ascending pass finds all of it. */
+  static ArrayNode family(ClusterState state, TableRecord member) {
+    TableRecord oldest = member;
+    while (live(state, parentId(oldest)).orElse(null) instanceof TableRecord parent) {
+      oldest = parent;
+    }
+    int rootId = parentId(oldest) == NO_PARENT ? oldest.id() : parentId(oldest);
+    ArrayNode tables = Call.object().arrayNode().add(rootId == oldest.id()
+        ? node(oldest)
+        : Call.object().put("id", rootId).put("name", lineageOf(oldest).sourceName()).put("dropped", true));
+    Set<Integer> ids = new HashSet<>(Set.of(rootId));
+    for (TableRecord table : state.tables().tailMap(rootId, false).values()) {
+      if (table.state() != TableState.DROPPING && ids.contains(parentId(table))) {
+        ids.add(table.id());
+        tables.add(node(table));
+      }
+    }
+    return tables;
+  }
+
+  static ArrayNode children(ClusterState state, TableRecord parent) {
+    return Call.object().arrayNode().addAll(state.tablesByName().values().stream()
+        .filter(table -> parentId(table) == parent.id()).map(LineageViews::node).toList());
+  }
+
+  private static ObjectNode node(TableRecord table) {
+    ObjectNode json = Call.object().put("id", table.id()).put("name", table.name()).put("dropped", false)
+        .put("state", Views.word(table.state())).put("createdAt", Views.time(table.createdAtMs()));
+    if (parentId(table) != NO_PARENT) {
+      long atMs = lineageOf(table).atMs();
+      json.put("parentId", parentId(table)).put("at", Views.time(atMs == 0 ? table.createdAtMs() : atMs));
+    }
+    return json;
+  }
+
+  private static int parentId(TableRecord table) {
+    return table.details().lineage() instanceof Lineage lineage && lineage.kind() == Lineage.Kind.BRANCH
+        ? lineage.sourceId()
+        : NO_PARENT;
+  }
+
+  private static Lineage lineageOf(TableRecord branch) {
+    return Objects.requireNonNull(branch.details().lineage());
+  }
+
+  private static Optional<TableRecord> live(ClusterState state, int id) {
+    return Optional.ofNullable(state.table(id)).filter(table -> table.state() != TableState.DROPPING);
+  }
+}

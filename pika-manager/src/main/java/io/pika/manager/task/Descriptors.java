@@ -1,0 +1,100 @@
+package io.pika.manager.task;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.pika.core.model.Acks;
+import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Serverless;
+import io.pika.core.model.TableState;
+import io.pika.core.rpc.DescribedAttachment;
+import io.pika.core.rpc.TableDescriptor;
+import io.pika.manager.control.Term;
+import io.pika.manager.control.TopologyFeed;
+import io.pika.manager.state.JobRecord.Origin;
+import io.pika.manager.state.Replication;
+import io.pika.manager.state.Request;
+import io.pika.manager.state.TableRecord;
+import java.time.Duration;
+import java.util.List;
+
+/** Converts between tables and the descriptors that are stored with their data. */
+public final class Descriptors {
+  static final List<AttachmentKind> KINDS = List.of(AttachmentKind.USER, AttachmentKind.LIBRARY,
+      AttachmentKind.SETTING);
+  private static final int FORMAT_VERSION = 1;
+  private static final long DEFAULT_SUSPEND_AFTER_MS = Duration.ofMinutes(5).toMillis();
+
+  private Descriptors() {}
+
+  /** Throws {@link TaskFailure} if the table has been dropped. */
+  public static TableDescriptor of(Term term, int tableId) {
+    TopologyFeed.TableSnapshot snapshot = term.feed().table(tableId)
+        .filter(found -> found.table().state() != TableState.DROPPING)
+        .orElseThrow(() -> new TaskFailure("table " + tableId + " was dropped"));
+    return of(term.state().cluster().clusterId(), snapshot);
+  }
+
+  public static TableDescriptor of(String clusterId, TopologyFeed.TableSnapshot snapshot) {
+    TableRecord table = snapshot.table();
+    Acks acks = table.replication().acks();
+    TableDescriptor.Builder descriptor = TableDescriptor.newBuilder().setFormatVersion(FORMAT_VERSION)
+        .setClusterId(clusterId).setTable(table.id()).setName(table.name()).setSlots(table.slots())
+        .setPasswordHash(table.passwordHash()).setServesCrossSlot(table.crossSlot() == CrossSlot.SERVE)
+        .setBlocked(table.blocked()).setReplicas(table.replication().replicas())
+        .setAckFollowers(acks.followers()).setAckMajority(acks.majority());
+    if (table.isServerless()) {
+      descriptor.setServerless(true).setSuspendAfterMs(table.asServerless().suspendAfterMs())
+          .setRetentionMs(table.asServerless().retentionMs());
+    }
+    snapshot.attachments().forEach((key, attachment) -> {
+      if (KINDS.contains(key.kind())) {
+        descriptor.addAttachmentsBuilder()
+            .setKind(key.kind().word()).setName(key.name())
+            .setContent(ByteString.copyFrom(attachment.content().array()));
+      }
+    });
+    return descriptor.build();
+  }
+
+  /** Throws {@link TaskFailure} if the bytes are damaged or from a newer release. */
+  public static TableDescriptor parse(ByteString bytes) {
+    TableDescriptor descriptor;
+    try {
+      descriptor = TableDescriptor.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw new TaskFailure("the table descriptor is damaged");
+    }
+    if (descriptor.getFormatVersion() != FORMAT_VERSION) {
+      throw new TaskFailure(bytes.isEmpty()
+          ? "the table descriptor is missing"
+          : "the table descriptor has format version " + descriptor.getFormatVersion()
+              + "; upgrade the manager");
+    }
+    return descriptor;
+  }
+
+  /** For {@link Request.RestoreTable}. To use another name or password, change the descriptor first. */
+  public static Request.CreateTable classic(TableDescriptor table) {
+    Acks acks = table.getAckMajority() ? Acks.MAJORITY : Acks.of(table.getAckFollowers());
+    return new Request.CreateTable(table.getName(), table.getSlots(), table.getPasswordHash(),
+        crossSlot(table),
+        new Replication(table.getReplicas(), acks), Origin.MANAGER);
+  }
+
+  /** Like {@link #classic}. The descriptor of a classic table gives the default serverless settings. */
+  public static Request.CreateServerlessTable serverless(TableDescriptor table, Request.Backends backends) {
+    return new Request.CreateServerlessTable(table.getName(), table.getSlots(), table.getPasswordHash(),
+        crossSlot(table), table.getServerless() ? table.getSuspendAfterMs() : DEFAULT_SUSPEND_AFTER_MS,
+        table.getServerless() ? table.getRetentionMs() : Serverless.DEFAULT_RETENTION_MS, backends,
+        Origin.MANAGER);
+  }
+
+  public static List<DescribedAttachment> attachments(TableDescriptor table, AttachmentKind kind) {
+    return table.getAttachmentsList().stream().filter(each -> each.getKind().equals(kind.word())).toList();
+  }
+
+  private static CrossSlot crossSlot(TableDescriptor table) {
+    return table.getServesCrossSlot() ? CrossSlot.SERVE : CrossSlot.REFUSE;
+  }
+}

@@ -1,0 +1,150 @@
+package io.pika.manager.task;
+
+import io.grpc.Channel;
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.AttachmentEdit;
+import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.TableState;
+import io.pika.core.rpc.DescribedAttachment;
+import io.pika.core.rpc.TableDescriptor;
+import io.pika.manager.control.Term;
+import io.pika.manager.state.AttachmentChanges;
+import io.pika.manager.state.AttachmentKey;
+import io.pika.manager.state.Decision;
+import io.pika.manager.state.JobRecord;
+import io.pika.manager.state.Refusal;
+import io.pika.manager.state.Request;
+import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TaskState;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A task's access to its job and to the cluster. Thread-safe. */
+public final class TaskContext {
+  private static final long DECISION_TIMEOUT_SECONDS = 10;
+  private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** Keeps a transaction within etcd's request limit. */
+  private static final int MAX_EDIT_BYTES = 512 << 10;
+
+  private final Term term;
+  private final NodeChannels channels;
+  private final JobRecord job;
+  private TaskState state;
+  private long nextProgressNanos = System.nanoTime();
+
+  TaskContext(Term term, NodeChannels channels, JobRecord job) {
+    this.term = term;
+    this.channels = channels;
+    this.job = job;
+    this.state = job.task();
+  }
+
+  public Term term() {
+    return term;
+  }
+
+  /** As it was when this attempt began. */
+  public JobRecord job() {
+    return job;
+  }
+
+  /** The job's table as it is now. Fails the task if it has been dropped. */
+  public TableRecord table() {
+    TableRecord table = term.state().table(job.subject());
+    if (table == null || table.state() == TableState.DROPPING) {
+      throw new TaskFailure("table " + job.name() + " was dropped");
+    }
+    return table;
+  }
+
+  public Channel channel(int nodeId) {
+    return channels.to(term.state(), nodeId);
+  }
+
+  /** An argument or a saved value; empty if there is none. */
+  public synchronized String value(String name) {
+    return state.values().getOrDefault(name, "");
+  }
+
+  /** Adds or replaces values, and returns when they are durable. */
+  public void save(Map<String, String> values) throws InterruptedException {
+    await(update(before -> before.with(values).waitingFor("")));
+  }
+
+  /** May be called often: progress is written at most once a second, and the call does not wait for that. */
+  public synchronized void progress(long done, long total, String unit) {
+    boolean advanced = done > state.progress().done();
+    state = state.with(new TaskState.Progress(done, total, unit)).waitingFor(advanced ? "" : state.waiting());
+    if (System.nanoTime() - nextProgressNanos >= 0) {
+      nextProgressNanos = System.nanoTime() + PROGRESS_INTERVAL_NANOS;
+      var _ = update(UnaryOperator.identity());
+    }
+  }
+
+  /** Submits under the lock, so that saves reach the controller in order. */
+  private synchronized CompletableFuture<Decision> update(UnaryOperator<TaskState> change) {
+    state = change.apply(state);
+    return term.submit(new Request.SaveTask(job.id(), state));
+  }
+
+  synchronized TaskState state() {
+    return state;
+  }
+
+  /** Records the highest epoch in the restored data, its key count and the time that it reaches (0 if unknown). */
+  public void restored(long epoch, long keys, long atMs) throws InterruptedException {
+    decide(new Request.DataRestored(job.id(), epoch, keys, atMs));
+    if (atMs != 0) {
+      save(Map.of(TaskState.RESULT + "at", Instant.ofEpochMilli(atMs).toString()));
+    }
+  }
+
+  /** Gives the job's table exactly the users, functions and CONFIG SET values of a descriptor. */
+  public void restoreAttachments(TableDescriptor descriptor) throws InterruptedException {
+    for (AttachmentKind kind : Descriptors.KINDS) {
+      List<AttachmentEdit> edits = edits(kind, Descriptors.attachments(descriptor, kind));
+      int batch = Math.min(AttachmentEdit.MAX_EDITS, MAX_EDIT_BYTES / kind.maxBytes());
+      for (int from = 0; from < edits.size(); from += batch) {
+        decide(new Request.ChangeAttachments(job.subject(), kind, table().attachedVersion(kind),
+            edits.subList(from, Math.min(edits.size(), from + batch))));
+      }
+    }
+  }
+
+  /** An earlier attempt may have copied attachments that the source has deleted since. */
+  private List<AttachmentEdit> edits(AttachmentKind kind, List<DescribedAttachment> wanted) {
+    Set<String> names = wanted.stream().map(DescribedAttachment::getName).collect(Collectors.toSet());
+    Stream<AttachmentEdit> removals = term.state().attachments(job.subject(), kind).keySet().stream()
+        .map(AttachmentKey::name).filter(name -> !names.contains(name)).map(AttachmentEdit::remove);
+    return Stream.concat(removals, wanted.stream()
+        .map(each -> AttachmentEdit.put(each.getName(), Bytes.of(each.getContent().toByteArray())))).toList();
+  }
+
+  /** Waits until a request is durable. A refusal fails the task, unless it is temporary. */
+  public void decide(Request request) throws InterruptedException {
+    await(term.submit(request));
+  }
+
+  /** Like {@link #decide}, for work that has no job. */
+  public static void await(CompletableFuture<Decision> decision) throws InterruptedException {
+    try {
+      if (decision.get(DECISION_TIMEOUT_SECONDS,
+          TimeUnit.SECONDS) instanceof Decision.Rejected(Refusal refusal)) {
+        throw refusal.kind() == Refusal.Kind.UNAVAILABLE || refusal.code().equals(AttachmentChanges.CONFLICT)
+            ? NodeChannels.unavailable(refusal.message())
+            : new TaskFailure(refusal.message());
+      }
+    } catch (ExecutionException | TimeoutException e) {
+      throw NodeChannels.unavailable("the manager cannot write its metadata");
+    }
+  }
+}
