@@ -135,22 +135,32 @@ final class DirectoryObjectStore implements ObjectStore {
 
   @Override
   public List<String> list(String prefix) throws ObjectStoreException {
+    return list(prefix, "", Integer.MAX_VALUE);
+  }
+
+  @Override
+  public List<String> list(String prefix, String after, int limit) throws ObjectStoreException {
     List<String> keys = new ArrayList<>();
     try {
-      collect(root.resolve(ObjectKeys.checkPrefix(prefix)), keys);
+      collect(root.resolve(ObjectKeys.checkPrefix(prefix)), after, keys);
     } catch (IOException e) {
       throw failure("LIST " + prefix, e);
     }
     keys.sort(null);
-    return keys;
+    return keys.stream().filter(key -> key.compareTo(after) > 0).limit(limit).toList();
   }
 
-  private void collect(Path directory, List<String> keys) throws IOException {
+  private void collect(Path directory, String after, List<String> keys) throws IOException {
     for (Path child : children(directory)) {
+      String key = root.relativize(child).toString();
+      // '0' follows '/', so this skips files and whole directories without asking which they are.
+      if ((key + '0').compareTo(after) <= 0) {
+        continue;
+      }
       if (!Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
-        keys.add(root.relativize(child).toString());
+        keys.add(key);
       } else if (!child.equals(incoming)) {
-        collect(child, keys);
+        collect(child, after, keys);
       }
     }
   }

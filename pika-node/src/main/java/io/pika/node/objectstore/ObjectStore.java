@@ -24,6 +24,21 @@ public interface ObjectStore extends AutoCloseable {
   /** The sorted keys under a prefix that is empty or ends in a slash. */
   List<String> list(String prefix) throws ObjectStoreException;
 
+  /**
+   * One page of {@link #list(String)}. It is shorter than the limit only at the end.
+   *
+   * @param after only greater keys are listed; empty for the first page
+   */
+  default List<String> list(String prefix, String after, int limit) throws ObjectStoreException {
+    return list(prefix).stream().filter(key -> key.compareTo(after) > 0).limit(limit).toList();
+  }
+
+  /** The sorted prefixes one level below a prefix that have objects. Each is whole and ends in a slash. */
+  default List<String> listDirectories(String prefix) throws ObjectStoreException {
+    return list(prefix).stream().map(key -> key.substring(0, key.indexOf('/', prefix.length()) + 1))
+        .filter(directory -> !directory.isEmpty()).distinct().toList();
+  }
+
   /** Succeeds also if there is no such object. */
   void delete(String key) throws ObjectStoreException;
 

@@ -106,6 +106,36 @@ final class S3ObjectStore implements ObjectStore {
   }
 
   @Override
+  public List<String> list(String prefix, String after, int limit) throws ObjectStoreException {
+    String absolute = location.prefix() + ObjectKeys.checkPrefix(prefix);
+    try {
+      return client()
+          .listObjectsV2Paginator(request -> request.bucket(location.bucket()).prefix(absolute).maxKeys(limit)
+              .startAfter(after.isEmpty() ? null : location.prefix() + after))
+          .stream().flatMap(page -> page.contents().stream())
+          .map(object -> object.key().substring(location.prefix().length())).filter(ObjectKeys::isValid)
+          .limit(limit).toList();
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("LIST", prefix, e);
+    }
+  }
+
+  @Override
+  public List<String> listDirectories(String prefix) throws ObjectStoreException {
+    String absolute = location.prefix() + ObjectKeys.checkPrefix(prefix);
+    try {
+      return client()
+          .listObjectsV2Paginator(
+              request -> request.bucket(location.bucket()).prefix(absolute).delimiter("/"))
+          .commonPrefixes().stream().map(common -> common.prefix().substring(location.prefix().length()))
+          .filter(directory -> ObjectKeys.isValid(directory.substring(0, directory.length() - 1))).sorted()
+          .toList();
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("LIST", prefix, e);
+    }
+  }
+
+  @Override
   public void delete(String key) throws ObjectStoreException {
     try {
       client().deleteObject(request -> request.bucket(location.bucket()).key(absolute(key)));

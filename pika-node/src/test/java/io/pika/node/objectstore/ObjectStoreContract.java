@@ -70,6 +70,19 @@ abstract class ObjectStoreContract {
   }
 
   @Test
+  void listsPagesAndDirectories() throws Exception {
+    for (String key : List.of("t/a-1", "t/a/1", "t/a/2", "t/b/c/1", "t/d", "u/a/1")) {
+      store.putIfAbsent(key, text("x"));
+    }
+    assertThat(store.list("t/", "", 2)).containsExactly("t/a-1", "t/a/1");
+    assertThat(store.list("t/", "t/a/1", 2)).containsExactly("t/a/2", "t/b/c/1");
+    assertThat(store.list("t/", "t/c", 2)).containsExactly("t/d");
+    assertThat(store.list("t/", "t/d", 2)).isEmpty();
+    assertThat(store.listDirectories("t/")).containsExactly("t/a/", "t/b/");
+    assertThat(store.listDirectories("")).containsExactly("t/", "u/");
+  }
+
+  @Test
   void listsOnlyThePrefixInOrder() throws Exception {
     for (String key : List.of("t/a/1", "t/a-1", "t/b c+d%", "tt/a")) {
       store.putIfAbsent(key, text(key));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.log.LogRecord;
 import io.pika.node.objectstore.ObjectStoreException;
+import io.pika.node.storage.image.Images;
 import io.pika.node.storage.table.FoldPolicy;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +61,8 @@ class StorageSimTest {
     assertThat(model.extent().retainedBytes()).isZero();
     Manifest manifest = servers.getLast().blocks.readManifest(store.objects.lastKey());
     assertThat(store.objects.keySet()).as("no garbage is left")
-        .hasSize(1 + manifest.getDeltasCount() + manifest.getImage().getPacksCount());
+        .hasSize(1 + manifest.getDeltasCount()
+            + Images.objects(servers.getLast().blocks, manifest.getImage()).size());
   }
 
   private ManualServer startServer() {

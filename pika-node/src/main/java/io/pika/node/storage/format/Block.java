@@ -1,9 +1,13 @@
 package io.pika.node.storage.format;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.node.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.zip.CRC32C;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
@@ -23,10 +27,19 @@ public enum Block {
   DELTA("PKDL"),
   /** An {@code IndexPage} message. */
   INDEX("PKIX"),
-  /** Entries in key order: {@code | keyLength u32 | key | valueLength u32 | value |}. */
-  CHUNK("PKCH");
+  /** Entries and tombstones of one slot, in key order. */
+  CHUNK("PKCH"),
+  /** A {@code PackList} message. */
+  PACK_LIST("PKPL"),
+  /** Protects objects that another table uses from garbage collection. */
+  REFERENCE("PKRF"),
+  /** What the manager needs to recreate a table. */
+  DESCRIPTOR("PKDS"),
+  /** A message of backup.proto. */
+  BACKUP("PKBK");
 
-  private static final int VERSION = 1;
+  /** Version 2 adds layers and tombstones. The content of a version 1 block is valid in version 2. */
+  private static final int VERSION = 2;
   private static final int HEADER_BYTES = 8;
   private static final int TRAILER_BYTES = 4;
   private static final int BUFFER_BYTES = 32 << 10;
@@ -97,9 +110,10 @@ public enum Block {
       throw damaged(object, "wrong checksum or block type");
     }
     int version = stored.getInt(Integer.BYTES);
-    if (version != VERSION) {
+    if (version < 1 || version > VERSION) {
       throw StorageException.broken(
-          "object " + object + " has format version " + version + ", but this server reads only version "
+          "object " + object + " has format version " + version
+              + ", but this server reads only up to version "
               + VERSION + "; upgrade the storage server");
     }
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
@@ -113,6 +127,15 @@ public enum Block {
       }
     } catch (DataFormatException e) {
       throw damaged(object, "invalid compressed data");
+    }
+  }
+
+  /** Parses the raw content of a block that holds a message. */
+  public <T> T parse(ByteString raw, String object, Parser<T> parser) throws StorageException {
+    try {
+      return parser.parseFrom(raw);
+    } catch (InvalidProtocolBufferException e) {
+      throw damaged(object, "invalid " + name().toLowerCase(Locale.ROOT).replace('_', ' '));
     }
   }
 

@@ -9,16 +9,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A write-once buffer that overflows from the heap into an unlinked file, which is then memory-mapped. This is how records, keys and
- * values larger than the heap pass through a storage server. One thread; disk errors are {@link UncheckedIOException}s.
+ * values larger than the heap pass through a storage server. One thread writes, and any may read the content.
+ * Disk errors are {@link UncheckedIOException}s.
  */
 public final class Spool implements AutoCloseable {
   private static final int MAX_HEAP_BYTES = 256 << 10;
 
   private final Path directory;
+  private final LongConsumer diskUsage;
+  private long fileBytes;
   private ByteBuffer buffer = ByteBuffer.allocate(1024);
   private int size;
   private @Nullable FileChannel file;
@@ -26,7 +30,13 @@ public final class Spool implements AutoCloseable {
 
   /** @param directory for the file; created when needed */
   public Spool(Path directory) {
+    this(directory, bytes -> {});
+  }
+
+  /** @param diskUsage receives the bytes that the file is about to grow by, and their negative sum when it is gone */
+  public Spool(Path directory, LongConsumer diskUsage) {
     this.directory = directory;
+    this.diskUsage = diskUsage;
   }
 
   public int size() {
@@ -79,6 +89,8 @@ public final class Spool implements AutoCloseable {
             StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
       }
       buffer.flip();
+      fileBytes += buffer.remaining();
+      diskUsage.accept(buffer.remaining());
       while (buffer.hasRemaining()) {
         file.write(buffer);
       }
@@ -93,7 +105,7 @@ public final class Spool implements AutoCloseable {
     if (file != null && mapping == null) {
       try (FileChannel written = file) {
         spill();
-        mapping = Arena.ofConfined();
+        mapping = Arena.ofShared();
         buffer = written.map(FileChannel.MapMode.READ_ONLY, 0, size, mapping).asByteBuffer();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -113,6 +125,11 @@ public final class Spool implements AutoCloseable {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } finally {
+      if (fileBytes > 0) {
+        diskUsage.accept(-fileBytes);
+        fileBytes = 0;
+      }
     }
   }
 }

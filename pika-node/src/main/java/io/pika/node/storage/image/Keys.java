@@ -1,29 +1,65 @@
 package io.pika.node.storage.image;
 
-import io.pika.core.rpc.StorageProto.ChunkRef;
 import java.nio.ByteBuffer;
 
-/** Unsigned byte order for keys in buffers at position 0, and the shortened keys of the index. */
-final class Keys {
-  /** Part of the object format. */
-  private static final int BOUND_BYTES = 128;
+/** Unsigned byte order for keys in buffers at position 0, and the shortened keys of the index. The constants are part of the format. */
+public final class Keys {
+  private static final int BOUND_BYTES = 512;
+  private static final int VERSION_1_BOUND_BYTES = 128;
+  /** An element's key is {@code | 0x02 | collection u64 | name |}. */
+  private static final byte ELEMENT = 0x02;
+  private static final int COLLECTION_BYTES = 1 + Long.BYTES;
 
   private Keys() {}
 
-  static int compare(ByteBuffer left, ByteBuffer right) {
+  public static int compare(ByteBuffer left, ByteBuffer right) {
     int at = left.mismatch(right);
     return at < 0 || at == left.limit() || at == right.limit()
         ? left.limit() - right.limit()
         : Byte.compareUnsigned(left.get(at), right.get(at));
   }
 
-  /** What the index keeps of a key. */
-  static ByteBuffer bound(ByteBuffer key) {
-    return key.slice(0, Math.min(key.limit(), BOUND_BYTES));
+  static byte[] copy(ByteBuffer bytes) {
+    byte[] copy = new byte[bytes.limit()];
+    bytes.get(0, copy);
+    return copy;
   }
 
-  /** Whether a key is certainly greater than all keys of a chunk. */
-  static boolean isAfter(ByteBuffer key, ChunkRef chunk) {
-    return compare(bound(key), chunk.getLastKey().asReadOnlyByteBuffer().slice()) > 0;
+  /** What the index keeps of a key. */
+  static byte[] bound(ByteBuffer key) {
+    return copy(key.slice(0, Math.min(key.limit(), BOUND_BYTES)));
+  }
+
+  /** Whether a bound may be shorter than its key. A layer can have chunks of both versions. */
+  static boolean mayBeCut(ByteBuffer bound) {
+    return bound.limit() == BOUND_BYTES || bound.limit() == VERSION_1_BOUND_BYTES;
+  }
+
+  /** Whether only the whole key behind a bound can tell its order to another key. */
+  static boolean isAmbiguous(ByteBuffer key, ByteBuffer bound) {
+    return mayBeCut(bound) && key.limit() >= bound.limit() && key.slice(0, bound.limit()).equals(bound);
+  }
+
+  /** Whether a key is certainly greater than the key behind a bound. */
+  static boolean isAfter(ByteBuffer key, ByteBuffer bound) {
+    return compare(key, bound) > 0 && !isAmbiguous(key, bound);
+  }
+
+  static boolean isElement(ByteBuffer key) {
+    return key.limit() >= COLLECTION_BYTES && key.get(0) == ELEMENT;
+  }
+
+  /** The prefix that an element shares with the rest of its collection. */
+  static ByteBuffer collection(ByteBuffer element) {
+    return element.slice(0, COLLECTION_BYTES);
+  }
+
+  /** Whether all keys of the non-empty range [from, to) are elements of one collection. */
+  static boolean inOneCollection(ByteBuffer from, ByteBuffer to) {
+    if (!isElement(from) || !isElement(to)) {
+      return false;
+    }
+    long distance = to.getLong(1) - from.getLong(1);
+    return distance == 0 || (distance == 1 && to.limit() == COLLECTION_BYTES && to.get(Long.BYTES) != 0);
   }
 }

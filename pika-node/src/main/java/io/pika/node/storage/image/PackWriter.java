@@ -3,7 +3,9 @@ package io.pika.node.storage.image;
 import static java.util.Objects.requireNonNull;
 
 import io.pika.core.rpc.StorageProto.BlockRef;
+import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.core.rpc.StorageProto.Pack;
+import io.pika.core.rpc.StorageProto.PackList;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.format.Block;
@@ -13,65 +15,68 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Gathers the blocks of a new image into packs, and counts how much of each old and new pack the image uses. */
+/** Gathers the blocks of a new layer into packs, and counts how much of each old and new pack the layer uses. */
 final class PackWriter implements AutoCloseable {
   private static final int PACK_BYTES = 8 << 20;
-  private static final int SMALL_PACK_BYTES = 1 << 20;
-  private static final int MAX_SMALL_PACKS = 16;
 
   private final BlockStore blocks;
   private final Supplier<String> names;
-  /** The new packs, and the old ones that are worth keeping. */
   private final Map<String, Pack.Builder> packs = new TreeMap<>();
-  private String name;
+  private Pack.@Nullable Builder open;
   private Spool content;
 
-  PackWriter(BlockStore blocks, List<Pack> previous, Supplier<String> names) {
+  /** @param reusable the old packs whose chunks may stay where they are */
+  PackWriter(BlockStore blocks, List<Pack> reusable, Supplier<String> names) {
     this.blocks = blocks;
     this.names = names;
-    name = names.get();
     content = blocks.newSpool();
-    boolean keepSmall = previous.stream().filter(pack -> pack.getBytes() < SMALL_PACK_BYTES)
-        .count() < MAX_SMALL_PACKS;
-    for (Pack pack : previous) {
-      if (2 * pack.getLiveBytes() >= pack.getBytes() && (keepSmall || pack.getBytes() >= SMALL_PACK_BYTES)) {
-        packs.put(pack.getObject(), pack.toBuilder().clearLiveBytes());
-      }
-    }
+    reusable.forEach(pack -> packs.put(pack.getObject(), pack.toBuilder().clearLiveBytes()));
   }
 
-  /** False if the block must be written again, so that its sparse or small pack can be deleted. */
   boolean canReuse(BlockRef block) {
     return packs.containsKey(block.getObject());
   }
 
-  void reuse(BlockRef block) {
+  void use(BlockRef block) {
     Pack.Builder pack = requireNonNull(packs.get(block.getObject()));
     pack.setLiveBytes(pack.getLiveBytes() + block.getLength());
   }
 
   BlockRef write(Block type, ByteBuffer raw) throws StorageException {
-    BlockRef block = type.encode(raw, name, content);
-    if (content.size() >= PACK_BYTES) {
-      upload();
+    if (open != null && content.size() >= PACK_BYTES) {
+      blocks.upload(open.getObject(), content.content());
+      content.close();
+      content = blocks.newSpool();
+      open = null;
     }
+    if (open == null) {
+      open = Pack.newBuilder().setObject(names.get());
+      packs.put(open.getObject(), open);
+    }
+    BlockRef block = type.encode(raw, open.getObject(), content);
+    open.setBytes(content.size());
+    use(block);
     return block;
   }
 
-  private void upload() throws StorageException {
-    blocks.upload(name, content.content());
-    packs.put(name, Pack.newBuilder().setObject(name).setBytes(content.size()).setLiveBytes(content.size()));
-    content.close();
-    content = blocks.newSpool();
-    name = names.get();
+  /** Ends the last pack with the pack list, and returns the fields of the layer that describe its packs. */
+  Layer.Builder finish() throws StorageException {
+    List<Pack> used = packs.values().stream().filter(pack -> pack.getLiveBytes() > 0).map(Pack.Builder::build)
+        .toList();
+    BlockRef list = Block.PACK_LIST.encode(
+        ByteBuffer.wrap(PackList.newBuilder().addAllPacks(used).build().toByteArray()),
+        requireNonNull(open).getObject(), content);
+    blocks.upload(list.getObject(), content.content());
+    Layer.Builder layer = sizesOf(used).setPackList(list);
+    return layer.setStoredBytes(layer.getStoredBytes() + list.getLength());
   }
 
-  List<Pack> finish() throws StorageException {
-    if (content.size() > 0) {
-      upload();
-    }
-    return packs.values().stream().filter(pack -> pack.getLiveBytes() > 0).map(Pack.Builder::build).toList();
+  static Layer.Builder sizesOf(List<Pack> packs) {
+    long storedBytes = packs.stream().mapToLong(Pack::getBytes).sum();
+    return Layer.newBuilder().setStoredBytes(storedBytes)
+        .setUnusedBytes(storedBytes - packs.stream().mapToLong(Pack::getLiveBytes).sum());
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.pika.node.storage.image;
 
-import io.pika.core.rpc.StorageProto.ChunkRef;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The range deletes that cover the current key of an ascending scan. */
 final class RangeTombstones {
@@ -37,8 +37,9 @@ final class RangeTombstones {
     open.put(end, sequence);
   }
 
-  /** Whether a chunk that starts at the current key is deleted entirely. */
-  boolean cover(ChunkRef chunk) {
-    return !open.isEmpty() && Keys.isAfter(open.lastKey(), chunk);
+  /** Where the ranges that cover the current key end, or null if there are none. */
+  @Nullable
+  SlotKey end() {
+    return open.isEmpty() ? null : new SlotKey(slot, open.lastKey());
   }
 }

@@ -1,3 +1,3 @@
-/** Merges a table's image with the records after it, in bounded memory, to load the table or to write its next image. */
+/** A table's image: an LSM tree in the object store, read, folded and merged in bounded memory (docs/internals/object-format.md). */
 @org.jspecify.annotations.NullMarked
 package io.pika.node.storage.image;

@@ -69,6 +69,26 @@ final class MeteredObjectStore implements ObjectStore, MeterBinder {
   }
 
   @Override
+  public List<String> list(String prefix, String after, int limit) throws ObjectStoreException {
+    lists.requests().increment();
+    try {
+      return store.list(prefix, after, limit);
+    } catch (ObjectStoreException e) {
+      throw failed(lists, e);
+    }
+  }
+
+  @Override
+  public List<String> listDirectories(String prefix) throws ObjectStoreException {
+    lists.requests().increment();
+    try {
+      return store.listDirectories(prefix);
+    } catch (ObjectStoreException e) {
+      throw failed(lists, e);
+    }
+  }
+
+  @Override
   public void delete(String key) throws ObjectStoreException {
     deletes.requests().increment();
     try {

@@ -1,45 +1,104 @@
 package io.pika.node.storage.table;
 
 import io.pika.core.rpc.StorageProto.Image;
+import io.pika.core.rpc.StorageProto.Layer;
 import io.pika.core.rpc.StorageProto.Manifest;
-import io.pika.core.rpc.StorageProto.Pack;
-import io.pika.core.rpc.StorageProto.SlotCheckpoint;
+import io.pika.node.storage.image.Images;
+import io.pika.node.storage.image.LayerMerge;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
-/** When to fold deltas into a new image. A fold may rewrite the whole image, so the thresholds grow with its size. */
+/**
+ * When to fold deltas into a new layer, and which layers to merge. Filters make layers cheap to read, so merges are as late and as wide
+ * as possible, which keeps write amplification low (docs/internals/object-format.md).
+ */
 public enum FoldPolicy {
   /** Keeps write amplification low. */
-  ACTIVE(8 << 20, 2, 32),
-  /** Keeps the next wake short. */
-  SUSPENDED(64 << 10, 8, 8);
+  ACTIVE(8 << 20, 32 << 20, 32, 3),
+  /** Keeps the next wake short and the stored size small. */
+  SUSPENDED(64 << 10, 2 << 20, 8, 2);
 
-  private static final int MAX_DELTAS = 1024;
-  private static final int IMAGE_BYTES_PER_DELTA = 1 << 20;
+  /** Uploads wait for the fold when the deltas reach this size. */
+  public static final long MAX_TAIL_BYTES = 64 << 20;
+  private static final int IMAGE_TO_TAIL_RATIO = 8;
   private static final int TOLERATED_WASTE_BYTES = 1 << 20;
+  private static final int MIN_LAYER_LIMIT = 8;
+  private static final int MAX_LAYER_LIMIT = 24;
 
-  private final int minDeltaBytes;
-  private final int imageToDeltaRatio;
-  private final int minDeltas;
+  private final int minTailBytes;
+  private final int maxTailBytes;
+  private final int maxDeltas;
+  private final int maxSpaceAmplification;
 
-  FoldPolicy(int minDeltaBytes, int imageToDeltaRatio, int minDeltas) {
-    this.minDeltaBytes = minDeltaBytes;
-    this.imageToDeltaRatio = imageToDeltaRatio;
-    this.minDeltas = minDeltas;
+  FoldPolicy(int minTailBytes, int maxTailBytes, int maxDeltas, int maxSpaceAmplification) {
+    this.minTailBytes = minTailBytes;
+    this.maxTailBytes = maxTailBytes;
+    this.maxDeltas = maxDeltas;
+    this.maxSpaceAmplification = maxSpaceAmplification;
   }
 
-  boolean isDue(Manifest manifest) {
+  public boolean isDue(Manifest manifest) {
     Image image = manifest.getImage();
-    long liveBytes = image.getPacksList().stream().mapToLong(Pack::getLiveBytes).sum();
-    long wastedBytes = image.getPacksList().stream().mapToLong(Pack::getBytes).sum() - liveBytes;
-    return manifest.getWalEnd() - image.getWalEnd() >= Math.max(minDeltaBytes,
-        image.getRawBytes() / imageToDeltaRatio)
-        || manifest.getDeltasCount() >= Math.clamp(image.getRawBytes() / IMAGE_BYTES_PER_DELTA, minDeltas,
-            MAX_DELTAS)
-        || 2 * keys(manifest.getSlotsList()) < keys(image.getSlotsList())
-        || wastedBytes > liveBytes + TOLERATED_WASTE_BYTES;
+    long tailBytes = manifest.getWalEnd() - image.getWalEnd();
+    return tailBytes >= Math.clamp(Images.liveBytes(image) / IMAGE_TO_TAIL_RATIO, minTailBytes, maxTailBytes)
+        || manifest.getDeltasCount() >= maxDeltas
+        || 2 * Images.keys(manifest.getSlotsList()) < Images.keys(image.getSlotsList());
   }
 
-  private static long keys(List<SlotCheckpoint> slots) {
-    return slots.stream().mapToLong(SlotCheckpoint::getKeys).sum();
+  /**
+   * The merge to start now, if any. A second one may run on the layers that folds add during a long first one.
+   *
+   * @param running the merges that were started and are not yet applied to this image
+   */
+  public Optional<LayerMerge> nextMerge(Image image, List<LayerMerge> running) {
+    List<Layer> layers = Images.layers(image);
+    if (layers.isEmpty() || running.size() > 1) {
+      return Optional.empty();
+    }
+    if (!running.isEmpty()) {
+      int newer = layers.indexOf(running.getFirst().inputs().getFirst());
+      return newer > layerLimit(image) ? Optional.of(cheapestMerge(image, newer)) : Optional.empty();
+    }
+    boolean mayHaveGarbage = layers.size() > 1 || layers.getFirst().getHasTombstones();
+    if (mayHaveGarbage && image.getRawBytes() > maxSpaceAmplification * Images.liveBytes(image)) {
+      return Optional.of(new LayerMerge(image, 0, layers.size()));
+    }
+    if (layers.size() > layerLimit(image)) {
+      return Optional.of(cheapestMerge(image, layers.size()));
+    }
+    return IntStream.range(0, layers.size()).filter(at -> isSparse(layers.get(at)))
+        .mapToObj(at -> new LayerMerge(image, at, at + 1)).findFirst();
+  }
+
+  /** With k layers, about k * k / 2 folds fit before any byte is merged twice. */
+  private static int layerLimit(Image image) {
+    return Math.clamp((long) Math.sqrt((double) image.getRawBytes() / ACTIVE.minTailBytes), MIN_LAYER_LIMIT,
+        MAX_LAYER_LIMIT);
+  }
+
+  /** Chooses among the newest layers. Removing n layers makes room for about n * n / 2 folds, so that is weighed against the bytes. */
+  private static LayerMerge cheapestMerge(Image image, int newest) {
+    List<Layer> layers = Images.layers(image);
+    double lowestCost = Double.MAX_VALUE;
+    int bestFrom = 0;
+    int bestLast = 1;
+    for (int from = 0; from < newest; from++) {
+      double bytes = layers.get(from).getRawBytes();
+      for (int last = from + 1; last < newest; last++) {
+        bytes += layers.get(last).getRawBytes();
+        double cost = bytes / ((last - from) * (last - from));
+        if (cost < lowestCost) {
+          lowestCost = cost;
+          bestFrom = from;
+          bestLast = last;
+        }
+      }
+    }
+    return new LayerMerge(image, bestFrom, bestLast + 1);
+  }
+
+  private static boolean isSparse(Layer layer) {
+    return 2 * layer.getUnusedBytes() > layer.getStoredBytes() + TOLERATED_WASTE_BYTES;
   }
 }

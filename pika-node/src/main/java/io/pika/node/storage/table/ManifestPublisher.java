@@ -3,6 +3,7 @@ package io.pika.node.storage.table;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.ObjectName;
+import io.pika.node.storage.image.Images;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -88,7 +89,11 @@ final class ManifestPublisher {
       throw conflict(manifest);
     }
     TreeSet<String> unseen = new TreeSet<>();
-    manifest.getImage().getPacksList().forEach(pack -> unseen.add(pack.getObject()));
+    try {
+      unseen.addAll(Images.objects(table.blocks, manifest.getImage()).keySet());
+    } catch (StorageException e) {
+      throw table.diagnose(e, manifest.getNumber());
+    }
     manifest.getDeltasList().forEach(delta -> unseen.add(delta.getBlock().getObject()));
     List<ObjectName> garbage = new ArrayList<>();
     for (ObjectName name : listing) {

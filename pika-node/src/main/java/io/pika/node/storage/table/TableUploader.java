@@ -8,8 +8,8 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.format.Spool;
-import io.pika.node.storage.image.ImageMerge;
-import io.pika.node.storage.image.ImageWriter;
+import io.pika.node.storage.image.Images;
+import io.pika.node.storage.image.LayerMerge;
 import io.pika.node.storage.image.SortedChanges;
 import io.pika.node.wal.Wal;
 import java.util.ArrayDeque;
@@ -163,12 +163,16 @@ public final class TableUploader {
   }
 
   private Image writeImage(Manifest source, Supplier<String> names) throws StorageException {
-    try (SortedChanges changes = new SortedChanges(table.blocks);
-        ImageWriter writer = new ImageWriter(table.blocks, source.getImage(), names)) {
+    Image image;
+    try (SortedChanges changes = new SortedChanges(table.blocks)) {
       table.readDeltas(source, changes);
-      new ImageMerge(table.blocks, changes, writer).run(source.getImage());
-      return writer.finish(source);
+      image = Images.fold(table.blocks, source, changes, names).applyTo(source.getImage());
     }
+    Optional<LayerMerge> merge;
+    while ((merge = FoldPolicy.SUSPENDED.nextMerge(image, List.of())).isPresent()) {
+      image = merge.get().run(table.blocks, names, table::checkNotRetired).applyTo(image);
+    }
+    return image;
   }
 
   private void finishFold(Fold finished) throws StorageException {

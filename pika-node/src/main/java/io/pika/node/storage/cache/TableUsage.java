@@ -1,0 +1,55 @@
+package io.pika.node.storage.cache;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/** One table's use of this server's caches and of the object store. All but {@link #hotBytes} are cumulative. Thread-safe. */
+public final class TableUsage {
+  final LongAdder hotBytes = new LongAdder();
+  final LongAdder hits = new LongAdder();
+  final LongAdder misses = new LongAdder();
+  final LongAdder gets = new LongAdder();
+  final LongAdder puts = new LongAdder();
+  final LongAdder lists = new LongAdder();
+  final LongAdder deletes = new LongAdder();
+  final LongAdder uploadedBytes = new LongAdder();
+  final LongAdder downloadedBytes = new LongAdder();
+
+  /** Bytes in the disk cache, including deltas and superseded packs. */
+  public long hotBytes() {
+    return hotBytes.sum();
+  }
+
+  /** Chunks that reads found in memory or on disk. Merges and copies are not counted. */
+  public long hits() {
+    return hits.sum();
+  }
+
+  /** Chunks that reads had to download. */
+  public long misses() {
+    return misses.sum();
+  }
+
+  public long gets() {
+    return gets.sum();
+  }
+
+  public long puts() {
+    return puts.sum();
+  }
+
+  public long lists() {
+    return lists.sum();
+  }
+
+  public long deletes() {
+    return deletes.sum();
+  }
+
+  public long uploadedBytes() {
+    return uploadedBytes.sum();
+  }
+
+  public long downloadedBytes() {
+    return downloadedBytes.sum();
+  }
+}

@@ -1,0 +1,58 @@
+package io.pika.node.storage.image;
+
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/** The filter of one chunk, with about 0.15% false positives. The hash and the probe sequence are part of the format. */
+final class BloomFilter {
+  private static final int BITS_PER_KEY = 14;
+  private static final int MIN_BYTES = 8;
+  private static final int PROBES = 8;
+  private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
+
+  private BloomFilter() {}
+
+  static int hash(ByteBuffer key) {
+    CRC32C crc = new CRC32C();
+    crc.update(key.duplicate());
+    return (int) crc.getValue();
+  }
+
+  /** Stands for any entry in the collection of an element. */
+  static int collectionHash(ByteBuffer element) {
+    return hash(Keys.collection(element));
+  }
+
+  /** Stands for a deleted range in the collection of an element. */
+  static int rangeDeleteHash(ByteBuffer element) {
+    return ~collectionHash(element);
+  }
+
+  static byte[] build(int[] hashes) {
+    byte[] filter = new byte[Math.max(MIN_BYTES, Math.ceilDiv(hashes.length * BITS_PER_KEY, Byte.SIZE))];
+    for (int hash : hashes) {
+      for (int probe = 0; probe < PROBES; probe++) {
+        int bit = bit(hash, probe, filter);
+        filter[bit / Byte.SIZE] |= (byte) (1 << (bit % Byte.SIZE));
+      }
+    }
+    return filter;
+  }
+
+  /** An empty filter matches everything. */
+  static boolean mayContain(byte[] filter, int hash) {
+    for (int probe = 0; probe < PROBES && filter.length > 0; probe++) {
+      int bit = bit(hash, probe, filter);
+      if ((filter[bit / Byte.SIZE] & (1 << (bit % Byte.SIZE))) == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static int bit(int hash, int probe, byte[] filter) {
+    long mixed = ((long) hash * PROBES + probe) * MULTIPLIER;
+    return (int) Math.unsignedMultiplyHigh((mixed ^ (mixed >>> 32)) * MULTIPLIER,
+        (long) filter.length * Byte.SIZE);
+  }
+}

@@ -1,0 +1,79 @@
+package io.pika.node.storage.image;
+
+import com.google.protobuf.ByteString;
+import io.pika.core.rpc.StorageProto.ChunkRef;
+import io.pika.core.rpc.StorageProto.RangeDeletes;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.format.Block;
+import io.pika.node.storage.format.Spool;
+import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
+
+/** Collects the entries of one chunk, and what its index entry says about them. */
+final class ChunkWriter implements AutoCloseable {
+  private final Spool content;
+  private final ChunkRef.Builder chunk = ChunkRef.newBuilder();
+  private final IntStream.Builder hashes = IntStream.builder();
+  private ByteBuffer lastKey = ByteBuffer.allocate(0);
+
+  ChunkWriter(Spool content) {
+    this.content = content;
+  }
+
+  int size() {
+    return content.size();
+  }
+
+  int slot() {
+    return chunk.getSlot();
+  }
+
+  void add(Entry entry) {
+    ByteBuffer key = ByteBuffer.wrap(Keys.bound(entry.key().key()));
+    if (size() == 0) {
+      chunk.setSlot(entry.key().slot()).setFirstKey(ByteString.copyFrom(key.array()));
+    }
+    hashes.add(BloomFilter.hash(entry.key().key()));
+    if (Keys.isElement(key)
+        && !(Keys.isElement(lastKey) && Keys.collection(lastKey).equals(Keys.collection(key)))) {
+      hashes.add(BloomFilter.collectionHash(key));
+    }
+    if (entry.deletedBefore()) {
+      addDeletedGap(key);
+    }
+    if (entry.deletedBefore() || entry.deletedAfter()) {
+      chunk.getRangeDeletesBuilder().setAfter(entry.deletedAfter());
+    }
+    if (entry.kind() != EntryKind.PUT || chunk.hasRangeDeletes()) {
+      chunk.setHasTombstones(true);
+    }
+    Chunk.encode(entry, content);
+    lastKey = key;
+  }
+
+  /** Deleted collections go into the filter. One span over all of them would make most lookups of elements read the chunk. */
+  private void addDeletedGap(ByteBuffer end) {
+    RangeDeletes.Builder ranges = chunk.getRangeDeletesBuilder();
+    if (size() == 0) {
+      ranges.setBefore(true);
+    } else if (Keys.inOneCollection(lastKey, end)) {
+      hashes.add(BloomFilter.rangeDeleteHash(lastKey));
+    } else {
+      if (ranges.getTo().isEmpty()) {
+        ranges.setFrom(ByteString.copyFrom(lastKey.array()));
+      }
+      ranges.setTo(ByteString.copyFrom(end.array()));
+    }
+  }
+
+  ChunkRef finish(PackWriter packs) throws StorageException {
+    return chunk.setLastKey(ByteString.copyFrom(lastKey.array())).setRawBytes(size())
+        .setFilter(ByteString.copyFrom(BloomFilter.build(hashes.build().toArray())))
+        .setBlock(packs.write(Block.CHUNK, content.content())).build();
+  }
+
+  @Override
+  public void close() {
+    content.close();
+  }
+}

@@ -1,0 +1,20 @@
+package io.pika.node.storage.image;
+
+import java.nio.ByteBuffer;
+
+/**
+ * One key of a layer. A range delete is stored as flags on the gaps between entries. Both neighbors of a gap have its flag, so a reader
+ * in either direction needs only its next entry to know whether older layers are hidden.
+ */
+record Entry(SlotKey key, EntryKind kind, ByteBuffer value, boolean deletedBefore, boolean deletedAfter) {
+  static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0);
+
+  static Entry put(SlotKey key, ByteBuffer value) {
+    return new Entry(key, EntryKind.PUT, value, false, false);
+  }
+
+  /** Whether it says no more than the gaps around it. */
+  boolean isRedundant() {
+    return deletedBefore == deletedAfter && kind == (deletedBefore ? EntryKind.DELETE : EntryKind.NONE);
+  }
+}

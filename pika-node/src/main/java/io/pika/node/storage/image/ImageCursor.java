@@ -1,0 +1,66 @@
+package io.pika.node.storage.image;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pika.node.storage.StorageException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The live entries of a scan. It starts before the first. Buffers start at position 0, must not be written to, and are valid until
+ * {@link #next} or {@link #close}. After an error it can only be closed. One thread.
+ */
+public final class ImageCursor implements AutoCloseable {
+  private final MergingIterator entries;
+  private final Scan scan;
+  private long remaining;
+  private @Nullable Entry entry;
+
+  ImageCursor(List<? extends EntrySource> sources, Scan scan, long maxEntries) {
+    this.entries = new MergingIterator(sources, scan);
+    this.scan = scan;
+    this.remaining = maxEntries;
+  }
+
+  public boolean next() throws StorageException {
+    while (remaining > 0 && entries.next()) {
+      // A reverse scan starts at its exclusive bound.
+      if (scan.isForward() || entries.key().compareTo(scan.to()) < 0) {
+        entry = entries.newest();
+        if (entry.kind() == EntryKind.PUT) {
+          remaining--;
+          return true;
+        }
+      }
+    }
+    remaining = 0;
+    entry = null;
+    return false;
+  }
+
+  public int slot() {
+    return requireNonNull(entry).key().slot();
+  }
+
+  public ByteBuffer key() {
+    return requireNonNull(entry).key().key().duplicate();
+  }
+
+  public ByteBuffer value() {
+    return requireNonNull(entry).value().duplicate();
+  }
+
+  public byte[] keyBytes() {
+    return Keys.copy(key());
+  }
+
+  public byte[] valueBytes() {
+    return Keys.copy(value());
+  }
+
+  @Override
+  public void close() {
+    entries.close();
+  }
+}

@@ -1,0 +1,199 @@
+package io.pika.node.storage.image;
+
+import io.pika.core.rpc.StorageProto.Image;
+import io.pika.core.rpc.StorageProto.Layer;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.cache.Access;
+import io.pika.node.storage.cache.BlockReader;
+import io.pika.node.storage.cache.BlockStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lookups and scans of one image. Thread-safe and blocking; it holds no resources. A block that is missing or damaged is an error that
+ * names its object, never an absent key. Keys in buffers start at position 0.
+ */
+public final class ImageReader {
+  /** These two are shared by the layers of one cursor. */
+  private static final int SCAN_READ_AHEAD_BYTES = 2 << 20;
+  private static final int BULK_READ_AHEAD_BYTES = 8 << 20;
+  private static final int INDEX_READ_AHEAD_BYTES = 1 << 20;
+
+  private final BlockStore blocks;
+  private final List<Layer> layers;
+
+  public ImageReader(BlockStore blocks, Image image) {
+    this(blocks, Images.layers(image));
+  }
+
+  ImageReader(BlockStore blocks, List<Layer> layers) {
+    this.blocks = blocks;
+    this.layers = layers;
+  }
+
+  /** Null if the key is absent. */
+  public byte @Nullable [] get(int slot, byte[] key) throws StorageException {
+    try (ImageCursor found = find(slot, ByteBuffer.wrap(key))) {
+      return found.next() ? found.valueBytes() : null;
+    }
+  }
+
+  /** A cursor over the key's entry, if it has one. Unlike {@link #get}, it keeps a large value off the heap. */
+  public ImageCursor find(int slot, ByteBuffer key) throws StorageException {
+    SlotKey target = new SlotKey(slot, key);
+    int hash = BloomFilter.hash(target.key());
+    prefetchIndex(target);
+    for (Layer layer : layers) {
+      if (mayAffect(layer, target, target, hash)) {
+        LayerSource source = new LayerSource(open(layer), Scan.ALL, Access.POINT, 0);
+        EntryKind kind = source.lookup(target);
+        if (kind == EntryKind.PUT) {
+          return new ImageCursor(List.of(source), Scan.ALL, 1);
+        }
+        source.close();
+        if (kind == EntryKind.DELETE) {
+          break;
+        }
+      }
+    }
+    return new ImageCursor(List.of(), Scan.ALL, 0);
+  }
+
+  /** Reads [from, to) in ascending order. A null bound is the end of the slot. */
+  public ImageCursor scan(int slot, byte[] from, byte @Nullable [] to) throws StorageException {
+    return scan(slot, ByteBuffer.wrap(from), to == null ? null : ByteBuffer.wrap(to));
+  }
+
+  public ImageCursor scan(int slot, ByteBuffer from, @Nullable ByteBuffer to) throws StorageException {
+    return scan(Scan.of(slot, from, to, Scan.Direction.FORWARD));
+  }
+
+  /** Reads [from, to) in descending order. */
+  public ImageCursor scanReverse(int slot, byte[] from, byte @Nullable [] to) throws StorageException {
+    return scanReverse(slot, ByteBuffer.wrap(from), to == null ? null : ByteBuffer.wrap(to));
+  }
+
+  public ImageCursor scanReverse(int slot, ByteBuffer from, @Nullable ByteBuffer to) throws StorageException {
+    return scan(Scan.of(slot, from, to, Scan.Direction.REVERSE));
+  }
+
+  private ImageCursor scan(Scan scan) throws StorageException {
+    if (scan.from().compareTo(scan.to()) >= 0) {
+      return new ImageCursor(List.of(), scan, 0);
+    }
+    prefetchIndex(scan.start());
+    boolean filtered = Keys.inOneCollection(scan.from().key(), scan.to().key());
+    List<Layer> relevant = new ArrayList<>();
+    for (Layer layer : layers) {
+      if (!filtered
+          || mayAffect(layer, scan.from(), scan.to(), BloomFilter.collectionHash(scan.from().key()))) {
+        relevant.add(layer);
+      }
+    }
+    prefetchChunks(relevant, scan);
+    return new ImageCursor(relevant.stream()
+        .map(
+            layer -> new LayerSource(open(layer), scan, Access.SEEK, SCAN_READ_AHEAD_BYTES / relevant.size()))
+        .toList(),
+        scan, Long.MAX_VALUE);
+  }
+
+  /** Reads the whole table without filling the caches. */
+  public ImageCursor scanAll() {
+    return new ImageCursor(bulkSources(Scan.ALL), Scan.ALL, Long.MAX_VALUE);
+  }
+
+  /** Also applies newer changes, which it consumes. */
+  public ImageCursor scanAll(SortedChanges newer) {
+    return overlay(newer, Scan.ALL);
+  }
+
+  /** Reads a whole slot without filling the caches. */
+  public ImageCursor scanSlot(int slot) {
+    return new ImageCursor(bulkSources(Scan.ofSlot(slot)), Scan.ofSlot(slot), Long.MAX_VALUE);
+  }
+
+  /** Also applies newer changes. It consumes those up to the slot, so they can serve several slots in ascending order. */
+  public ImageCursor scanSlot(int slot, SortedChanges newer) {
+    return overlay(newer, Scan.ofSlot(slot));
+  }
+
+  private ImageCursor overlay(SortedChanges newer, Scan scan) {
+    List<EntrySource> sources = new ArrayList<>(bulkSources(scan));
+    sources.addFirst(new ChangeSource(newer, scan));
+    return new ImageCursor(sources, scan, Long.MAX_VALUE);
+  }
+
+  /** Each layer reads ahead in proportion to its size. */
+  List<LayerSource> bulkSources(Scan scan) {
+    double total = Images.rawBytes(layers);
+    return layers.stream()
+        .map(layer -> new LayerSource(new LayerReader(blocks, layer, Access.BULK), scan, Access.BULK,
+            Math.clamp((long) (layer.getRawBytes() / total * BULK_READ_AHEAD_BYTES), 4 * Chunk.TARGET_BYTES,
+                BlockReader.MAX_GET_BYTES)))
+        .toList();
+  }
+
+  /** Loads index pages and their filters, newest layer first, until they would fill their memory cache. */
+  public void warm() throws StorageException {
+    long budgetBytes = blocks.indexPages().capacityBytes();
+    for (Layer layer : layers) {
+      LayerReader reader = open(layer);
+      budgetBytes -= warm(reader, reader.root(), budgetBytes);
+    }
+  }
+
+  private static long warm(LayerReader reader, IndexNode node, long budgetBytes) throws StorageException {
+    long usedBytes = node.heapBytes();
+    for (int i = 0; !node.isLeaf() && i < node.entries().size() && usedBytes < budgetBytes; i++) {
+      IndexNode child = reader.page(node.entries().get(i).block(),
+          node.readAhead(i, Scan.ALL, INDEX_READ_AHEAD_BYTES));
+      usedBytes += warm(reader, child, budgetBytes - usedBytes);
+    }
+    return usedBytes;
+  }
+
+  private LayerReader open(Layer layer) {
+    return new LayerReader(blocks, layer, Access.POINT);
+  }
+
+  /** One chunk decides: a range that extends past it includes its last key. */
+  private boolean mayAffect(Layer layer, SlotKey from, SlotKey to, int hash) throws StorageException {
+    IndexEntry chunk = new IndexCursor(open(layer), Scan.ALL).seek(from);
+    return chunk != null && (chunk.mayContain(to, hash) || chunk.mayDelete(from, to));
+  }
+
+  private void prefetchIndex(SlotKey key) throws StorageException {
+    List<Callable<?>> reads = new ArrayList<>();
+    for (Layer layer : layers) {
+      LayerReader reader = open(layer);
+      if (!reader.hasCachedPath(key)) {
+        reads.add(() -> new IndexCursor(reader, Scan.ALL).seek(key) != null);
+      }
+    }
+    prefetch(reads);
+  }
+
+  private void prefetchChunks(List<Layer> relevant, Scan scan) throws StorageException {
+    List<Callable<?>> reads = new ArrayList<>();
+    for (Layer layer : relevant) {
+      IndexCursor index = new IndexCursor(open(layer), scan);
+      IndexEntry chunk = index.seek(scan.start());
+      if (chunk != null && !scan.endsBefore(scan.near(chunk)) && chunk.rawBytes() <= Chunk.MAX_HEAP_BYTES
+          && !blocks.isCached(chunk.block())) {
+        reads.add(() -> index.read(Access.SEEK, 0));
+      }
+    }
+    prefetch(reads);
+  }
+
+  /** Reads cold layers in parallel, so that latency does not grow with their number. */
+  private void prefetch(List<Callable<?>> reads) throws StorageException {
+    if (reads.size() > 1) {
+      blocks.prefetch(reads);
+    }
+  }
+}

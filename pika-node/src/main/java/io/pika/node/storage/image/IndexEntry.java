@@ -1,0 +1,82 @@
+package io.pika.node.storage.image;
+
+import com.google.protobuf.ByteString;
+import io.pika.core.rpc.StorageProto.BlockRef;
+import io.pika.core.rpc.StorageProto.ChunkRef;
+import io.pika.core.rpc.StorageProto.IndexPageRef;
+import io.pika.core.rpc.StorageProto.RangeDeletes;
+import org.jspecify.annotations.Nullable;
+
+/** A chunk or a lower index page, in less memory than its message takes. The keys are bounds: see {@link Keys#mayBeCut}. */
+@SuppressWarnings("ArrayRecordComponent") // Entries are compared by their block.
+record IndexEntry(BlockRef block, int firstSlot, byte[] firstKey, int lastSlot, byte[] lastKey, long rawBytes,
+    byte[] filter, boolean hasTombstones, @Nullable RangeDeletes rangeDeletes) {
+  private static final int OBJECT_BYTES = 168;
+
+  static IndexEntry of(ChunkRef chunk, BlockRef block) {
+    return new IndexEntry(block, chunk.getSlot(), chunk.getFirstKey().toByteArray(), chunk.getSlot(),
+        chunk.getLastKey().toByteArray(), chunk.getRawBytes(), chunk.getFilter().toByteArray(),
+        chunk.getHasTombstones(), chunk.hasRangeDeletes() ? chunk.getRangeDeletes() : null);
+  }
+
+  static IndexEntry of(IndexPageRef page, BlockRef block) {
+    return new IndexEntry(block, page.getSlot(), page.getFirstKey().toByteArray(), page.getLastSlot(),
+        page.getLastKey().toByteArray(), page.getRawBytes(), new byte[0], false, null);
+  }
+
+  ChunkRef toChunkRef() {
+    ChunkRef.Builder chunk = ChunkRef.newBuilder().setBlock(block).setSlot(firstSlot)
+        .setFirstKey(ByteString.copyFrom(firstKey)).setLastKey(ByteString.copyFrom(lastKey))
+        .setRawBytes((int) rawBytes).setFilter(ByteString.copyFrom(filter)).setHasTombstones(hasTombstones);
+    return (rangeDeletes == null ? chunk : chunk.setRangeDeletes(rangeDeletes)).build();
+  }
+
+  SlotKey first() {
+    return SlotKey.of(firstSlot, firstKey);
+  }
+
+  SlotKey last() {
+    return SlotKey.of(lastSlot, lastKey);
+  }
+
+  boolean deletedBefore() {
+    return rangeDeletes != null && rangeDeletes.getBefore();
+  }
+
+  boolean deletedAfter() {
+    return rangeDeletes != null && rangeDeletes.getAfter();
+  }
+
+  /** Whether the chunk may have an entry with a hash, at or before a key. */
+  boolean mayContain(SlotKey upTo, int hash) {
+    return BloomFilter.mayContain(filter, hash) && first().compareTo(upTo) <= 0;
+  }
+
+  /** Whether a deleted gap in or before the chunk may touch [from, to], which is one key or part of one collection. */
+  boolean mayDelete(SlotKey from, SlotKey to) {
+    if (rangeDeletes == null || from.slot() != firstSlot) {
+      return false;
+    }
+    return (rangeDeletes.getBefore() && !from.isAfter(first()))
+        || (Keys.isElement(from.key())
+            && BloomFilter.mayContain(filter, BloomFilter.rangeDeleteHash(from.key())))
+        || (!Keys.isAfter(from.key(), rangeDeletes.getTo().asReadOnlyByteBuffer().slice())
+            && Keys.compare(rangeDeletes.getFrom().asReadOnlyByteBuffer().slice(), to.key()) <= 0);
+  }
+
+  /** Whether a chunk is sorted, lies within the bounds and matches the filter. */
+  boolean describes(Chunk chunk) {
+    for (int i = 0; i < chunk.size(); i++) {
+      SlotKey key = chunk.key(i);
+      if (!mayContain(key, BloomFilter.hash(key.key())) || (i > 0 && chunk.key(i - 1).compareTo(key) >= 0)) {
+        return false;
+      }
+    }
+    return !chunk.key(chunk.size() - 1).isAfter(last());
+  }
+
+  int heapBytes() {
+    return OBJECT_BYTES + firstKey.length + lastKey.length + filter.length
+        + (rangeDeletes == null ? 0 : OBJECT_BYTES + rangeDeletes.getSerializedSize());
+  }
+}

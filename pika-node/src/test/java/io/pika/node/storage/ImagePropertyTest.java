@@ -1,0 +1,105 @@
+package io.pika.node.storage;
+
+import static io.pika.node.storage.ModelTable.bytes;
+import static io.pika.node.storage.ModelTable.noise;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.image.ImageEdit;
+import io.pika.node.storage.image.ImageReader;
+import io.pika.node.storage.image.Images;
+import io.pika.node.storage.image.LayerMerge;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** After random writes, folds and merges of any adjacent layers, every read equals the model. More seeds: {@code -Dpika.image.seeds=200}. */
+class ImagePropertyTest {
+  private static final int KEYS = 600;
+
+  @TempDir Path directory;
+  private final Random random = new Random();
+
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, Integer.getInteger("pika.image.seeds", 6));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void everyReadEqualsTheModel(int seed) throws Exception {
+    random.setSeed(seed);
+    ModelImage model = new ModelImage(directory);
+    BlockStore readers = model.coldBlocks(seed % 2 << 20, 2 << 20);
+    for (int round = 0; round < 25; round++) {
+      write(model, List.of(20, 3000, 20_000).get(seed % 3));
+      model.assertContents();
+      List<ImageEdit> edits = new ArrayList<>(List.of(model.startFold()));
+      int layers = model.image.getLayersCount();
+      if (layers > 0 && random.nextBoolean()) {
+        int from = random.nextInt(layers);
+        edits.add(random.nextInt(2), new LayerMerge(model.image, from, random.nextInt(from, layers) + 1)
+            .run(model.blocks, model::newPack, () -> {}));
+      }
+      edits.forEach(edit -> model.image = edit.applyTo(model.image));
+      model.collect();
+      read(model, new ImageReader(readers, model.image));
+    }
+    AtomicLong verified = new AtomicLong();
+    Images.verify(readers, model.image, verified::addAndGet);
+    assertThat(verified).hasValue(model.image.getRawBytes());
+  }
+
+  private void write(ModelImage model, int maxValueBytes) {
+    int width = random.nextBoolean() ? 40 : KEYS;
+    int region = random.nextInt(KEYS);
+    for (int i = random.nextInt(100); i > 0; i--) {
+      int number = (region + random.nextInt(width)) % KEYS;
+      int dice = random.nextInt(200);
+      if (dice < 16) {
+        model.deleteRange(slot(), key(number), key(number + random.nextInt(dice == 0 ? 300 : 12)));
+      } else if (dice < 40) {
+        model.delete(slot(), key(number));
+      } else {
+        model.put(slot(), key(number), Arrays.copyOf(noise(random.nextLong(), 16),
+            random.nextInt(dice == 40 ? 20 * maxValueBytes : maxValueBytes)));
+      }
+    }
+  }
+
+  private void read(ModelImage model, ImageReader reader) throws StorageException {
+    for (int i = 0; i < 100; i++) {
+      model.assertGet(reader, slot(), key(random.nextInt(KEYS)));
+    }
+    for (int i = 0; i < 20; i++) {
+      int from = random.nextInt(KEYS);
+      model.assertScans(reader, slot(), key(from),
+          i == 0 ? null : key(from + random.nextInt(i < 4 ? 100 : 10)));
+    }
+  }
+
+  private int slot() {
+    return random.nextInt(4) > 0 ? 1 : random.nextInt(ModelImage.SLOTS);
+  }
+
+  /** Ascending: the empty key, short keys, collections, keys that extend each other around both bound lengths, and long keys. */
+  private static byte[] key(int number) {
+    if (number < 100) {
+      return number == 0 ? new byte[0] : ModelImage.key(number);
+    }
+    if (number < 400) {
+      return ModelImage.element(number / 10, "x".repeat(number % 10));
+    }
+    if (number < 500) {
+      return bytes("k".repeat(8 * (number - 399)));
+    }
+    return ByteBuffer.allocate(700).put((byte) 0xf0).putInt(696, number).array();
+  }
+}
