@@ -69,6 +69,8 @@ grafana-url: ""
 # Serverless tables (docs/serverless.md).
 # Raft groups of the WAL service. They are created once three nodes with the wal role run.
 wal-groups: 2
+# raft: three servers per group. block: one server, whose directory must be on a replicated volume.
+wal-mode: raft
 # Silence after which an active table fails over to an idle compute node.
 compute-timeout: 1500ms
 # Who starts compute nodes: none (you or a service manager) or local (the leading manager, on its own machine).

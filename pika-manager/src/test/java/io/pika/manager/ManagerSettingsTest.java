@@ -43,7 +43,7 @@ final class ManagerSettingsTest {
         Map.entry("etcd-ca-file", ""), Map.entry("etcd-cert-file", ""), Map.entry("etcd-key-file", ""),
         Map.entry("etcd-timeout", "2s"), Map.entry("log-format", "text"),
         Map.entry("grafana-url", ""), Map.entry("pool-size", "2"), Map.entry("max-compute-nodes", "16"),
-        Map.entry("wal-groups", "2"), Map.entry("compute-timeout", "1500ms"),
+        Map.entry("wal-groups", "2"), Map.entry("wal-mode", "raft"), Map.entry("compute-timeout", "1500ms"),
         Map.entry("provisioner", "none"), Map.entry("provisioner-dir", "data/pool"),
         Map.entry("provisioner-command-file", ""))));
   }

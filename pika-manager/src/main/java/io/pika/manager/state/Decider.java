@@ -51,6 +51,7 @@ public final class Decider {
       }
       case Request.Recorded recorded -> Audit.decide(state, recorded, nowMs);
       case Request.Note note -> new Decision.Accepted(List.of(), 0);
+      case Request.Barrier _ -> new Decision.Accepted(List.of(), 0);
       case Request.OfAccess about -> AccessChanges.decide(state, about, nowMs);
       case Request.ChangeAttachments change -> AttachmentChanges.decide(state, change);
     };

@@ -344,6 +344,9 @@ public sealed interface Request {
   /** What changes nothing here, and is to be known nevertheless. */
   record Note(String action, String subject, String outcome) implements Request {}
 
+  /** Changes nothing. When it is answered, the state shows all of every earlier transaction. */
+  record Barrier() implements Request {}
+
   record PlaceTable(long job, List<SlotRange> ranges) implements Step {
     public PlaceTable {
       ranges = List.copyOf(ranges);

@@ -43,8 +43,8 @@ public final class TaskRunner implements Workers.Work<Long> {
 
   @Override
   public void attempt(Term term, Long id) throws InterruptedException {
-    // The state shows a job before the rest of its transaction. This empty request waits for that, and for earlier saves.
-    TaskContext.await(term.submit(new Request.Note("", "", "")));
+    // The state shows a job before the rest of its transaction, and the previous attempt may have queued a save.
+    TaskContext.await(term.submit(new Request.Barrier()));
     JobRecord job = term.state().job(id);
     if (job == null || !job.isRunning() || job.step() != JobStep.RUN) {
       return;

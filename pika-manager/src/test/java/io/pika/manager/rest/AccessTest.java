@@ -75,7 +75,7 @@ final class AccessTest {
       if (!route.path().startsWith("/api/v1/session")) {
         assertThat(route.role() != Role.VIEWER).as("%s", route).isEqualTo(
             !route.method().name().equals("GET")
-                || route.path().matches(".*/(tokens|accounts|audit|slow-log)\\b.*"));
+                || route.path().matches(".*/(tokens|accounts|audit|slow-log|recovery)\\b.*"));
       }
     }
   }

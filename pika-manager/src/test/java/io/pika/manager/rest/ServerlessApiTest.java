@@ -6,6 +6,8 @@ import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.StorageRanking;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.manager.rest.RestTestServer.Answer;
+import io.pika.manager.state.JobRecord.Origin;
+import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
 import java.time.Duration;
 import java.util.Collections;
@@ -182,7 +184,7 @@ final class ServerlessApiTest {
   @Test
   void theWarmFollowerTakesOverFromARemovedStorageServer() throws Exception {
     int follower = Collections.min(List.of(2, 3), StorageRanking.forTakeover(cluster.shop().id()));
-    cluster.call("DELETE", "/nodes/1?force=true", "");
+    cluster.server.term().submit(new Request.RemoveNode(1, Request.Loss.ACCEPTED, Origin.MANAGER)).join();
 
     assertThat(
         cluster.server.term().controller().await(() -> cluster.shop().asServerless().storage().node() != 1,

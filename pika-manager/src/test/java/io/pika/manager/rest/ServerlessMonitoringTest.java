@@ -6,6 +6,8 @@ import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.TableBacklog;
 import io.pika.core.rpc.TableUpload;
+import io.pika.manager.control.Term;
+import io.pika.manager.state.Request;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -19,6 +21,8 @@ final class ServerlessMonitoringTest {
 
   ServerlessMonitoringTest() throws Exception {
     cluster = new ServerlessFixture();
+    Term term = cluster.server.term();
+    term.submit(new Request.DescriptorPublished(cluster.shop().id(), term.feed().version())).join();
     lookAfter(0);
   }
 
