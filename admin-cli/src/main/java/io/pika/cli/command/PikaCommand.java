@@ -59,6 +59,7 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new HistoryCommand(surroundings));
     root.addSubcommand(new ShellCommand(surroundings));
     root.addSubcommand(new ImportCommand(surroundings));
+    root.addSubcommand(new ExportCommand(surroundings));
     root.addSubcommand(new MetaCommands(surroundings));
     root.addSubcommand(new WatchCommand(surroundings));
     root.addSubcommand(new CompletionCommand(surroundings));

@@ -1,15 +1,10 @@
 package io.pika.cli.command;
 
 import io.pika.cli.api.ApiException;
-import io.pika.cli.api.ManagerApi;
-import io.pika.cli.redis.RedisAddress;
-import io.pika.cli.redis.RedisReply;
 import io.pika.cli.shell.Conversation;
 import io.pika.cli.shell.Keyboard;
 import io.pika.cli.shell.Shell;
 import io.pika.cli.show.Screen;
-import io.pika.core.model.NodeRole;
-import io.pika.core.text.SecretText;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
 import org.jline.terminal.Terminal;
@@ -29,10 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
 
 @Command(name = "shell", mixinStandardHelpOptions = true, description = {
     "Run Redis commands on a table, like redis-cli.",
@@ -44,7 +35,6 @@ import tools.jackson.databind.JsonNode;
         "  ./pika shell shop --user app SUBSCRIBE news",
         "  ./pika shell --node redis://127.0.0.1:9221 default PING     without a manager"})
 final class ShellCommand implements Callable<Integer> {
-  private static final int ATTEMPTS = 3;
 
   private final Surroundings surroundings;
 
@@ -54,17 +44,9 @@ final class ShellCommand implements Callable<Integer> {
 
   @Parameters(index = "1..*", arity = "0..*", paramLabel = "COMMAND", parameterConsumer = Verbatim.class, description = "Run this command and exit. Exits with 1 on an error reply.") private List<String> command = new ArrayList<>();
 
-  @Option(names = "--user", paramLabel = "NAME", description = "ACL user. Default: the default user, with the table's password.") private @Nullable String user;
-
-  @Option(names = "--password-file", paramLabel = "FILE", description = "File that contains the password. Default: PIKA_TABLE_PASSWORD, then a prompt.") private @Nullable Path passwordFile;
-
-  @Option(names = "--node", paramLabel = "ADDRESS", description = "Connect to this node without contacting the manager: redis://host:port, or rediss:// for TLS.") private @Nullable String node;
+  @Mixin private final LoginOptions login = new LoginOptions();
 
   @Option(names = "--raw", negatable = true, description = "Print raw values, without type annotations. Default: raw unless the output is a terminal.") private @Nullable Boolean raw;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // picocli
-  private CommandSpec spec;
 
   /** From a command's first word on nothing is an option of ours, whatever it looks like. */
   static final class Verbatim implements IParameterConsumer {
@@ -87,9 +69,7 @@ final class ShellCommand implements Callable<Integer> {
     Libraries.quiet();
     Screen.TerminalTraits traits = surroundings.screen().traits();
     boolean typed = raw == null ? traits.outIsTerminal() : !raw;
-    try (Conversation conversation = new Conversation(nodes(), manager.trust(surroundings))) {
-      conversation.connect();
-      login(conversation);
+    try (Conversation conversation = new TableLogin(surroundings, manager, login, table).connect(null)) {
       Shell shell = new Shell(conversation, surroundings.out(), typed ? Shell.Form.TYPED : Shell.Form.RAW);
       if (!command.isEmpty()) {
         return shell.run(command.stream().map(word -> word.getBytes(StandardCharsets.UTF_8)).toList())
@@ -105,87 +85,6 @@ final class ShellCommand implements Callable<Integer> {
       }
       return ExitCode.OK;
     }
-  }
-
-  /** Those that are alive first. */
-  private List<RedisAddress> nodes() throws IOException, InterruptedException, ApiException {
-    if (node != null) {
-      try {
-        return List.of(RedisAddress.parse(node));
-      } catch (IllegalArgumentException wrong) {
-        throw new ParameterException(spec.commandLine(), "--node: " + wrong.getMessage());
-      }
-    }
-    ManagerApi api = manager.api(surroundings);
-    api.get("/tables/" + ManagerApi.part(table)); // a node does not tell which tables there are
-    List<RedisAddress> nodes = api.get("/nodes").path("nodes").valueStream()
-        .filter(ShellCommand::servesClients)
-        .sorted((one, other) -> Boolean.compare(isAlive(other), isAlive(one))).map(ShellCommand::address)
-        .toList();
-    if (nodes.isEmpty()) {
-      throw new ApiException(ApiException.Kind.FAILED, "the cluster has no node");
-    }
-    return nodes;
-  }
-
-  /** Compute nodes exit at every suspend. A manager without roles has data nodes only. */
-  private static boolean servesClients(JsonNode node) {
-    return !node.has("roles") || node.path("roles").valueStream().map(JsonNode::asString)
-        .anyMatch(role -> role.equals(NodeRole.DATA.word()) || role.equals(NodeRole.GATEWAY.word()));
-  }
-
-  private static boolean isAlive(JsonNode node) {
-    return node.path("state").asString("").equals("alive");
-  }
-
-  private static RedisAddress address(JsonNode node) {
-    int tlsPort = node.path("tlsPort").asInt(0);
-    return new RedisAddress(node.path("host").asString(""),
-        tlsPort == 0 ? node.path("clientPort").asInt() : tlsPort,
-        tlsPort != 0, null, null, null);
-  }
-
-  private void login(Conversation conversation) throws IOException, ApiException {
-    Optional<String> password = password();
-    RedisReply reply = password.isPresent()
-        ? authenticate(conversation, password.get())
-        : enter(conversation);
-    for (int attempt = 1; asksForPassword(reply) && password.isEmpty() && attempt <= ATTEMPTS; attempt++) {
-      String typed = surroundings.prompt().ask("Password of " + name() + ": ");
-      if (typed == null) {
-        throw new ApiException(ApiException.Kind.NOT_PERMITTED,
-            name() + " has a password: --password-file, or PIKA_TABLE_PASSWORD");
-      }
-      reply = authenticate(conversation, SecretText.clean(typed, "the password"));
-    }
-    if (reply.isError()) {
-      throw new ApiException(ApiException.Kind.NOT_PERMITTED, name() + ": " + reply.text());
-    }
-  }
-
-  /** Without a password, as far as that goes. */
-  private RedisReply enter(Conversation conversation) throws IOException {
-    if (user != null) {
-      return new RedisReply.Err("NOAUTH");
-    }
-    return table.equals("default") ? conversation.say("PING") : conversation.say("SELECT", table);
-  }
-
-  private RedisReply authenticate(Conversation conversation, String password) throws IOException {
-    return conversation.say("AUTH", user == null ? table : user + "@" + table, password);
-  }
-
-  private static boolean asksForPassword(RedisReply reply) {
-    return reply.isError() && (reply.text().startsWith("NOAUTH") || reply.text().startsWith("WRONGPASS")
-        || reply.text().startsWith("ERR DB index"));
-  }
-
-  private String name() {
-    return user == null ? "table " + table : "user " + user + " of table " + table;
-  }
-
-  private Optional<String> password() throws IOException {
-    return SecretText.find(passwordFile, surroundings.environment(), "PIKA_TABLE_PASSWORD");
   }
 
   /** PIKA_HISTORY, empty for none; else in the home directory, if there is one. */

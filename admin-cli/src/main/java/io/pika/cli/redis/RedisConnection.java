@@ -216,6 +216,10 @@ public final class RedisConnection implements AutoCloseable {
     }
   }
 
+  public void replyTimeout(Duration timeout) throws IOException {
+    socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+  }
+
   /** What comes is read by somebody else from now on. */
   public InputStream in() {
     return in;

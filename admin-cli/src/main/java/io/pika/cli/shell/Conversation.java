@@ -110,7 +110,7 @@ public final class Conversation implements AutoCloseable {
     return connected().read();
   }
 
-  private RedisConnection connected() throws IOException {
+  public RedisConnection connected() throws IOException {
     RedisConnection current = connection;
     if (current == null) {
       throw new IOException("not connected");

@@ -125,7 +125,7 @@ class RoutesPageTest {
         needed.addAll(List.of("--timeout", "1")); // what is waited for may never come here
       } else if (option.required() || option.longestName().equals("--yes")) {
         needed.addAll(given);
-      } else if (!NOT_TRIED.contains(option.longestName())) {
+      } else if (!NOT_TRIED.contains(option.longestName()) && !option.paramLabel().equals("ADDRESS")) {
         further.add(given);
       }
     }

@@ -102,7 +102,7 @@ public final class User {
   }
 
   /** By the same set of rights that allows the request. */
-  boolean mayReadEveryKey(Request request) {
+  public boolean mayReadEveryKey(Request request) {
     Command command = request.command();
     SubCommand subCommand = request.subCommand();
     return everything || command != null && selectors.stream().anyMatch(

@@ -18,7 +18,7 @@ public final class ClientGate {
       Command.SSUBSCRIBE, Command.PUBLISH, Command.SPUBLISH,
       Command.MULTI, Command.WATCH, Command.WAIT, Command.WAITAOF, Command.SCANDB, Command.MONITOR,
       Command.CLUSTER,
-      Command.SCRIPT);
+      Command.SCRIPT, Command.SYNC);
 
   private final int self;
   private final Topology topology;

@@ -68,6 +68,7 @@ import io.pika.node.server.handler.PubSubCommands;
 import io.pika.node.server.handler.ScriptingCommands;
 import io.pika.node.server.handler.SlotHashCommand;
 import io.pika.node.server.handler.SlowLogCommands;
+import io.pika.node.server.handler.SyncCommands;
 import io.pika.node.server.handler.WaitAofCommand;
 import io.pika.node.server.local.CommandBatch;
 import io.pika.node.server.local.EventLoopFastPath;
@@ -140,6 +141,7 @@ public final class NodeServer implements AutoCloseable {
   private final SlowLog slowLog;
   private final LongReplies longReplies;
   private final SlotJobs jobs;
+  private final SyncCommands sync;
   private final RangeRunner ranges;
   private final Activator activator;
   private final TableActivity activity;
@@ -192,7 +194,9 @@ public final class NodeServer implements AutoCloseable {
             parts.random(), scripts, longReplies)
         .around(keyEvents::observed));
     this.copyReads = new FollowerReads(parts.self(), parts.engine(), jobs, statistics);
-    this.ranges = parts.engine().executor().map(this::rangeCommands).orElse(RangeRunner.REFUSING);
+    this.sync = new SyncCommands(parts, users, this::router);
+    this.ranges = sync
+        .around(parts.engine().executor().map(this::rangeCommands).orElse(RangeRunner.REFUSING));
     this.activator = new Activator(parts.topology(), parts.waker(), parts.upstream(), parts.timer(),
         parts.wakeTimeout());
     this.activity = new TableActivity(parts.topology(), parts.engine());
@@ -219,6 +223,10 @@ public final class NodeServer implements AutoCloseable {
     follow(settings, budget);
     parts.engine().executor().ifPresent(this::attach);
     parts.topology().listen(this::topologyChanged);
+  }
+
+  private Router router() {
+    return router;
   }
 
   private RangeRunner rangeCommands(SlotExecutor executor) {
@@ -316,6 +324,7 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.SLOTSHASHKEY, new SlotHashCommand(access)::run)
         .on(Command.CLIENT, clientCommands::run).on(Command.MONITOR, observers::monitor)
         .on(Command.CLUSTER, this::describeCluster)
+        .on(Command.REPLCONF, sync::configure).on(Command.SYNC, sync::sync)
         .on(Command.ROLE, (_, _, reply) -> reply.complete(ClusterView.ROLE))
         .on(Command.CONFIG,
             new ConfigCommands(parts.settings(), statistics, keyCounts, eventSettings, pools.users)::run)
@@ -523,6 +532,10 @@ public final class NodeServer implements AutoCloseable {
     return observers;
   }
 
+  public MeterBinder exportMetrics() {
+    return sync.metrics();
+  }
+
   public MeterBinder gatewayMetrics() {
     return new GatewayMetrics(activator);
   }
@@ -569,6 +582,7 @@ public final class NodeServer implements AutoCloseable {
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
+    sync.close();
     pools.close();
   }
 }

@@ -7,6 +7,7 @@ import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WorkMeter;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,16 @@ public final class SlotImage implements AutoCloseable {
         }
       }
       return true;
+    }
+  }
+
+  /** Lends a cursor over slot-relative keys, for one short read. */
+  synchronized void withCursor(byte[] from, byte[] to, Consumer<SlotCursor> reader) {
+    if (closed) {
+      throw new ClosedException();
+    }
+    try (SlotCursor cursor = new SlotCursor(WorkMeter.unbounded(), part, base, from, to)) {
+      reader.accept(cursor);
     }
   }
 

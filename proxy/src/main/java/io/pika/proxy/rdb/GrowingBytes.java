@@ -59,4 +59,11 @@ final class GrowingBytes {
       bytes = Arrays.copyOf(bytes, (int) Math.min(bytesMax, Math.max(needed, 2L * bytes.length)));
     }
   }
+
+  /** Returns the bytes and starts over. */
+  byte[] take() {
+    byte[] taken = bytes();
+    size = 0;
+    return taken;
+  }
 }

@@ -23,13 +23,13 @@ public final class ListDump {
 
   /** Writes type and value. @param bytesMax see {@link RdbWriter} */
   public static void write(RdbWriter out, Items<byte[]> items, long bytesMax) {
-    // The count of nodes comes first, so the nodes wait.
-    Nodes nodes = new Nodes(bytesMax);
-    items.each(nodes::add);
-    nodes.close();
     out.putType(RdbType.LIST_QUICKLIST_2);
-    out.putLength(nodes.count);
-    out.putAll(nodes.out.bytes());
+    out.putCounted(to -> {
+      Nodes nodes = new Nodes(to, bytesMax);
+      items.each(nodes::add);
+      nodes.close();
+      return nodes.count;
+    });
   }
 
   /** What follows the type, item by item. */
@@ -81,8 +81,8 @@ public final class ListDump {
     private long count;
     private @Nullable ListpackWriter open;
 
-    Nodes(long bytesMax) {
-      this.out = new RdbWriter(bytesMax);
+    Nodes(RdbWriter out, long bytesMax) {
+      this.out = out;
       this.bytesMax = bytesMax;
     }
 

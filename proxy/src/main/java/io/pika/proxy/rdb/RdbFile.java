@@ -31,17 +31,17 @@ public final class RdbFile {
   private static final int VERSION_WITH_CHECKSUM = 5;
 
   private static final int SLOT_INFO = 0xf4;
-  private static final int FUNCTION_2 = 0xf5;
+  static final int FUNCTION_2 = 0xf5;
   private static final int FUNCTION_EARLY = 0xf6;
   private static final int MODULE_AUX = 0xf7;
   private static final int IDLE = 0xf8;
   private static final int FREQUENCY = 0xf9;
-  private static final int AUX = 0xfa;
+  static final int AUX = 0xfa;
   private static final int RESIZE = 0xfb;
-  private static final int EXPIRE_MS = 0xfc;
+  static final int EXPIRE_MS = 0xfc;
   private static final int EXPIRE = 0xfd;
-  private static final int SELECT = 0xfe;
-  private static final int END = 0xff;
+  static final int SELECT = 0xfe;
+  static final int END = 0xff;
   private static final int MODULE = 6;
   private static final int MODULE_2 = 7;
   private static final int FIRST_OPCODE = 0xf0;
@@ -189,7 +189,7 @@ public final class RdbFile {
         }
         case SELECT -> database = reader.takeLength();
         case AUX -> {
-          return Optional.of(new Aux(reader.takeString(), reader.takeString()));
+          return Optional.of(takeAux());
         }
         case RESIZE -> {
           return Optional.of(new Sizes(reader.takeLength(), reader.takeLength()));
@@ -212,6 +212,14 @@ public final class RdbFile {
         }
       }
     }
+  }
+
+  private Aux takeAux() {
+    Aux aux = new Aux(reader.takeString(), reader.takeString());
+    if (RdbFileWriter.PRODUCER.equals(new String(aux.name(), StandardCharsets.ISO_8859_1))) {
+      version = Math.max(version, RdbType.HASH_METADATA.version());
+    }
+    return aux;
   }
 
   private void takeHead() throws RdbDamage {

@@ -1,20 +1,72 @@
 package io.pika.proxy.rdb;
 
 import io.pika.proxy.protocol.Numbers;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
-/** Writes the primitives of the RDB format, see {@link RdbReader}, into memory that grows to a limit. */
+/** Writes the primitives of the RDB format, see {@link RdbReader}, into memory that grows to a limit, or to a sink in chunks. */
 public final class RdbWriter {
   /** Longest decimal form of a 32 bit number. */
   private static final int INT_DIGITS_MAX = 11;
   /** Shorter strings cannot shrink. */
   private static final int COMPRESS_FROM_BYTES = 21;
 
+  private static final int CHUNK_BYTES = 128 << 10;
+
   private final GrowingBytes out;
+  private final long bytesMax;
+  private final @Nullable Consumer<byte[]> sink;
   private int version = RdbVersion.WRITTEN;
+  private byte @Nullable [] pendingKey;
 
   /** @param bytesMax more than this is refused with {@link TooLongException} */
   public RdbWriter(long bytesMax) {
+    this(bytesMax, null);
+  }
+
+  private RdbWriter(long bytesMax, @Nullable Consumer<byte[]> sink) {
     this.out = new GrowingBytes(bytesMax);
+    this.bytesMax = bytesMax;
+    this.sink = sink;
+  }
+
+  /** A writer without a size limit. Call {@link #flush} at the end. */
+  public static RdbWriter streaming(Consumer<byte[]> sink) {
+    return new RdbWriter(Long.MAX_VALUE, sink);
+  }
+
+  /** Passes the buffered bytes of a streaming writer to its sink. */
+  public void flush() {
+    if (sink != null && out.size() > 0) {
+      sink.accept(out.take());
+    }
+  }
+
+  /** Starts an entry of an RDB file. The key is written with the next value, because it stands between the value's type and contents. */
+  public void beginKey(byte[] key, long expireAtMs) {
+    if (expireAtMs != 0) {
+      put(RdbFile.EXPIRE_MS);
+      putLittleEndian(expireAtMs, Long.BYTES);
+    }
+    pendingKey = key;
+  }
+
+  /**
+   * Writes a count and then the parts that it counts.
+   *
+   * @param parts writes the parts and returns their number; a streaming writer calls it twice if they exceed one chunk
+   */
+  void putCounted(ToLongFunction<RdbWriter> parts) {
+    boolean[] overflowed = {false};
+    RdbWriter first = sink == null ? new RdbWriter(bytesMax) : streaming(_ -> overflowed[0] = true);
+    putLength(parts.applyAsLong(first));
+    if (overflowed[0]) {
+      var _ = parts.applyAsLong(this);
+    } else {
+      putAll(first.bytes());
+    }
   }
 
   void put(int value) {
@@ -23,12 +75,30 @@ public final class RdbWriter {
 
   /** Bytes in the format already. */
   void putAll(byte[] bytes) {
-    out.put(bytes);
+    if (sink == null || bytes.length <= CHUNK_BYTES) {
+      out.put(bytes);
+      flushIfFull();
+      return;
+    }
+    flush();
+    for (int from = 0; from < bytes.length; from += CHUNK_BYTES) {
+      sink.accept(Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + CHUNK_BYTES)));
+    }
+  }
+
+  private void flushIfFull() {
+    if (out.size() >= CHUNK_BYTES) {
+      flush();
+    }
   }
 
   void putType(RdbType type) {
     out.put(type.code());
     version = Math.max(version, type.version());
+    if (pendingKey != null) {
+      putString(pendingKey);
+      pendingKey = null;
+    }
   }
 
   /** The RDB version that what was written needs. */
@@ -55,8 +125,9 @@ public final class RdbWriter {
   void putString(byte[] value) {
     if (!putNumber(value) && !putCompressed(value)) {
       putLength(value.length);
-      out.put(value);
+      putAll(value);
     }
+    flushIfFull();
   }
 
   void putLittleEndian(long value, int count) {
@@ -94,7 +165,7 @@ public final class RdbWriter {
     out.put(RdbReader.COMPRESSED);
     putLength(small.length);
     putLength(value.length);
-    out.put(small);
+    putAll(small);
     return true;
   }
 }

@@ -37,20 +37,21 @@ public final class StreamWriter {
   private long nodeCount;
   private @Nullable Node open;
 
-  private StreamWriter(long bytesMax) {
+  private StreamWriter(RdbWriter nodes, long bytesMax) {
     this.bytesMax = bytesMax;
-    this.nodes = new RdbWriter(bytesMax);
+    this.nodes = nodes;
   }
 
   /** Writes type and value. @param bytesMax see {@link RdbWriter} */
   public static void write(RdbWriter out, Items<Entry> entries, Facts facts, long groupCount,
       Items<WrittenGroup> groups, long bytesMax) {
-    StreamWriter writer = new StreamWriter(bytesMax);
-    entries.each(writer::add);
-    writer.close();
     out.putType(RdbType.STREAM_LISTPACKS_2);
-    out.putLength(writer.nodeCount);
-    out.putAll(writer.nodes.bytes());
+    out.putCounted(to -> {
+      StreamWriter writer = new StreamWriter(to, bytesMax);
+      entries.each(writer::add);
+      writer.close();
+      return writer.nodeCount;
+    });
     out.putLength(facts.length());
     putId(out, facts.last());
     putId(out, facts.first());

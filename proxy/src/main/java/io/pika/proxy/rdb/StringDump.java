@@ -9,6 +9,13 @@ public final class StringDump {
     out.putString(value);
   }
 
+  /** Writes a string without holding all of it, uncompressed. */
+  public static void writeParts(RdbWriter out, long length, Items<byte[]> parts) {
+    out.putType(RdbType.STRING);
+    out.putLength(length);
+    parts.each(out::putAll);
+  }
+
   /** What follows the type. */
   public static byte[] read(RdbReader in) {
     return in.takeString();

@@ -14,7 +14,8 @@ final class Outcomes {
 
   static boolean reads(Request request) {
     Command command = request.command();
-    return command != null && (command.access() == Access.READ || command == Command.WATCH);
+    return command != null
+        && (command.access() == Access.READ || command == Command.WATCH || command == Command.SYNC);
   }
 
   /**

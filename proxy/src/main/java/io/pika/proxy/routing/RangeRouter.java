@@ -152,7 +152,18 @@ final class RangeRouter {
     upstream.send(range.leader(),
         new PeerRequest(call.table(), range.from(), range.to(), range.epoch(), PeerRequest.Order.NONE,
             call.protocol(), timeoutMs, command),
-        asked);
+        request.command() == Command.SYNC ? inPieces(call, range, timeoutMs, asked) : asked);
+  }
+
+  private Upstream.Callback inPieces(Call call, SlotRange range, int timeoutMs, Asked asked) {
+    var origin = new RemotePieces.Origin(call.table(), range.from(), range, call.protocol(), timeoutMs);
+    return outcome -> {
+      if (outcome instanceof PeerOutcome.Continues begun) {
+        asked.reply(new Reply.InPieces(new RemotePieces(upstream, origin, begun)));
+      } else {
+        asked.done(outcome);
+      }
+    };
   }
 
   private final class Asked implements ReplySink, Refusable, Upstream.Callback {

@@ -54,6 +54,7 @@ public final class Router {
   private final SlotRouter slots;
   private final Split split;
   private final Activator activator;
+  private final RangeRouter ranges;
   private final Broadcast broadcast;
   private final CrossSlotCommands crossSlot;
   private final Supplier<StreakRouter> streaks;
@@ -86,9 +87,8 @@ public final class Router {
     split = new Split(slots, options.maxValuesBytes());
     streaks = () -> new StreakRouter(self, upstream, options, stats);
     Retries retries = new Retries(topology, timer);
-    broadcast = new Broadcast(
-        new RangeRouter(self, topology, local, upstream, timer, retries, options, stats, activator), random,
-        options);
+    ranges = new RangeRouter(self, topology, local, upstream, timer, retries, options, stats, activator);
+    broadcast = new Broadcast(ranges, random, options);
     crossSlot = new CrossSlotCommands(
         new SlotCaller(self, topology, local, upstream, timer, retries, options, stats, activator), crossing,
         random,
@@ -113,7 +113,7 @@ public final class Router {
 
   /** True for commands that a session must run alone, see the class's head. */
   public static boolean isBarrier(Command command) {
-    return command.support() == Support.BROADCAST;
+    return command.support() == Support.BROADCAST || command == Command.SYNC;
   }
 
   /** True for a request that a session must run alone because its keys lie in several slots. */
@@ -212,6 +212,13 @@ public final class Router {
    */
   public void routeToAll(Table table, Request request, int protocol, ReplySink sink) {
     broadcast.route(table, request, protocol, sink);
+  }
+
+  /** Like {@link #routeToAll}, but only for the slots from this one to the end of its range. */
+  public void routeToRange(Table table, int slot, Request request, ReplySink sink) {
+    RangeRouter.Call call = ranges.call(table, request, 2);
+    request.release();
+    new FirstRange(ranges, call, sink).ask(slot);
   }
 
   /**

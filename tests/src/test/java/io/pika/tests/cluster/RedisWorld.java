@@ -80,7 +80,12 @@ final class RedisWorld {
 
   /** A collection of each type that goes in pieces, and a stream with groups. */
   static void fillLarge(RedisServer redis) throws IOException {
-    try (RespConnection client = redis.connect()) {
+    fillLarge(redis.connect());
+  }
+
+  /** Closes the connection. */
+  static void fillLarge(RespConnection client) throws IOException {
+    try (client) {
       String filling = "x".repeat(40);
       for (int i = 0; i < LARGE; i++) {
         client.send("HSET", "large:hash", "field-" + i, filling + i);

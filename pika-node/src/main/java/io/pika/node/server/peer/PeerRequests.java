@@ -182,7 +182,8 @@ public final class PeerRequests implements PeerService {
         feed.answer(node, forwarded.table(), request, reply::done);
         return;
       }
-      if (command.scope() == Scope.TABLE || RangeCommands.isWait(request) || command == Command.WAITAOF) {
+      if (command.scope() == Scope.TABLE || RangeCommands.isWait(request) || command == Command.WAITAOF
+          || command == Command.SYNC) {
         if (!KeyCountProbe.is(request)) {
           activity.touch(forwarded.table());
         }

@@ -20,6 +20,7 @@ import io.pika.node.type.zset.SortedSet;
 import io.pika.node.type.zset.SortedSets;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.rdb.DamagedException;
+import io.pika.proxy.rdb.FieldTtls;
 import io.pika.proxy.rdb.Items;
 import io.pika.proxy.rdb.ListDump;
 import io.pika.proxy.rdb.Payload;
@@ -32,6 +33,7 @@ import io.pika.proxy.rdb.SortedSetDump.Scored;
 import io.pika.proxy.rdb.StringDump;
 import io.pika.proxy.rdb.TooLongException;
 import io.pika.proxy.rdb.UnsupportedPart;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class Dumps {
   /** A payload is packed: what it stands for may take so many times the memory of the longest value. */
   private static final int UNPACKED = 2;
+  private static final int STRING_PART_BYTES = 1 << 20;
   private static final byte[] NO_VALUE = {};
 
   private final LongSupplier valueBytesMax;
@@ -98,6 +101,19 @@ public final class Dumps {
     }
     if (expireAtMs != 0) {
       keys.expireAt(key, expireAtMs);
+    }
+  }
+
+  /** Writes a key as an entry of an RDB file. With a streaming writer, no collection or paged string is held in memory. */
+  public static void export(KeySpace keys, byte[] key, Entry entry, RdbWriter out, FieldTtls fieldTtls) {
+    out.beginKey(key, entry.expireAtMs());
+    if (entry.type() == Entry.PAGED_STRING && entry.head().size() > STRING_PART_BYTES) {
+      OpenString string = Objects.requireNonNull(OpenString.find(keys, key));
+      StringDump.writeParts(out, string.length(), to -> string.eachPart(STRING_PART_BYTES, to));
+    } else if (entry.type() == Entry.HASH && fieldTtls == FieldTtls.DROP) {
+      HashDumps.writeWithoutExpiry(keys, key, out, Long.MAX_VALUE);
+    } else {
+      write(keys, key, entry, out, Long.MAX_VALUE);
     }
   }
 

@@ -21,6 +21,11 @@ public final class HashDumps {
           to -> Hashes.each(keys, key, (field, value) -> to.accept(field, value, hash.expireAtMs(field))));
       return;
     }
+    writeWithoutExpiry(keys, key, out, bytesMax);
+  }
+
+  public static void writeWithoutExpiry(KeySpace keys, byte[] key, RdbWriter out, long bytesMax) {
+    OpenHash hash = Objects.requireNonNull(OpenHash.find(keys, key));
     HashDump.write(out, hash.size(), to -> Hashes.each(keys, key, (field, value) -> {
       to.accept(field);
       to.accept(value);

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +88,13 @@ public final class OpenString {
     written.subMap(from / PAGE_BYTES, true, to / PAGE_BYTES, true)
         .forEach((number, page) -> overlay(page, number * PAGE_BYTES, bytes, from));
     return bytes;
+  }
+
+  /** Reads the string from start to end, in parts of the given size. */
+  public void eachPart(int partBytes, Consumer<byte[]> to) {
+    for (int from = 0; from < length; from += partBytes) {
+      to.accept(read(from, Math.min(length, from + partBytes)));
+    }
   }
 
   /** Fills it up with zeros, unless it is so long already. */

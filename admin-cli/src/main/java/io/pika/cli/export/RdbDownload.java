@@ -1,0 +1,130 @@
+package io.pika.cli.export;
+
+import io.pika.cli.redis.RedisConnection;
+import io.pika.cli.redis.RedisTrouble;
+import io.pika.proxy.rdb.FieldTtls;
+import io.pika.proxy.rdb.IgnoredValue;
+import io.pika.proxy.rdb.RdbDamage;
+import io.pika.proxy.rdb.RdbEntry;
+import io.pika.proxy.rdb.RdbFile;
+import io.pika.proxy.rdb.RdbType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Saves the reply to SYNC. The file is parsed as it arrives, and gets its name only after its checksum has been verified. */
+public final class RdbDownload {
+  private static final String START = "$EOF:";
+  private static final int MAX_ERROR_BYTES = 4096;
+  private static final Pattern TRAILING_ERROR = Pattern.compile("-ERR (export failed: [^\r\n]*)\r\n\\z");
+
+  /** What has been received. */
+  public record Totals(long keys, long libraries, long hashesWithFieldTtls, long bytes) {}
+
+  private final RedisConnection connection;
+  private final Consumer<Totals> progress;
+  private long keys;
+  private long libraries;
+  private long hashesWithFieldTtls;
+
+  public RdbDownload(RedisConnection connection, Consumer<Totals> progress) {
+    this.connection = connection;
+    this.progress = progress;
+  }
+
+  /** Replaces the target atomically. A failure leaves it as it was. */
+  public Totals save(Path target, FieldTtls fieldTtls) throws IOException {
+    Path directory = Objects.requireNonNull(target.toAbsolutePath().getParent());
+    Path partial = Files.createTempFile(directory, "pika-export-", ".partial");
+    partial.toFile().deleteOnExit();
+    try (FileChannel file = FileChannel.open(partial, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      request(fieldTtls);
+      long bytes = receive(file);
+      file.truncate(bytes).force(true);
+      Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+      try (FileChannel parent = FileChannel.open(directory)) {
+        parent.force(true);
+      }
+      return totals(bytes);
+    } finally {
+      Files.deleteIfExists(partial);
+    }
+  }
+
+  private void request(FieldTtls fieldTtls) throws IOException {
+    connection.demand("REPLCONF", "capa", "eof", "rdb-only", "1", "rdb-field-ttls",
+        fieldTtls == FieldTtls.KEEP ? "1" : "0");
+    connection.send("SYNC".getBytes(StandardCharsets.US_ASCII));
+    connection.flush();
+    String head = connection.line();
+    if (!head.startsWith(START)) {
+      throw new RedisTrouble(head.replaceFirst("^-", ""));
+    }
+  }
+
+  /** Returns the length of the RDB file. The end mark after it is not needed, because the format has its own. */
+  private long receive(FileChannel file) throws IOException {
+    InputStream in = copying(file);
+    RdbFile rdb = new RdbFile(in, RdbFile.Position.START, Runtime.getRuntime().maxMemory() / 4);
+    try {
+      for (RdbEntry entry = rdb.next(); entry != null; entry = rdb.next()) {
+        if (entry instanceof RdbEntry.Key key) {
+          rdb.value(new IgnoredValue());
+          keys++;
+          hashesWithFieldTtls += key.type() == RdbType.HASH_METADATA ? 1 : 0;
+        } else if (entry instanceof RdbEntry.Library) {
+          libraries++;
+        }
+      }
+      return rdb.offset();
+    } catch (RdbDamage damage) {
+      in.readNBytes(MAX_ERROR_BYTES);
+      throw new IOException(trailingError(file).orElse("export failed: " + damage.getMessage()), damage);
+    }
+  }
+
+  /** A node that fails within the file sends an error in place of the rest. */
+  private static Optional<String> trailingError(FileChannel file) throws IOException {
+    file.position(Math.max(0, file.size() - MAX_ERROR_BYTES));
+    Matcher error = TRAILING_ERROR
+        .matcher(new String(Channels.newInputStream(file).readAllBytes(), StandardCharsets.UTF_8));
+    return error.find() ? Optional.of(error.group(1)) : Optional.empty();
+  }
+
+  private InputStream copying(FileChannel file) {
+    OutputStream copy = Channels.newOutputStream(file);
+    return new InputStream() {
+      @Override
+      public int read() throws IOException {
+        byte[] one = readNBytes(1);
+        return one.length == 0 ? -1 : one[0] & 0xff;
+      }
+
+      @Override
+      public int read(byte[] buffer, int offset, int length) throws IOException {
+        int count = connection.in().read(buffer, offset, length);
+        if (count > 0) {
+          copy.write(buffer, offset, count);
+          progress.accept(totals(file.position()));
+        }
+        return count;
+      }
+    };
+  }
+
+  private Totals totals(long bytes) {
+    return new Totals(keys, libraries, hashesWithFieldTtls, bytes);
+  }
+}
