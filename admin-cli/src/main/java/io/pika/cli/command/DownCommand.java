@@ -4,7 +4,7 @@ import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.Member;
-import io.pika.cli.local.ServerlessSetup;
+import io.pika.cli.local.StoreSetup;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
 import java.io.BufferedReader;
@@ -46,7 +46,7 @@ final class DownCommand implements Callable<Integer> {
 
   @Option(names = "--dir", paramLabel = "DIR", description = "Local cluster directory. Default: PIKA_DIR, else .pika in the checkout, or ~/.pika for a package.") private @Nullable Path dir;
 
-  @Option(names = "--purge", description = "Also delete data, logs and settings, after confirmation.") private boolean purge;
+  @Option(names = "--purge", description = "Also delete data, logs, settings and the backups in the default object store, after confirmation.") private boolean purge;
 
   @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.") private boolean yes;
 
@@ -95,8 +95,8 @@ final class DownCommand implements Callable<Integer> {
         description.map(ClusterDir.Description::etcd)
             .ifPresent(etcd -> screen.hint("its metadata remains in etcd; to delete it: etcdctl --endpoints "
                 + etcd.endpoints() + " del --prefix " + etcd.prefix()));
-        description.map(ClusterDir.Description::serverless)
-            .filter(setup -> !setup.hasSameStore(ServerlessSetup.DEFAULT))
+        description.map(ClusterDir.Description::store)
+            .filter(setup -> !setup.equals(StoreSetup.DEFAULT))
             .ifPresent(setup -> screen
                 .hint("the objects in " + setup.location(cluster.dir()) + " were not deleted"));
       } else if (names.isEmpty()) {

@@ -8,6 +8,7 @@ import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.Member;
 import io.pika.cli.local.Ports;
 import io.pika.cli.local.ServerlessSetup;
+import io.pika.cli.local.StoreSetup;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
 import io.pika.cli.startup.Startup;
@@ -70,7 +71,7 @@ final class UpCommand implements Callable<Integer> {
     Screen screen = surroundings.screen();
     try (LocalCluster.Hold _ = cluster.hold()) {
       ClusterDir.Description description = describe(cluster);
-      if (description.serverless() != null) {
+      if (description.serverless() != null || !description.store().equals(StoreSetup.DEFAULT)) {
         Libraries.quiet();
       }
       List<Member.Fixed> missing = cluster.missing(description);
@@ -105,8 +106,8 @@ final class UpCommand implements Callable<Integer> {
     if (wantedBase < Ports.LEAST || wantedBase > Ports.MOST) {
       throw usage("--base-port must be from " + Ports.LEAST + " to " + Ports.MOST);
     }
-    ServerlessSetup setup = serverless.applyTo(found.map(ClusterDir.Description::serverless).orElse(null),
-        cluster.dir());
+    StoreSetup objects = serverless.store(found.map(ClusterDir.Description::store).orElse(StoreSetup.DEFAULT), cluster.dir());
+    ServerlessSetup setup = serverless.applyTo(found.map(ClusterDir.Description::serverless).orElse(null), objects);
     if (setup != null && wantedNodes < ServerlessSetup.STORAGE_NODES) {
       if (nodes != null) {
         throw usage("--serverless needs at least " + ServerlessSetup.STORAGE_NODES + " nodes for the WAL");
@@ -121,7 +122,7 @@ final class UpCommand implements Callable<Integer> {
       throw usage(
           "--serverless needs a single manager: several managers cannot share the local compute pool");
     }
-    return new ClusterDir.Description(wantedNodes, wantedBase, setup, store);
+    return new ClusterDir.Description(wantedNodes, wantedBase, setup, store).withBackupStore(objects);
   }
 
   private void checkChange(LocalCluster cluster, ClusterDir.Description found, int wantedNodes,

@@ -15,6 +15,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,10 +47,12 @@ public record ClusterDir(Path root) {
    * @param nodes their numbers are 1 to this
    * @param serverless null without serverless tables; the file then stays at version 1, which earlier releases read
    * @param etcd null with the embedded metadata store; needs version 3
+   * @param backups the object store of a cluster without serverless tables; null for the default one
    */
   public record Description(int formatVersion, int nodes, int basePort,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServerlessSetup serverless,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EtcdSetup etcd) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EtcdSetup etcd,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StoreSetup backups) {
     static final int FORMAT_VERSION = 3;
 
     public Description(int nodes, int basePort) {
@@ -62,7 +65,17 @@ public record ClusterDir(Path root) {
 
     public Description(int nodes, int basePort, @Nullable ServerlessSetup serverless,
         @Nullable EtcdSetup etcd) {
-      this(etcd != null ? FORMAT_VERSION : serverless != null ? 2 : 1, nodes, basePort, serverless, etcd);
+      this(etcd != null ? FORMAT_VERSION : serverless != null ? 2 : 1, nodes, basePort, serverless, etcd, null);
+    }
+
+    /** Sets the store for backups, unless the serverless setup names it. */
+    public Description withBackupStore(StoreSetup store) {
+      return serverless != null || store.equals(StoreSetup.DEFAULT) ? this : new Description(FORMAT_VERSION, nodes, basePort, null, etcd, store);
+    }
+
+    /** Where serverless tables and backups are stored. */
+    public StoreSetup store() {
+      return serverless != null ? serverless.store() : Objects.requireNonNullElse(backups, StoreSetup.DEFAULT);
     }
 
     public List<Member.Manager> managers() {
@@ -230,10 +243,8 @@ public record ClusterDir(Path root) {
     try (Stream<Path> children = Files.list(root)) {
       own = children.filter(child -> isReserved(child.getFileName().toString())).toList();
     }
-    String objects = ServerlessSetup.DEFAULT.objectStore();
-    if (description().map(Description::serverless).filter(setup -> setup.objectStore().equals(objects))
-        .isPresent()) {
-      LocalFiles.deleteTree(root.resolve(objects));
+    if (description().map(Description::store).filter(StoreSetup.DEFAULT::equals).isPresent()) {
+      LocalFiles.deleteTree(root.resolve(StoreSetup.DEFAULT.objectStore()));
     }
     for (Path child : own) {
       LocalFiles.deleteTree(child);

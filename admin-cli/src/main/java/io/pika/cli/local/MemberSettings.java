@@ -25,6 +25,10 @@ final class MemberSettings {
             manager);
       case Member.Compute(_) -> Map.of("manager", manager);
     });
+    if (member instanceof Member.Numbered node && !(node instanceof Member.Gateway)) {
+      settings.putAll(Map.of("service-port", ports.service(node.number()), "object-store", cluster.store().location(dir),
+          "s3-endpoint", cluster.store().s3Endpoint()));
+    }
     EtcdSetup etcd = cluster.etcd();
     if (etcd != null && member instanceof Member.Manager) {
       settings.putAll(etcd.settings());
@@ -32,6 +36,7 @@ final class MemberSettings {
     ServerlessSetup setup = cluster.serverless();
     if (setup != null) {
       settings.putAll(serverless(member, dir, ports, setup));
+      settings.putAll(setup.optionsOf(member));
     }
     return settings;
   }
@@ -42,9 +47,7 @@ final class MemberSettings {
       case Member.Manager _ -> Map.of("provisioner", "local", "provisioner-dir", dir.root(),
           "provisioner-command-file", dir.computeCommand(), "pool-size", setup.pool());
       case Member.StorageNode(int number) ->
-        Map.of("roles", "data,wal,storage", "service-port", ports.service(number),
-            "raft-port", ports.raft(number), "object-store", setup.location(dir), "s3-endpoint",
-            setup.s3Endpoint());
+        Map.of("roles", "data,wal,storage", "raft-port", ports.raft(number));
       case Member.Gateway() -> Map.of("roles", "gateway");
       case Member.Node _,Member.Compute _ -> Map.of();
     };

@@ -1,35 +1,43 @@
 package io.pika.cli.local;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The options of {@code up --serverless}, as {@code cluster.json} remembers them. Holds no credentials.
+ * The options of {@code up --serverless}, as {@code cluster.json} remembers them. A null option is left to the settings files.
  *
- * @param objectStore {@code s3://bucket/prefix} or a directory, which may be relative to the cluster's directory
- * @param s3Endpoint empty for Amazon S3 and for a directory
  * @param pool the number of idle compute nodes
  */
-public record ServerlessSetup(String objectStore, String s3Endpoint, int pool) {
-  public static final ServerlessSetup DEFAULT = new ServerlessSetup("objects", "", 2);
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record ServerlessSetup(String objectStore, String s3Endpoint, int pool, @Nullable String storageCache, @Nullable String computeCache,
+    @Nullable String walMode) {
+  public static final ServerlessSetup DEFAULT = new ServerlessSetup(StoreSetup.DEFAULT.objectStore(), "", 2);
   /** The first nodes of the cluster form the WAL groups. */
   public static final int STORAGE_NODES = 3;
-  public static final String S3_SCHEME = "s3://";
+  
 
   public ServerlessSetup {
     Objects.requireNonNull(objectStore, "objectStore is missing");
     Objects.requireNonNull(s3Endpoint, "s3Endpoint is missing");
   }
 
-  public boolean usesS3() {
-    return objectStore.startsWith(S3_SCHEME);
+  public ServerlessSetup(String objectStore, String s3Endpoint, int pool) {
+    this(objectStore, s3Endpoint, pool, null, null, null);
   }
 
-  /** The value of the node setting {@code object-store}. */
-  public String location(ClusterDir dir) {
-    return usesS3() ? objectStore : dir.root().resolve(objectStore).toString();
+  public StoreSetup store() {
+    return new StoreSetup(objectStore, s3Endpoint);
   }
 
-  public boolean hasSameStore(ServerlessSetup other) {
-    return objectStore.equals(other.objectStore) && s3Endpoint.equals(other.s3Endpoint);
+  /** The optional settings that apply to a process. */
+  Map<String, String> optionsOf(Member member) {
+    return switch (member) {
+      case Member.Manager _ when walMode != null -> Map.of("wal-mode", walMode);
+      case Member.StorageNode _ when storageCache != null -> Map.of("storage-cache", storageCache);
+      case Member.Compute _ when computeCache != null -> Map.of("compute-cache", computeCache);
+      default -> Map.of();
+    };
   }
 }

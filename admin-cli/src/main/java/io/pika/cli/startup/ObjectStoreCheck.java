@@ -3,7 +3,7 @@ package io.pika.cli.startup;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.Member;
-import io.pika.cli.local.ServerlessSetup;
+import io.pika.cli.local.StoreSetup;
 import io.pika.core.settings.Settings;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.ObjectStoreException;
@@ -13,8 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
 
-/** Tries the object store from this process, with the environment that the storage nodes will inherit. */
-record ObjectStoreCheck(ClusterDir dir, ServerlessSetup setup) {
+/** Tries the object store from this process, with the environment that the nodes will inherit. */
+record ObjectStoreCheck(ClusterDir dir, StoreSetup setup) {
   /** @param consequence a sentence about the state in which a failure leaves the cluster */
   void verify(String consequence) throws LocalTrouble {
     String key = "probe-" + UUID.randomUUID();

@@ -9,6 +9,7 @@ import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.Member;
 import io.pika.cli.local.ServerlessSetup;
+import io.pika.cli.local.StoreSetup;
 import io.pika.cli.show.Progress;
 import io.pika.core.model.FeatureLevel;
 import java.io.IOException;
@@ -43,12 +44,13 @@ public final class Startup {
     }
     ServerlessSetup setup = wanted.serverless();
     if (setup == null) {
+      List<String> warnings = switchBackupStore(found, wanted);
       startClassic(wanted);
-      return List.of();
+      return warnings;
     }
     ServerlessSetup before = found.map(ClusterDir.Description::serverless).orElse(null);
-    ObjectStoreCheck store = new ObjectStoreCheck(cluster.dir(), setup);
-    if (before == null || !before.hasSameStore(setup)) {
+    ObjectStoreCheck store = new ObjectStoreCheck(cluster.dir(), setup.store());
+    if (before == null || !before.store().equals(setup.store())) {
       if (found.isPresent() && Files.exists(cluster.dir().adminToken())) {
         checkChange(found.get(), wanted, setup);
       }
@@ -80,6 +82,20 @@ public final class Startup {
     }
   }
 
+  private List<String> switchBackupStore(Optional<ClusterDir.Description> found, ClusterDir.Description wanted) throws IOException, LocalTrouble {
+    StoreSetup before = found.map(ClusterDir.Description::store).orElse(StoreSetup.DEFAULT);
+    if (before.equals(wanted.store())) {
+      return List.of();
+    }
+    progress.waiting("checking the object store");
+    new ObjectStoreCheck(cluster.dir(), wanted.store()).verify("Nothing was changed.");
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    cluster.markOutdated(found.get(), wanted);
+    return List.of("any earlier backups remain in " + before.location(cluster.dir()) + " and are no longer listed");
+  }
+
   private void startClassic(ClusterDir.Description description)
       throws IOException, LocalTrouble, InterruptedException {
     cluster.dir().prepare(description, new SecureRandom());
@@ -107,7 +123,7 @@ public final class Startup {
   private void checkChange(ClusterDir.Description found, ClusterDir.Description wanted, ServerlessSetup setup)
       throws IOException, LocalTrouble, ApiException, InterruptedException {
     ClusterDir.Description classic = new ClusterDir.Description(found.nodes(), wanted.basePort(), null,
-        found.etcd());
+        found.etcd()).withBackupStore(found.store());
     ServerlessSetup before = found.serverless();
     List<String> upgradeSteps;
     try (Bringup temporary = new Bringup(cluster, classic, progress, timeout)) {
@@ -147,12 +163,12 @@ public final class Startup {
         .filter(table -> table.has("serverless"))
         .map(table -> table.path("serverless").path("objectPrefix").asString("")).toList();
     if (prefixes.isEmpty() || (before.objectStore().equals(after.objectStore())
-        && new ObjectStoreCheck(cluster.dir(), after).hasObjectsUnderAny(prefixes))) {
+        && new ObjectStoreCheck(cluster.dir(), after.store()).hasObjectsUnderAny(prefixes))) {
       return;
     }
     throw new LocalTrouble(
         "cannot switch the object store: serverless tables keep their data in "
-            + before.location(cluster.dir())
+            + before.store().location(cluster.dir())
             + (before.s3Endpoint().isEmpty() ? "" : " at " + before.s3Endpoint()),
         List.of(
             "Nothing was changed. Drop those tables first, or start another cluster with --dir and --base-port."));

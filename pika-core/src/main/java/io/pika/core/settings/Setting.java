@@ -131,7 +131,7 @@ public final class Setting<T> {
   }
 
   /** @throws IllegalArgumentException whose message is what is allowed, to end the sentence "it must be ..." */
-  T parse(String text) {
+  public T parse(String text) {
     T value;
     try {
       value = type.parse().apply(text.strip());
