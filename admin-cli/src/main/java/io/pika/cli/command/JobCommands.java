@@ -76,7 +76,7 @@ final class JobCommands implements Runnable {
   }
 
   @Command(name = "cancel", mixinStandardHelpOptions = true, description = {
-      "Cancel a job that moves slots.",
+      "Cancel a move, branch, backup, restore or recovery.",
       "Unfinished moves are rolled back. Completed moves are kept."})
   int cancel(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "ID", description = "Job ID, from job list.") long id)

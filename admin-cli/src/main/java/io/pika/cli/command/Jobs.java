@@ -1,5 +1,6 @@
 package io.pika.cli.command;
 
+import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Progress;
 import java.time.Duration;
@@ -55,7 +56,18 @@ final class Jobs {
     String bar = slots.isObject()
         ? Progress.bar(slots.path("done").asLong(), slots.path("total").asLong()) + " slots" + left(job)
         : Progress.bar(done, steps.size()) + current;
-    return bar + (waiting.isEmpty() ? "" : ": " + waiting);
+    JsonNode work = job.path("work");
+    return (work.path("total").asLong(0) > 0 ? work(work) + left(job) : bar)
+        + (waiting.isEmpty() ? "" : ": " + waiting);
+  }
+
+  private static String work(JsonNode work) {
+    long done = work.path("done").asLong(0);
+    long total = work.path("total").asLong(0);
+    String unit = work.path("unit").asString("");
+    return unit.equals("bytes")
+        ? Progress.bar(done, total, Cells::bytes)
+        : Progress.bar(done, total) + " " + unit;
   }
 
   private static String left(JsonNode job) {

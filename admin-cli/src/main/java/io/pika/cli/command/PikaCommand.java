@@ -22,7 +22,8 @@ import picocli.CommandLine.Spec;
     "  ./pika shell shop                                run Redis commands", "  ./pika status",
     "  ./pika down                                      stop and keep the data", "", "Serverless tables:",
     "  ./pika up --serverless",
-    "  ./pika table create app --serverless --password-prompt", "",
+    "  ./pika table create app --serverless --password-prompt",
+    "  ./pika table branch app app-before --at 10m", "",
     "Also: ./pika bench (docs/performance.md), ./pika test, ./pika fmt (CONTRIBUTING.md). Every command has --help.",
     "Exit codes: 0 success, 1 failure, 2 usage error, 3 manager unreachable, 4 request rejected, 5 permission denied."})
 public final class PikaCommand implements Runnable {
@@ -47,6 +48,7 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new UserCommands(surroundings));
     root.addSubcommand(new NodeCommands(surroundings));
     root.addSubcommand(new ServerlessCommand(surroundings));
+    root.addSubcommand(new RecoverCommand(surroundings));
     root.addSubcommand(new UpgradeCommands(surroundings));
     root.addSubcommand(new FailoverCommands(surroundings));
     root.addSubcommand(new SlotCommands(surroundings));

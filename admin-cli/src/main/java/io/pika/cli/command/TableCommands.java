@@ -1,6 +1,8 @@
 package io.pika.cli.command;
 
+import io.pika.cli.api.ApiException;
 import io.pika.cli.api.ManagerApi;
+import io.pika.cli.serverless.HistoryOutput;
 import io.pika.cli.serverless.ServerlessOutput;
 import io.pika.cli.serverless.ServerlessTable;
 import io.pika.cli.show.Column;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,6 +29,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 @Command(name = "table", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
     "Create and manage tables.",
@@ -48,6 +52,7 @@ final class TableCommands implements Runnable {
 
   private static final String SUSPEND_AFTER_HELP = "Idle time before a serverless table is suspended: a duration"
       + " such as 30s, 5m or 2h, or never.";
+  private static final String RETENTION_HELP = "How far back a serverless table can be branched: a duration such as 90m or 7d, or 0.";
   private static final String TIMEOUT_HELP = "Maximum time to wait. Default: ${DEFAULT-VALUE}.";
 
   /** As the API writes them. */
@@ -84,6 +89,8 @@ final class TableCommands implements Runnable {
       @Option(names = "--serverless", description = "Keep the data in the WAL service and the object store, and use a compute node only while the table is in use.") boolean serverless,
       @Option(names = "--suspend-after", paramLabel = "DURATION", description = SUSPEND_AFTER_HELP
           + " Default: 5m.") String suspendAfter,
+      @Option(names = "--retention", paramLabel = "DURATION", description = RETENTION_HELP
+          + " Default: 24h.") String retention,
       @Option(names = "--cross-slot", paramLabel = "WHAT", description = CROSS_SLOT_HELP) CrossSlotChoice crossSlot,
       @Option(names = "--replicas", paramLabel = "N", description = "Replicas per slot, including the leader, each on a different node. Default: 1.") Integer replicas,
       @Option(names = "--acks", paramLabel = "N", description = ACKS_HELP) String acks,
@@ -96,11 +103,15 @@ final class TableCommands implements Runnable {
     if (serverless) {
       body.put("serverless", true);
     }
+    if (!serverless && (suspendAfter != null || retention != null)) {
+      throw new ParameterException(spec.subcommands().get("create"),
+          (retention == null ? "--suspend-after" : "--retention") + " needs --serverless");
+    }
     if (suspendAfter != null) {
-      if (!serverless) {
-        throw new ParameterException(spec.subcommands().get("create"), "--suspend-after needs --serverless");
-      }
       body.put("suspendAfter", suspendAfter);
+    }
+    if (retention != null) {
+      body.put("retention", retention);
     }
     if (crossSlot != null) {
       body.put("crossSlot", crossSlot.name());
@@ -130,6 +141,42 @@ final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
+  @Command(name = "branch", mixinStandardHelpOptions = true, description = {
+      "Create a table from a serverless table's current or earlier data.",
+      "No data is copied, and the two tables are independent afterwards. Without a password, the branch has that of its source."}, footer = {
+          "", "Examples:", "  ./pika table branch shop staging",
+          "  ./pika table branch shop rescued --at 10m",
+          "  ./pika table branch shop audit --at 2026-01-02T10:00:00Z --password-prompt", "",
+          "table show prints the restore window."})
+  int branch(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
+      @Mixin PasswordOptions password,
+      @Parameters(paramLabel = "SOURCE", description = "Name of the serverless table.") String source,
+      @Parameters(paramLabel = "NEW", description = "Name of the branch.") String name,
+      @Option(names = "--at", paramLabel = "TIME", description = "An ISO 8601 time (UTC if it has no zone), or an age such as 10m. Default: now.") String at)
+      throws Exception {
+    Screen screen = output.screen(surroundings);
+    Map<String, Object> body = new LinkedHashMap<>(Map.of("name", name));
+    if (at != null) {
+      body.put("at", at);
+    }
+    password.read(surroundings).ifPresent(given -> body.put("password", given));
+    ManagerApi api = manager.api(surroundings);
+    wait.finish(api, screen, api.order("POST", path(source) + "/branches", body),
+        job -> "table " + name + " is ready: a branch of " + source + " as of "
+            + job.at("/result/at").asString("now"));
+    if (!wait.noWait && screen.form() != OutputForm.JSON) {
+      screen.say(new ServerlessTable(api, name).url());
+    }
+    return ExitCode.OK;
+  }
+
+  @Command(name = "branches", mixinStandardHelpOptions = true, description = "Show the branch tree that a serverless table belongs to.")
+  int branches(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
+    HistoryOutput.tree(output.screen(surroundings), manager.api(surroundings).get(path(name) + "/branches"));
+    return ExitCode.OK;
+  }
+
   @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List all tables.")
   int list(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
     JsonNode tables = manager.api(surroundings).list("/tables", "tables");
@@ -140,7 +187,8 @@ final class TableCommands implements Runnable {
   @Command(name = "show", mixinStandardHelpOptions = true, description = "Show a table's details and slot placement.")
   int show(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
-    JsonNode table = manager.api(surroundings).get(path(name));
+    ManagerApi api = manager.api(surroundings);
+    JsonNode table = api.get(path(name));
     List<Column> fields = new ArrayList<>(List.of(Column.of("name", "name"), Column.of("id", "id"),
         Column.of("slots", "slots"), Column.of("replicas", "replicas"), Column.of("acks", "acks"),
         Column.of("state", "state"), Column.of("blocked", "blocked"),
@@ -149,6 +197,11 @@ final class TableCommands implements Runnable {
         Column.computed("placed on", TableCommands::placement)));
     if (table.has("serverless")) {
       fields.addAll(ServerlessOutput.tableFields());
+      table.asObject().set("restoreWindow", new ServerlessTable(api, name).restoreWindow());
+      fields.add(HistoryOutput.WINDOW);
+    }
+    if (table.has("lineage")) {
+      fields.add(HistoryOutput.LINEAGE);
     }
     output.screen(surroundings).card(table, fields);
     return ExitCode.OK;
@@ -234,7 +287,7 @@ final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "set", mixinStandardHelpOptions = true, description = "Change a table's replicas and acks, or a serverless table's idle time, while it is in use.", footer = {
+  @Command(name = "set", mixinStandardHelpOptions = true, description = "Change a table's replicas and acks, or a serverless table's idle time and retention, while it is in use.", footer = {
       "", "Examples:", "  ./pika table set shop --replicas 3 --acks majority",
       "  ./pika table set shop --acks 1", "  ./pika table set app --suspend-after never", "",
       "A new replica acknowledges writes after its full sync. Surplus replicas are removed once they are no"
@@ -244,6 +297,7 @@ final class TableCommands implements Runnable {
       @Option(names = "--replicas", paramLabel = "N", description = "Replicas per slot, including the leader, each on a different node. Default: unchanged.") Integer replicas,
       @Option(names = "--acks", paramLabel = "N", description = SET_ACKS_HELP) String acks,
       @Option(names = "--suspend-after", paramLabel = "DURATION", description = SUSPEND_AFTER_HELP) String suspendAfter,
+      @Option(names = "--retention", paramLabel = "DURATION", description = RETENTION_HELP) String retention,
       @Option(names = "--dry-run", description = "Show which nodes would gain or lose replicas, without changing them.") boolean dryRun)
       throws Exception {
     Map<String, Object> body = new LinkedHashMap<>();
@@ -253,21 +307,17 @@ final class TableCommands implements Runnable {
     if (acks != null) {
       body.put("acks", acks);
     }
-    if (suspendAfter != null) {
+    if (suspendAfter != null || retention != null) {
       if (dryRun || !body.isEmpty()) {
         throw new ParameterException(spec.subcommands().get("set"),
-            "--suspend-after cannot be combined with --replicas, --acks or --dry-run");
+            "--suspend-after and --retention cannot be combined with --replicas, --acks or --dry-run");
       }
-      Screen screen = output.screen(surroundings);
-      JsonNode table = manager.api(surroundings).order("PUT", path(name) + "/suspend-after",
-          Map.of("suspendAfter", suspendAfter));
-      screen.done(table,
-          "table " + name + " has suspend-after " + table.at("/serverless/suspendAfter").asString(""));
-      return ExitCode.OK;
+      return setServerless(manager.api(surroundings), output.screen(surroundings), name, suspendAfter,
+          retention);
     }
     if (body.isEmpty()) {
       throw new ParameterException(spec.commandLine(),
-          "nothing to set: give --replicas or --acks, or --suspend-after");
+          "nothing to set: give --replicas or --acks, or --suspend-after or --retention");
     }
     ManagerApi api = manager.api(surroundings);
     if (dryRun) {
@@ -278,6 +328,24 @@ final class TableCommands implements Runnable {
         "table " + name + " has"
             + (replicas == null ? "" : " " + replicas + (replicas == 1 ? " copy" : " copies"))
             + (acks == null ? "" : (replicas == null ? "" : " and") + " acks " + acks));
+    return ExitCode.OK;
+  }
+
+  /** Retention goes last: shortening it discards history, so it should not be the half of a command that succeeds. */
+  private static int setServerless(ManagerApi api, Screen screen, String name, @Nullable String suspendAfter,
+      @Nullable String retention)
+      throws ApiException, InterruptedException {
+    JsonNode table = JsonMapper.shared().missingNode();
+    List<String> changes = new ArrayList<>();
+    if (suspendAfter != null) {
+      table = api.order("PUT", path(name) + "/suspend-after", Map.of("suspendAfter", suspendAfter));
+      changes.add("suspend-after " + table.at("/serverless/suspendAfter").asString(""));
+    }
+    if (retention != null) {
+      table = api.order("PUT", path(name) + "/retention", Map.of("retention", retention));
+      changes.add("retention " + table.at("/serverless/retention").asString(""));
+    }
+    screen.done(table, "table " + name + " has " + String.join(" and ", changes));
     return ExitCode.OK;
   }
 

@@ -106,8 +106,10 @@ final class UpCommand implements Callable<Integer> {
     if (wantedBase < Ports.LEAST || wantedBase > Ports.MOST) {
       throw usage("--base-port must be from " + Ports.LEAST + " to " + Ports.MOST);
     }
-    StoreSetup objects = serverless.store(found.map(ClusterDir.Description::store).orElse(StoreSetup.DEFAULT), cluster.dir());
-    ServerlessSetup setup = serverless.applyTo(found.map(ClusterDir.Description::serverless).orElse(null), objects);
+    StoreSetup objects = serverless.store(found.map(ClusterDir.Description::store).orElse(StoreSetup.DEFAULT),
+        cluster.dir());
+    ServerlessSetup setup = serverless.applyTo(found.map(ClusterDir.Description::serverless).orElse(null),
+        objects);
     if (setup != null && wantedNodes < ServerlessSetup.STORAGE_NODES) {
       if (nodes != null) {
         throw usage("--serverless needs at least " + ServerlessSetup.STORAGE_NODES + " nodes for the WAL");

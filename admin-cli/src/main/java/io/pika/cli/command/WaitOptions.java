@@ -4,6 +4,7 @@ import io.pika.cli.api.ApiException;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.show.Screen;
 import java.time.Duration;
+import java.util.function.Function;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
@@ -19,10 +20,26 @@ final class WaitOptions {
    */
   void finish(ManagerApi api, Screen screen, JsonNode accepted, String sentence)
       throws ApiException, InterruptedException {
+    finish(api, screen, accepted, _ -> sentence);
+  }
+
+  /** The same, with a sentence made from the finished job. */
+  void finish(ManagerApi api, Screen screen, JsonNode accepted, Function<JsonNode, String> sentence)
+      throws ApiException, InterruptedException {
     if (noWait) {
       screen.done(accepted, "job " + accepted.path("id").asString(""));
       return;
     }
-    screen.done(new JobWait(api, screen).await(accepted, Duration.ofSeconds(timeoutSeconds)), sentence);
+    JsonNode job = await(api, screen, accepted);
+    screen.done(job, sentence.apply(job));
+  }
+
+  /** Returns the job if it succeeds. */
+  JsonNode await(ManagerApi api, Screen screen, JsonNode accepted) throws ApiException, InterruptedException {
+    JsonNode job = new JobWait(api, screen).await(accepted, Duration.ofSeconds(timeoutSeconds));
+    if (Jobs.state(job).equals("cancelled")) {
+      throw new ApiException(ApiException.Kind.FAILED, Jobs.title(job) + " was cancelled");
+    }
+    return job;
   }
 }

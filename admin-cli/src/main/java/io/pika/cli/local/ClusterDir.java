@@ -65,17 +65,22 @@ public record ClusterDir(Path root) {
 
     public Description(int nodes, int basePort, @Nullable ServerlessSetup serverless,
         @Nullable EtcdSetup etcd) {
-      this(etcd != null ? FORMAT_VERSION : serverless != null ? 2 : 1, nodes, basePort, serverless, etcd, null);
+      this(etcd != null ? FORMAT_VERSION : serverless != null ? 2 : 1, nodes, basePort, serverless, etcd,
+          null);
     }
 
     /** Sets the store for backups, unless the serverless setup names it. */
     public Description withBackupStore(StoreSetup store) {
-      return serverless != null || store.equals(StoreSetup.DEFAULT) ? this : new Description(FORMAT_VERSION, nodes, basePort, null, etcd, store);
+      return serverless != null || store.equals(StoreSetup.DEFAULT)
+          ? this
+          : new Description(FORMAT_VERSION, nodes, basePort, null, etcd, store);
     }
 
     /** Where serverless tables and backups are stored. */
     public StoreSetup store() {
-      return serverless != null ? serverless.store() : Objects.requireNonNullElse(backups, StoreSetup.DEFAULT);
+      return serverless != null
+          ? serverless.store()
+          : Objects.requireNonNullElse(backups, StoreSetup.DEFAULT);
     }
 
     public List<Member.Manager> managers() {

@@ -26,8 +26,9 @@ final class MemberSettings {
       case Member.Compute(_) -> Map.of("manager", manager);
     });
     if (member instanceof Member.Numbered node && !(node instanceof Member.Gateway)) {
-      settings.putAll(Map.of("service-port", ports.service(node.number()), "object-store", cluster.store().location(dir),
-          "s3-endpoint", cluster.store().s3Endpoint()));
+      settings.putAll(
+          Map.of("service-port", ports.service(node.number()), "object-store", cluster.store().location(dir),
+              "s3-endpoint", cluster.store().s3Endpoint()));
     }
     EtcdSetup etcd = cluster.etcd();
     if (etcd != null && member instanceof Member.Manager) {

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * @param pool the number of idle compute nodes
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record ServerlessSetup(String objectStore, String s3Endpoint, int pool, @Nullable String storageCache, @Nullable String computeCache,
+public record ServerlessSetup(String objectStore, String s3Endpoint, int pool, @Nullable String storageCache,
+    @Nullable String computeCache,
     @Nullable String walMode) {
   public static final ServerlessSetup DEFAULT = new ServerlessSetup(StoreSetup.DEFAULT.objectStore(), "", 2);
   /** The first nodes of the cluster form the WAL groups. */
   public static final int STORAGE_NODES = 3;
-  
 
   public ServerlessSetup {
     Objects.requireNonNull(objectStore, "objectStore is missing");

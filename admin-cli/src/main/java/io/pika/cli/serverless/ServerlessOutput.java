@@ -7,6 +7,7 @@ import io.pika.cli.show.Screen;
 import io.pika.cli.show.TextTable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -46,7 +47,9 @@ public final class ServerlessOutput {
         Column.of("storage node", "storageNode"), Column.of("WAL group", "walGroup"),
         Column.bytes("retained WAL", "retainedWalBytes"), UPLOAD_LAG,
         Column.of("object prefix", "objectPrefix"),
-        Column.of("wake error", "error"), Column.of("upload error", "uploadError"))
+        Column.of("wake error", "error"), Column.of("upload error", "uploadError"),
+        Column.of("retention", "retention"),
+        Column.computed("tiering", row -> tiering(row.path("tiering"))))
         .map(field -> Column.computed(field.title(), table -> field.cell().apply(table.path("serverless"))))
         .toList();
   }
@@ -87,10 +90,28 @@ public final class ServerlessOutput {
     if (!error.isEmpty()) {
       screen.say("        " + TextTable.clean(error));
     }
+    if (status.has("tiering")) {
+      screen.say("data:   " + tiering(status.path("tiering")));
+      screen.say(
+          "object store requests: " + counts(status.at("/tiering/requests"), "get", "put", "list", "delete"));
+    }
+  }
+
+  private static String tiering(JsonNode figures) {
+    if (!figures.isObject()) {
+      return "";
+    }
+    JsonNode rate = figures.path("cacheHitRate");
+    return Cells.bytes(figures.path("hotBytes").asLong(0)) + " hot (cached), "
+        + Cells.bytes(figures.path("coldBytes").asLong(0)) + " cold (object store)"
+        + (rate.isNumber()
+            ? String.format(Locale.ROOT, ", cache hit rate %.1f %%", 100 * rate.asDouble())
+            : "")
+        + ", " + figures.path("requestCount").asLong(0) + " object store requests";
   }
 
   private static String counts(JsonNode counts, String... names) {
-    return Stream.of(names).map(name -> counts.path(name).asInt(0) + " " + name)
+    return Stream.of(names).map(name -> counts.path(name).asLong(0) + " " + name)
         .collect(Collectors.joining(", "));
   }
 }

@@ -5,6 +5,7 @@ import io.pika.cli.api.ManagerApi;
 import java.time.Duration;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Creates, suspends and wakes one serverless table through the manager. */
 public final class ServerlessTable {
@@ -39,6 +40,16 @@ public final class ServerlessTable {
   /** Empty while no node accepts clients. */
   public String url() throws ApiException, InterruptedException {
     return api.get(path).at("/serverless/url").asString("");
+  }
+
+  /** The earliest and latest time that can be branched, or the error: a table must be shown while its storage is down. */
+  public JsonNode restoreWindow() throws InterruptedException {
+    try {
+      return api.get(path + "/timeline").asObject().retain("earliest", "latest", "uploadedUntil",
+          "storedBytes");
+    } catch (ApiException unavailable) {
+      return JsonMapper.shared().createObjectNode().put("error", unavailable.getMessage());
+    }
   }
 
   /** Returns the table once its current activation has ended. A client may have woken it again by then. */

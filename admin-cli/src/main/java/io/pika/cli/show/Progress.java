@@ -1,6 +1,7 @@
 package io.pika.cli.show;
 
 import java.io.PrintWriter;
+import java.util.function.LongFunction;
 
 /**
  * What is being waited for. On a terminal one line that is drawn over itself; elsewhere a line for each thing, once.
@@ -46,8 +47,13 @@ public final class Progress implements AutoCloseable {
 
   /** {@code [######......] 3 of 6}. */
   public static String bar(long done, long of) {
+    return bar(done, of, Long::toString);
+  }
+
+  public static String bar(long done, long of, LongFunction<String> format) {
     int filled = of <= 0 ? 0 : (int) Math.min(BAR_WIDTH, done * BAR_WIDTH / of);
-    return "[" + "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled) + "] " + done + " of " + of;
+    return "[" + "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled) + "] " + format.apply(done) + " of "
+        + format.apply(of);
   }
 
   private void clear() {

@@ -82,7 +82,8 @@ public final class Startup {
     }
   }
 
-  private List<String> switchBackupStore(Optional<ClusterDir.Description> found, ClusterDir.Description wanted) throws IOException, LocalTrouble {
+  private List<String> switchBackupStore(Optional<ClusterDir.Description> found,
+      ClusterDir.Description wanted) throws IOException, LocalTrouble {
     StoreSetup before = found.map(ClusterDir.Description::store).orElse(StoreSetup.DEFAULT);
     if (before.equals(wanted.store())) {
       return List.of();
@@ -93,7 +94,8 @@ public final class Startup {
       return List.of();
     }
     cluster.markOutdated(found.get(), wanted);
-    return List.of("any earlier backups remain in " + before.location(cluster.dir()) + " and are no longer listed");
+    return List
+        .of("any earlier backups remain in " + before.location(cluster.dir()) + " and are no longer listed");
   }
 
   private void startClassic(ClusterDir.Description description)

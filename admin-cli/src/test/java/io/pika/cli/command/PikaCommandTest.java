@@ -92,8 +92,10 @@ class PikaCommandTest {
 
   @Test
   void upRefusesBadServerlessOptionsBeforeItWritesAnything() {
-    for (String options : List.of("--pool 3", "--storage-cache 1gb", "--wal-mode block", "--serverless --wal-mode paxos",
-        "--serverless --storage-cache lots", "--serverless --compute-cache 0", "--object-store gs://b", "--serverless --pool -1", "--serverless --nodes 2",
+    for (String options : List.of("--pool 3", "--storage-cache 1gb", "--wal-mode block",
+        "--serverless --wal-mode paxos",
+        "--serverless --storage-cache lots", "--serverless --compute-cache 0", "--object-store gs://b",
+        "--serverless --pool -1", "--serverless --nodes 2",
         "--serverless --object-store gs://b",
         "--serverless --object-store s3://key:hidden@bucket", "--serverless --s3-endpoint http://127.0.0.1:1",
         "--serverless --object-store s3://bucket --s3-endpoint http://key:hidden@127.0.0.1:1")) {

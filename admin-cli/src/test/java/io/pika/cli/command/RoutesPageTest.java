@@ -41,7 +41,7 @@ class RoutesPageTest {
   private static final String ANSWER = """
       {"id": 7, "status": "done", "name": "shop", "table": "shop", "slots": 64, "role": "viewer", "state": "alive",
        "host": "127.0.0.1", "clientPort": 1, "from": "2026-01-01T00:00:00Z", "stepSeconds": 10, "replicas": 1, "equal": 1,
-       "nodes": [{"id": 7}], "rules": [], "enabled": true, "done": true, "ranges": [{"from": 0, "to": 63, "leader": 1, "replicas": [1], "epoch": 1}]}""";
+       "nodes": [{"id": 7}], "rules": [], "enabled": true, "done": true, "serverless": {}, "ranges": [{"from": 0, "to": 63, "leader": 1, "replicas": [1], "epoch": 1}]}""";
   /** Which manager, how it is written, how long: they change nothing of what is asked for. */
   private static final Set<String> NOT_TRIED = Set.of("--manager", "--token", "--token-file", "--ca-file",
       "--dir", "--output", "--help", "--version", "--no-wait", "--password-prompt",
@@ -134,8 +134,10 @@ class RoutesPageTest {
         needed.add(value(parameter.type()));
       }
     }
-    // --suspend-after excludes the options of classic tables.
-    further.add(further.stream().filter(option -> !option.contains("--suspend-after")).flatMap(List::stream)
+    // --suspend-after and --retention exclude the options of classic tables.
+    further.add(further.stream()
+        .filter(option -> !option.contains("--suspend-after") && !option.contains("--retention"))
+        .flatMap(List::stream)
         .toList());
     return further.stream().map(more -> {
       List<String> arguments = new ArrayList<>(needed);

@@ -60,7 +60,44 @@ final class ServerlessCommandsTest {
   void conflictingOptionsSendNothing() {
     assertThat(run("table create shop --suspend-after 1m")).isEqualTo(ExitCode.USAGE);
     assertThat(run("table set shop --suspend-after 1m --dry-run")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("table create shop --retention 1h")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("recover a b --as c")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("export shop " + checkout)).isEqualTo(ExitCode.USAGE);
+    assertThat(run("export shop " + checkout + "/absent/dump.rdb")).isEqualTo(ExitCode.USAGE);
     assertThat(manager.asked).isEmpty();
+  }
+
+  @Test
+  void branchShowsProgressAndFailsIfItIsCancelled() {
+    manager.answer("POST /tables/shop/branches", 202, """
+        {"id": 7, "status": "running", "work": {"done": 1024, "total": 4096, "unit": "bytes"}}""")
+        .answer("GET /jobs/7?wait=1", 200, "{\"status\": \"cancelled\"}");
+
+    assertThat(run("table branch shop copy --at 10m --password p")).isEqualTo(ExitCode.FAILED);
+    assertThat(manager.asked.getFirst()).endsWith("{\"name\":\"copy\",\"at\":\"10m\",\"password\":\"p\"}");
+    assertThat(err.toString()).contains("1.0 KiB of 4.0 KiB", "was cancelled");
+  }
+
+  @Test
+  void branchesStandBelowTheirSource() {
+    manager.answer("GET /tables/b/branches", 200, """
+        {"tables": [{"id": 1, "name": "root"}, {"id": 2, "name": "a", "parentId": 1},
+                    {"id": 3, "name": "b", "parentId": 1}, {"id": 4, "name": "a2", "parentId": 2}]}""");
+
+    assertThat(run("table branches b")).isZero();
+    assertThat(out.toString()).containsSubsequence("\nroot", "\n└ a ", "\n  └ a2", "\n└ b");
+  }
+
+  @Test
+  void recoverReportsEveryTableWhenOneFails() {
+    manager.answer("POST /recovery", 200, """
+        {"tables": [{"name": "a", "job": {"status": "failed", "error": "object x is missing"}},
+                    {"name": "b", "job": {"status": "done", "result": {"at": "2026-01-02T10:00:00Z"}}}]}""");
+
+    assertThat(run("recover")).isEqualTo(ExitCode.FAILED);
+    assertThat(out.toString()).containsPattern("a +failed")
+        .containsPattern("b +recovered +2026-01-02T10:00:00Z");
+    assertThat(err.toString()).contains("object x is missing");
   }
 
   @Test

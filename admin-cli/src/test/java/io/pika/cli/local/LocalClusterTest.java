@@ -87,17 +87,22 @@ class LocalClusterTest {
 
   @Test
   void optionsAreRememberedAndReachTheirProcesses() throws Exception {
-    ClusterDir.Description classic = new ClusterDir.Description(3, 9420).withBackupStore(new StoreSetup("s3://b", ""));
-    assertFormat(classic, """
-        {"formatVersion": 3, "nodes": 3, "basePort": 9420, "backups": {"objectStore": "s3://b", "s3Endpoint": ""}}""");
+    ClusterDir.Description classic = new ClusterDir.Description(3, 9420)
+        .withBackupStore(new StoreSetup("s3://b", ""));
+    assertFormat(classic,
+        """
+            {"formatVersion": 3, "nodes": 3, "basePort": 9420, "backups": {"objectStore": "s3://b", "s3Endpoint": ""}}""");
     assertThat(MemberSettings.of(new Member.Node(2), dir, classic)).containsEntry("object-store", "s3://b");
 
-    ClusterDir.Description serverless = new ClusterDir.Description(4, 9420, new ServerlessSetup("/o", "", 2, "5mb", "1mb", "block"));
-    assertFormat(serverless, """
-        {"formatVersion": 2, "nodes": 4, "basePort": 9420, "serverless": {"objectStore": "/o", "s3Endpoint": "", "pool": 2,
-         "storageCache": "5mb", "computeCache": "1mb", "walMode": "block"}}""");
+    ClusterDir.Description serverless = new ClusterDir.Description(4, 9420,
+        new ServerlessSetup("/o", "", 2, "5mb", "1mb", "block"));
+    assertFormat(serverless,
+        """
+            {"formatVersion": 2, "nodes": 4, "basePort": 9420, "serverless": {"objectStore": "/o", "s3Endpoint": "", "pool": 2,
+             "storageCache": "5mb", "computeCache": "1mb", "walMode": "block"}}""");
     assertThat(MemberSettings.of(new Member.Node(4), dir, serverless)).containsEntry("object-store", "/o");
-    assertThat(MemberSettings.of(new Member.StorageNode(1), dir, serverless)).containsEntry("storage-cache", "5mb");
+    assertThat(MemberSettings.of(new Member.StorageNode(1), dir, serverless)).containsEntry("storage-cache",
+        "5mb");
     assertThat(MemberSettings.of(Member.Compute.ANY, dir, serverless)).containsEntry("compute-cache", "1mb");
     assertThat(MemberSettings.of(new Member.Manager(), dir, serverless)).containsEntry("wal-mode", "block");
   }

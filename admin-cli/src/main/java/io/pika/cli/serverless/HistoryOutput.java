@@ -1,0 +1,60 @@
+package io.pika.cli.serverless;
+
+import io.pika.cli.show.Cells;
+import io.pika.cli.show.Column;
+import io.pika.cli.show.OutputForm;
+import io.pika.cli.show.Screen;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** Prints where a table came from, its restore window and its branches. */
+public final class HistoryOutput {
+  public static final Column WINDOW = Column.computed("restore window",
+      table -> window(table.path("restoreWindow")));
+  public static final Column LINEAGE = Column.computed("lineage", table -> lineage(table.path("lineage")));
+
+  private HistoryOutput() {}
+
+  /** Prints the response of {@code GET /tables/NAME/branches}, each branch indented below its source. */
+  public static void tree(Screen screen, JsonNode family) {
+    List<JsonNode> rows = new ArrayList<>();
+    Map<Integer, Integer> depths = new HashMap<>();
+    addChildren(family.path("tables"), -1, rows, depths);
+    Column name = Column.computed("name", row -> {
+      int depth = screen.form() == OutputForm.TABLE ? depths.getOrDefault(row.path("id").asInt(), 0) : 0;
+      return (depth == 0 ? "" : "  ".repeat(depth - 1) + "└ ") + row.path("name").asString("");
+    });
+    screen.list(family,
+        List.of(name, Column.number("id", "id"), Column.number("parent", "parentId"),
+            Column.of("as of", "at"),
+            Column.computed("state", row -> row.path("state").asString("dropped"))),
+        rows);
+  }
+
+  private static void addChildren(JsonNode tables, int parent, List<JsonNode> rows,
+      Map<Integer, Integer> depths) {
+    for (JsonNode table : tables) {
+      if (table.path("parentId").asInt(-1) == parent) {
+        int id = table.path("id").asInt();
+        rows.add(table);
+        depths.put(id, depths.getOrDefault(parent, -1) + 1);
+        addChildren(tables, id, rows, depths);
+      }
+    }
+  }
+
+  private static String window(JsonNode window) {
+    return window.has("error")
+        ? "unknown: " + Cells.text(window.path("error"))
+        : Cells.text(window.path("earliest")) + " to " + Cells.text(window.path("latest"));
+  }
+
+  private static String lineage(JsonNode lineage) {
+    return Cells.text(lineage.path("kind")) + " of " + Cells.text(lineage.path("source"))
+        + (lineage.path("sourceDropped").asBoolean(false) ? " (dropped)" : "")
+        + (lineage.hasNonNull("at") ? " as of " + Cells.text(lineage.path("at")) : "");
+  }
+}
