@@ -64,4 +64,10 @@ public interface Wal {
 
   /** Discards the log before a record boundary, because the object store has it. */
   void trim(int table, long offset) throws WalException;
+
+  /**
+   * Starts a new table's log at an offset, because the object store has everything before it. Changes nothing if the log exists, and
+   * fails if that log has not reached the offset and the slot ends.
+   */
+  void seed(int table, long offset, List<SlotEnd> ends) throws WalException;
 }

@@ -225,6 +225,11 @@ class ComputeNodeTest {
     }
 
     @Override
+    public void seed(int table, long offset, List<SlotEnd> seeded) {
+      throw new AssertionError("a call of storage servers");
+    }
+
+    @Override
     public void trim(int table, long offset) {
       throw new AssertionError("a call of storage servers");
     }

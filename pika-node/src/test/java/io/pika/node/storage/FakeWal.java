@@ -55,6 +55,12 @@ final class FakeWal implements Wal {
   }
 
   @Override
+  public synchronized void seed(int table, long offset, List<SlotEnd> ends) {
+    logs.putIfAbsent(table, ByteString.copyFrom(new byte[(int) offset]));
+    starts.putIfAbsent(table, offset);
+  }
+
+  @Override
   public Fenced fence(Writer writer) {
     throw new AssertionError("a storage server does not fence");
   }

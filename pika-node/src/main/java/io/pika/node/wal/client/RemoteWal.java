@@ -8,6 +8,7 @@ import io.pika.core.rpc.WalExtent;
 import io.pika.core.rpc.WalFragment;
 import io.pika.core.rpc.WalReadRequest;
 import io.pika.core.rpc.WalReply;
+import io.pika.core.rpc.WalSeed;
 import io.pika.core.rpc.WalWriter;
 import io.pika.core.topology.Topology;
 import io.pika.node.wal.Wal;
@@ -97,6 +98,14 @@ final class RemoteWal implements Wal {
   @Override
   public void trim(int table, long offset) throws WalException {
     execute(WalCommand.newBuilder().setTable(table).setTrim(offset), TIMEOUT);
+  }
+
+  @Override
+  public void seed(int table, long offset, List<SlotEnd> ends) throws WalException {
+    WalSeed.Builder seed = WalSeed.newBuilder().setOffset(offset).setTopologyVersion(versionWith(table));
+    ends.forEach(
+        end -> seed.addEndsBuilder().setSlot(end.slot()).setIndex(end.index()).setDigest(end.digest()));
+    execute(WalCommand.newBuilder().setTable(table).setSeed(seed), TIMEOUT);
   }
 
   private WalReply execute(WalCommand.Builder command, Duration timeout) throws WalException {

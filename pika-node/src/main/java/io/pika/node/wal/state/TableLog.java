@@ -6,6 +6,7 @@ import io.pika.core.rpc.WalExtent;
 import io.pika.core.rpc.WalFragment;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalReply.Status;
+import io.pika.core.rpc.WalSeed;
 import io.pika.core.rpc.WalSlotEnd;
 import io.pika.core.rpc.WalSnapshot;
 import io.pika.core.rpc.WalSnapshot.Claim;
@@ -169,6 +170,13 @@ final class TableLog {
     }
     byte[] bytes = store.read(id, offset, (int) Math.min(READ_BYTES, end - offset));
     return ok().toBuilder().setData(UnsafeByteOperations.unsafeWrap(bytes)).build();
+  }
+
+  boolean hasReached(WalSeed seed) {
+    return end >= seed.getOffset() && seed.getEndsList().stream().allMatch(seeded -> {
+      Wal.SlotEnd slot = ends.get(seeded.getSlot());
+      return slot != null && slot.index() >= seeded.getIndex();
+    });
   }
 
   long retainedBytes() {

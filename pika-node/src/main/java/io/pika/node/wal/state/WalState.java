@@ -7,6 +7,7 @@ import io.pika.core.rpc.WalExtent;
 import io.pika.core.rpc.WalFragment;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalReply.Status;
+import io.pika.core.rpc.WalSeed;
 import io.pika.core.rpc.WalSnapshot;
 import io.pika.core.rpc.WalWriter;
 import io.pika.core.topology.Topology;
@@ -48,6 +49,8 @@ public final class WalState {
           case FRAGMENT ->
             claim && fragment.getUpload() != 0 && fragment.getOffset() >= 0 && !fragment.getData().isEmpty()
                 && (long) fragment.getOffset() + fragment.getData().size() <= fragment.getTotalBytes();
+          case SEED -> command.getSeed().getOffset() >= 0 && command.getSeed().getEndsList().stream()
+              .allMatch(end -> end.getSlot() >= 0 && end.getSlot() < Table.MAX_SLOTS && end.getIndex() > 0);
           case TRIM, EXTENT -> true;
           case DROP, OPERATION_NOT_SET -> false;
         };
@@ -69,6 +72,7 @@ public final class WalState {
       case FRAGMENT -> table.stage(command.getWriter(), command.getFragment());
       case RELEASE -> table.release(command.getWriter());
       case TRIM -> table.trim(command.getTrim());
+      case SEED -> seed(id, command.getSeed());
       case EXTENT -> table.ok();
       case DROP -> {
         tables.remove(id);
@@ -81,6 +85,15 @@ public final class WalState {
     };
     updateBacklog(id);
     return reply;
+  }
+
+  private WalReply seed(int id, WalSeed seed) {
+    TableLog table = tables.computeIfAbsent(id, _ -> new TableLog(WalSnapshot.Table.newBuilder().setId(id)
+        .setStart(seed.getOffset()).setEnd(seed.getOffset()).addAllEnds(seed.getEndsList())
+        .setTopologyVersion(seed.getTopologyVersion()).build(), store));
+    return table.hasReached(seed)
+        ? table.ok()
+        : table.refusal(Status.OUT_OF_ORDER, "the log is in use and cannot be seeded");
   }
 
   public WalReply read(int table, long offset) throws IOException {

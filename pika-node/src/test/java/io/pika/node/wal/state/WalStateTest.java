@@ -8,13 +8,17 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalFragment;
+import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalReply.Status;
+import io.pika.core.rpc.WalSeed;
+import io.pika.core.rpc.WalSlotEnd;
 import io.pika.core.rpc.WalSnapshot;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.wal.TestRecords;
 import io.pika.node.wal.Wal;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +93,43 @@ class WalStateTest {
         TestRecords.command(WRITER).setAppend(ByteString.copyFrom(new byte[1 << 20])),
         TestRecords.command(new Wal.Writer(7, 1, 0, 1, 1)).setFence(0)))
         .noneMatch(command -> WalState.isWellFormed(command.build()));
+  }
+
+  @Test
+  void aSeededLogContinuesFromItsSeedAndIgnoresARepeat() throws IOException {
+    Wal.Writer writer = new Wal.Writer(8, 0, 1, 3, 99);
+    assertThat(state.apply(seed(8)).getStatus()).isEqualTo(Status.OK);
+    WalReply fenced = state.apply(TestRecords.command(writer).setFence(10).build());
+    assertThat(fenced.getEndsList()).isEqualTo(seed(8).getSeed().getEndsList());
+    assertThat(fenced.getReleased()).isTrue();
+
+    ByteString record = TestRecords.record(writer, 1, 6, 10);
+    assertThat(state.apply(TestRecords.command(writer).setAppend(record).build()).getStatus())
+        .isEqualTo(Status.OK);
+    assertThat(state.apply(seed(8)).getStatus()).isEqualTo(Status.OK);
+    assertThat(state.read(8, 100).getData()).isEqualTo(record);
+    assertThat(state.read(8, 0).getStatus()).isEqualTo(Status.TRIMMED);
+  }
+
+  @Test
+  void aLogInUseIsNotSeeded() throws IOException {
+    WalSnapshot before = state.save().build();
+    assertThat(state.apply(seed(7)).getStatus()).isEqualTo(Status.OUT_OF_ORDER);
+    assertThat(state.save().build()).isEqualTo(before);
+  }
+
+  @Test
+  void aStoredSeedStaysReadable() throws IOException {
+    assertThat(WalFormat
+        .decodeEntry(HexFormat.of().parseHex("010a17080852130864120d08011005190900000000000000180a")))
+        .containsExactly(seed(8));
+  }
+
+  private static WalCommand seed(int table) {
+    return WalCommand.newBuilder().setTable(table)
+        .setSeed(WalSeed.newBuilder().setOffset(100).setTopologyVersion(10)
+            .addEnds(WalSlotEnd.newBuilder().setSlot(1).setIndex(5).setDigest(9)))
+        .build();
   }
 
   private Status append(ByteString records) throws IOException {
