@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** An object store in memory, with hooks that fail or interleave requests. */
 final class FakeObjectStore implements ObjectStore {
@@ -23,6 +24,9 @@ final class FakeObjectStore implements ObjectStore {
   /** Runs when a put or list has taken effect and its caller does not know yet. */
   volatile Hook after = Hook.NONE;
   volatile boolean overwrites;
+  /** Whether the PUT of a manifest times out and takes effect only at {@link #completeDelayedPuts}. */
+  volatile BooleanSupplier delaysPut = () -> false;
+  private final NavigableMap<String, byte[]> delayed = new ConcurrentSkipListMap<>();
 
   @SuppressWarnings("DoNotCallSuggester") // Tests call it to inject the failure.
   static void refuse(String method, String key) throws ObjectStoreException {
@@ -32,6 +36,11 @@ final class FakeObjectStore implements ObjectStore {
 
   List<String> keysEndingIn(String suffix) {
     return objects.keySet().stream().filter(key -> key.endsWith(suffix)).toList();
+  }
+
+  void completeDelayedPuts() {
+    delayed.forEach(objects::putIfAbsent);
+    delayed.clear();
   }
 
   long bytes() {
@@ -53,6 +62,10 @@ final class FakeObjectStore implements ObjectStore {
     begin("PUT", key);
     byte[] copy = new byte[content.remaining()];
     content.duplicate().get(copy);
+    if (key.endsWith(".manifest") && delaysPut.getAsBoolean()) {
+      delayed.put(key, copy);
+      refuse("PUT", key);
+    }
     if (overwrites) {
       objects.remove(key);
     }

@@ -2,14 +2,17 @@ package io.pika.node.storage;
 
 import io.pika.core.model.Serverless;
 import io.pika.core.model.TableState;
+import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.DiskCache;
 import io.pika.node.storage.client.ReplyDecoder;
+import io.pika.node.storage.history.Manifests;
 import io.pika.node.storage.table.FoldPolicy;
 import io.pika.node.storage.table.ManifestCache;
 import io.pika.node.storage.table.StoredTable;
 import io.pika.node.storage.table.TableLoader;
+import io.pika.node.storage.table.TableSeeder;
 import io.pika.node.storage.table.TableUploader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,18 +30,22 @@ final class ManualServer {
 
   final Path directory;
   final BlockStore blocks;
+  final StoredTable table;
   final TableUploader uploader;
+  /** The start of the retention window; by default no history is kept. */
+  long windowStartMs = Long.MAX_VALUE;
   final TableLoader loader;
   private final ModelTable model;
   private final Deque<Runnable> folds = new ArrayDeque<>();
+  private final Deque<Runnable> merges = new ArrayDeque<>();
 
   ManualServer(Path parent, ObjectStore store, ModelTable model, long generation) {
     this.model = model;
     directory = parent.resolve(UUID.randomUUID().toString());
     blocks = new BlockStore(store, new DiskCache(directory, CACHE_BYTES));
-    StoredTable table = new StoredTable(new StoredTable.Context(CLUSTER, blocks, new ManifestCache()),
+    table = new StoredTable(new StoredTable.Context(CLUSTER, blocks, new ManifestCache()),
         model.table(TableState.READY, Serverless.Phase.ACTIVE, 1, generation), model.wal());
-    uploader = new TableUploader(table, folds::add);
+    uploader = new TableUploader(table, new TableUploader.Executors(folds::add, merges::add));
     loader = new TableLoader(table);
   }
 
@@ -48,13 +55,44 @@ final class ManualServer {
     }
   }
 
+  void runMerge() {
+    if (!merges.isEmpty()) {
+      merges.removeLast().run();
+    }
+  }
+
   /** Does all that is due for a suspended table. */
   void settle() throws StorageException {
+    table.markSuspended(model.epoch);
+    catchUp();
+  }
+
+  /** The same while a compute node may still read old offsets. */
+  void catchUp() throws StorageException {
     uploader.upload();
     do {
-      uploader.maintain(FoldPolicy.SUSPENDED);
+      uploader.maintain(FoldPolicy.SUSPENDED, windowStartMs);
       runFold();
-    } while (uploader.needsMaintenance(FoldPolicy.SUSPENDED));
+      runMerge();
+    } while (uploader.isFolding() || uploader.needsMaintenance(FoldPolicy.SUSPENDED, windowStartMs));
+  }
+
+  /** Makes this server's table a branch of what another table has uploaded. */
+  void branchFrom(ManualServer source, long cutMs) throws StorageException {
+    TableSeeder seeder = new TableSeeder(table);
+    if (seeder.resume().isEmpty()) {
+      String prefix = source.table.storage().prefix();
+      Manifest head = new Manifests(blocks, prefix).newest()
+          .filter(found -> found.getHistoryFromMs() <= cutMs)
+          .orElseThrow(() -> StorageException.unavailable("outside the window"));
+      seeder.branch(new TableSeeder.Origin(prefix, head, cutMs, cutMs));
+    }
+  }
+
+  void drop() throws StorageException {
+    for (boolean done = false; !done;) {
+      done = uploader.drop();
+    }
   }
 
   void assertLoadsTheModel() throws StorageException {

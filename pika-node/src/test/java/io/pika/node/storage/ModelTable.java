@@ -34,9 +34,14 @@ final class ModelTable {
 
   final int id;
   long epoch = 1;
+  /** The time of the next records; 0 derives it from their index, as in the format fixtures. */
+  long clockMs;
+  private final List<Write> log = new ArrayList<>();
   private final FakeWal wal;
   private final Map<Integer, TreeMap<Bytes, Bytes>> slots = new TreeMap<>();
   private final Map<Integer, SlotSummary> summaries = new TreeMap<>();
+
+  private record Write(long timeMs, int slot, List<LogRecord.Effect> effects, SlotSummary after) {}
 
   /** Records the calls of a load in their order. */
   static final class Loaded implements TableSource.Sink {
@@ -75,6 +80,20 @@ final class ModelTable {
             Serverless.Activation.of(phase, 0)));
   }
 
+  /** What a branch must contain: the records before the first one that is later than the cut. */
+  ModelTable branch(int branchId, long cutMs) {
+    ModelTable branch = new ModelTable(branchId, wal);
+    branch.epoch = epoch;
+    branch.clockMs = clockMs;
+    for (Write write : log.stream().takeWhile(each -> each.timeMs() <= cutMs).toList()) {
+      TreeMap<Bytes, Bytes> contents = branch.slots.computeIfAbsent(write.slot(), _ -> new TreeMap<>());
+      write.effects().forEach(effect -> apply(effect, contents));
+      branch.summaries.put(write.slot(), write.after());
+      branch.log.add(write);
+    }
+    return branch;
+  }
+
   FakeWal wal() {
     return wal;
   }
@@ -93,13 +112,15 @@ final class ModelTable {
     SlotSummary before = summaries.getOrDefault(slot,
         new SlotSummary(Position.NONE, Digest.NONE, History.NONE, 0));
     long index = before.newest().index() + 1;
+    long timeMs = clockMs == 0 ? 1000 + index : clockMs;
     ByteBuffer record = ByteBuffer.allocate(42 + encoded.stream().mapToInt(effect -> effect.length).sum());
     record.putInt(record.capacity() - 4).putInt(id).putShort((short) slot).putLong(epoch).putLong(index)
-        .putLong(1000 + index).putLong(contents.size());
+        .putLong(timeMs).putLong(contents.size());
     encoded.forEach(record::put);
     long digest = Digest.after(before.digest(), LogRecord.decode(record.flip()).checksum());
     summaries.put(slot, new SlotSummary(new Position(epoch, index), digest,
         before.history().with(epoch, index), contents.size()));
+    log.add(new Write(timeMs, slot, List.of(effects), requireNonNull(summaries.get(slot))));
     wal.commit(id, record.flip());
   }
 

@@ -152,7 +152,7 @@ class StorageServerTest {
     model.put("half the limit", (int) FakeWal.LIMIT_BYTES / 2);
     awaitUpload(model);
     model.put("k".repeat(1 << 20), ServiceServer.MAX_MESSAGE_BYTES + 1);
-    await(() -> store.keysEndingIn(".delta").isEmpty());
+    await(() -> !store.list("t1/history/").isEmpty());
     model.put("tail", 1);
     publish(model.table(TableState.READY, Phase.ACTIVE, 2, 2));
     model.assertEquals(load(model));

@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
  *
  * A manifest's name has no generation, because all servers must compete for the same name.
  *
- * @param number of a manifest; for data, of the first manifest that could refer to it
+ * @param number of a manifest; for data, of the first manifest that may declare it garbage
  */
 public record ObjectName(String key, boolean isManifest, long number) {
+  public static final String MANIFESTS = "manifests/";
+  public static final String DATA = "data/";
   private static final Pattern NAME = Pattern
       .compile("manifests/(\\d{16})\\.manifest|data/(\\d{16})-g\\d+-[0-9a-f]{16}\\.(?:delta|pack)");
 
@@ -32,6 +34,11 @@ public record ObjectName(String key, boolean isManifest, long number) {
     }
     boolean isManifest = name.group(1) != null;
     return Optional.of(new ObjectName(key, isManifest, Long.parseLong(name.group(isManifest ? 1 : 2))));
+  }
+
+  /** The prefix of the table that owns an object. Every object is one directory below it. */
+  public static String prefixOf(String key) {
+    return key.substring(0, key.lastIndexOf('/', key.lastIndexOf('/') - 1) + 1);
   }
 
   public static String manifest(String prefix, long number) {

@@ -53,6 +53,7 @@ public final class StorageServer implements Role {
   private final ExecutorService probing = Pools.create("storage-probe", 1, 1);
   private final TableScheduler tables;
   private final LoadService loads;
+  private final HistoryService history;
 
   private StorageServer(Options options) {
     topology = options.topology();
@@ -60,9 +61,10 @@ public final class StorageServer implements Role {
     objects = new MeteredObjectStore(options.objects(), failures::release);
     probe = new StoreProbe(objects, "probe-" + options.clusterId() + "-" + options.self() + "/", failures);
     cache = new DiskCache(options.directory(), options.cacheBytes());
-    tables = new TableScheduler(options,
-        new StoredTable.Context(options.clusterId(), new BlockStore(objects, cache), new ManifestCache()),
-        probe);
+    var context = new StoredTable.Context(options.clusterId(), new BlockStore(objects, cache),
+        new ManifestCache());
+    tables = new TableScheduler(options, context, probe);
+    history = new HistoryService(options, context, tables);
     loads = new LoadService(tables);
   }
 
@@ -76,7 +78,11 @@ public final class StorageServer implements Role {
 
   @Override
   public List<BindableService> services() {
-    return List.of(loads);
+    return List.of(loads, history);
+  }
+
+  public HistoryService history() {
+    return history;
   }
 
   @Override

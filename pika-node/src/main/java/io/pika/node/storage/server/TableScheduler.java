@@ -7,6 +7,7 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.TableUpload;
 import io.pika.node.storage.table.StoredTable;
+import io.pika.node.storage.table.TableUploader;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import java.util.ArrayList;
@@ -36,6 +37,9 @@ final class TableScheduler implements AutoCloseable {
   private static final long IDLE_POLL_MS = 3000;
   private static final int UPLOAD_THREADS = 4;
   private static final int FOLD_THREADS = 2;
+  private static final int MERGE_THREADS = 3;
+  /** Per WAL group. After a start or takeover, each idle table is read once to learn when its history expires. */
+  private static final int MAX_INSPECTIONS = 2;
   private static final int MAX_QUEUED_JOBS = 16_384;
 
   private final StorageServer.Options options;
@@ -47,6 +51,7 @@ final class TableScheduler implements AutoCloseable {
   private final ExecutorService pollers = Executors.newVirtualThreadPerTaskExecutor();
   private final ExecutorService uploads = Pools.create("storage-upload", UPLOAD_THREADS, MAX_QUEUED_JOBS);
   private final ExecutorService folds = Pools.create("storage-fold", FOLD_THREADS, MAX_QUEUED_JOBS);
+  private final ExecutorService merges = Pools.create("storage-merge", MERGE_THREADS, MAX_QUEUED_JOBS);
 
   TableScheduler(StorageServer.Options options, StoredTable.Context context, StoreProbe probe) {
     this.options = options;
@@ -96,7 +101,14 @@ final class TableScheduler implements AutoCloseable {
   private TableWorker newWorker(Table table) {
     int group = serverless(table).walGroup();
     return new TableWorker(table.id(), new StoredTable(context, table, options.wal().apply(group)),
-        thenPoll(folds, group), options.uploadInterval());
+        new TableUploader.Executors(thenPoll(folds, group), thenPoll(merges, group)),
+        options.uploadInterval());
+  }
+
+  /** Schedules a table's due work without waiting for the next poll. */
+  void pollNow(int id) {
+    Optional.ofNullable(options.topology().table(id)).map(table -> wakeUps.get(serverless(table).walGroup()))
+        .ifPresent(Semaphore::release);
   }
 
   private Executor thenPoll(Executor pool, int group) {
@@ -128,10 +140,13 @@ final class TableScheduler implements AutoCloseable {
         readBacklog(group);
       }
       boolean busy = !probe.passedOnce();
+      int inspections = probe.error().isEmpty() ? MAX_INSPECTIONS : 0;
       for (Table table : tablesOf(group).toList()) {
-        TableWorker worker = table.state() == TableState.DROPPING
-            ? worker(table.id()).orElse(null)
-            : workers.get(table.id());
+        TableWorker worker = workers.get(table.id());
+        boolean uninspected = TableWorker.needsInspection(table) && (worker == null || !worker.isInspected());
+        if (table.state() == TableState.DROPPING || (uninspected && inspections-- > 0)) {
+          worker = worker(table.id()).orElse(null);
+        }
         if (worker != null && probe.passedOnce()) {
           worker.schedule(table, thenPoll(uploads, group));
           busy |= worker.isBusy();
@@ -194,6 +209,6 @@ final class TableScheduler implements AutoCloseable {
       pollers.shutdownNow();
       workers.values().forEach(worker -> worker.stored().retire());
     }
-    List.of(pollers, uploads, folds).forEach(Pools::stop);
+    List.of(pollers, uploads, folds, merges).forEach(Pools::stop);
   }
 }

@@ -15,6 +15,7 @@ import io.pika.node.wal.Wal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,10 @@ import org.slf4j.LoggerFactory;
 final class TableWorker {
   private static final Logger LOG = LoggerFactory.getLogger(TableWorker.class);
   private static final long UPLOAD_AT_BYTES = 8 << 20;
+  /** The retention window moves in steps, so that one collection covers many manifests. */
+  private static final int COLLECTIONS_PER_WINDOW = 24;
+  private static final long MIN_COLLECTION_INTERVAL_MS = 1000;
+  private static final long MAX_COLLECTION_INTERVAL_MS = 3_600_000;
 
   private interface Job {
     /** Returns false if it made no progress and should not be repeated at once. */
@@ -36,19 +41,22 @@ final class TableWorker {
   private final Backoff backoff = new Backoff();
   private long walStart;
   private long walEnd;
+  /** A branch or backup waits for the upload up to this offset. */
+  private long urgentEnd;
   private long uploadAtBytes = UPLOAD_AT_BYTES;
   private long laggingSinceNanos;
   private long retryAtNanos = System.nanoTime();
   private boolean running;
   private boolean failed;
+  private boolean inspected;
   private String error = "";
   private volatile String loadError = "";
   private volatile boolean dropped;
 
-  TableWorker(int id, StoredTable stored, Executor folds, Duration uploadInterval) {
+  TableWorker(int id, StoredTable stored, TableUploader.Executors executors, Duration uploadInterval) {
     this.id = id;
     this.stored = stored;
-    this.uploader = new TableUploader(stored, folds);
+    this.uploader = new TableUploader(stored, executors);
     this.uploadInterval = uploadInterval;
   }
 
@@ -61,13 +69,52 @@ final class TableWorker {
   void load(long walOffset, TableLoader.Replies replies) throws StorageException {
     try {
       new TableLoader(stored).load(walOffset, replies);
-      loadError = "";
+      readSucceeded();
     } catch (StorageException e) {
-      if (e.kind() == StorageException.Kind.BROKEN && !loadError.equals(e.getMessage())) {
-        loadError = String.valueOf(e.getMessage());
-        LOG.error("Cannot load table {}: {}", id, loadError);
-      }
+      readFailed(e);
       throw e;
+    }
+  }
+
+  void readSucceeded() {
+    loadError = "";
+  }
+
+  /** Damage stays in the table's status until a read succeeds. */
+  void readFailed(StorageException failure) {
+    if (failure.kind() == StorageException.Kind.BROKEN && !loadError.equals(failure.getMessage())) {
+      loadError = String.valueOf(failure.getMessage());
+      LOG.error("Cannot read table {}: {}", id, loadError);
+    }
+  }
+
+  /** The offset after every write that was acknowledged before this call. */
+  long committedEnd() throws StorageException {
+    Wal.Extent extent = stored.extent();
+    observe(extent);
+    return extent.end();
+  }
+
+  /** Has the log uploaded up to a committed offset without waiting for the upload interval. */
+  synchronized void awaitUpload(long offset, Duration timeout, Runnable wakeScheduler)
+      throws StorageException {
+    urgentEnd = Math.max(urgentEnd, offset);
+    wakeScheduler.run();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try {
+      while (walStart < offset) {
+        stored.checkNotRetired();
+        long leftNanos = deadline - System.nanoTime();
+        if (leftNanos <= 0 || failed) {
+          throw StorageException
+              .unavailable(
+                  "the table's newest writes are not uploaded yet" + (error.isEmpty() ? "" : ": " + error));
+        }
+        TimeUnit.NANOSECONDS.timedWait(this, Math.min(leftNanos, TimeUnit.SECONDS.toNanos(1)));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw StorageException.unavailable("the wait for an upload was interrupted");
     }
   }
 
@@ -96,6 +143,11 @@ final class TableWorker {
         .setError(error.isEmpty() ? loadError : error).build();
   }
 
+  /** Whether a job has run, which picks up what a previous server or process left unfinished. */
+  synchronized boolean isInspected() {
+    return inspected;
+  }
+
   /** Submits the job that is due, if any. At most one is queued or running. */
   synchronized void schedule(Table table, Executor uploads) {
     if (table.state() == TableState.DROPPING) {
@@ -112,16 +164,38 @@ final class TableWorker {
     if (table.state() == TableState.DROPPING) {
       return uploader.isFolding() ? null : this::drop;
     }
-    boolean suspended = requireNonNull(table.serverless()).phase() == Serverless.Phase.SUSPENDED;
-    FoldPolicy policy = suspended ? FoldPolicy.SUSPENDED : FoldPolicy.ACTIVE;
-    if (lagBytes() > 0
-        && (suspended || lagBytes() >= uploadAtBytes || lag().compareTo(uploadInterval) >= 0)) {
-      return () -> upload(policy);
+    if (table.state() == TableState.CREATING) {
+      return null;
     }
-    return failed || uploader.needsMaintenance(policy) ? () -> maintain(policy) : null;
+    Serverless serverless = requireNonNull(table.serverless());
+    boolean suspended = serverless.phase() == Serverless.Phase.SUSPENDED;
+    if (suspended) {
+      stored.markSuspended(table.range(0).epoch());
+    }
+    FoldPolicy policy = suspended ? FoldPolicy.SUSPENDED : FoldPolicy.ACTIVE;
+    long windowStartMs = windowStartMs(serverless.retentionMs());
+    if (lagBytes() > 0 && !uploader.isStalled() && (suspended || walStart < urgentEnd
+        || lagBytes() >= uploadAtBytes || lag().compareTo(uploadInterval) >= 0)) {
+      return () -> upload(policy, windowStartMs);
+    }
+    boolean due = failed || (!inspected && needsInspection(table))
+        || uploader.needsMaintenance(policy, windowStartMs);
+    return due ? () -> maintain(policy, windowStartMs) : null;
   }
 
-  private boolean upload(FoldPolicy policy) throws StorageException {
+  /** A table in its first epoch has never been written, and a waking one has a client waiting. */
+  static boolean needsInspection(Table table) {
+    return table.state() == TableState.READY && table.range(0).epoch() > 1
+        && requireNonNull(table.serverless()).phase() != Serverless.Phase.WAKING;
+  }
+
+  private static long windowStartMs(long retentionMs) {
+    long stepMs = Math.clamp(retentionMs / COLLECTIONS_PER_WINDOW, MIN_COLLECTION_INTERVAL_MS,
+        MAX_COLLECTION_INTERVAL_MS);
+    return (System.currentTimeMillis() - retentionMs) / stepMs * stepMs;
+  }
+
+  private boolean upload(FoldPolicy policy, long windowStartMs) throws StorageException {
     long startedNanos = System.nanoTime();
     long wanted = knownEnd();
     long trimmed = uploader.upload();
@@ -129,11 +203,12 @@ final class TableWorker {
     synchronized (this) {
       progressed = trimmed > walStart || trimmed >= wanted;
       walStart = Math.max(walStart, trimmed);
+      notifyAll();
       if (trimmed >= wanted) {
         laggingSinceNanos = startedNanos;
       }
     }
-    uploader.maintain(policy);
+    uploader.maintain(policy, windowStartMs);
     return progressed;
   }
 
@@ -141,8 +216,8 @@ final class TableWorker {
     return walEnd;
   }
 
-  private boolean maintain(FoldPolicy policy) throws StorageException {
-    uploader.maintain(policy);
+  private boolean maintain(FoldPolicy policy, long windowStartMs) throws StorageException {
+    uploader.maintain(policy, windowStartMs);
     return true;
   }
 
@@ -179,6 +254,7 @@ final class TableWorker {
     }
     error = current;
     failed = failure != null;
+    inspected = true;
     running = false;
   }
 }

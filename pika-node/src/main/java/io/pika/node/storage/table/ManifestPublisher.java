@@ -2,11 +2,8 @@ package io.pika.node.storage.table;
 
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.storage.StorageException;
-import io.pika.node.storage.format.ObjectName;
-import io.pika.node.storage.image.Images;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.TreeSet;
+import io.pika.node.storage.history.ManifestContents;
+import java.util.NavigableSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Manifest n + 1 is derived from manifest n and written put-if-absent, so of two servers only one extends the chain, and a server that
  * finds a higher generation stops. Because old manifests are deleted, a paused server could win a number a second time. A manifest
- * therefore counts only after a listing shows that it is the newest, and that its predecessor and all its objects exist. Manifests are
+ * therefore counts only after a listing shows that it is the newest, and that its predecessor exists. Manifests are
  * deleted oldest first, so the predecessor check holds even if the listing is not atomic.
  */
 final class ManifestPublisher {
@@ -23,6 +20,7 @@ final class ManifestPublisher {
   private final long id = UUID.randomUUID().getLeastSignificantBits();
   private @Nullable Manifest confirmed;
   private long newestForeign;
+  private long archiveVersion;
 
   ManifestPublisher(StoredTable table) {
     this.table = table;
@@ -38,18 +36,19 @@ final class ManifestPublisher {
                 + " has generation " + manifest.getGeneration() + ", this server has "
                 + table.storage.generation());
       }
-      if (manifest.getPublisher() != id) {
+      if (manifest.getPublisher() != id && manifest.getNumber() != newestForeign) {
         newestForeign = manifest.getNumber();
+        archiveVersion++;
       }
-      unreferenced(manifest, table.list());
+      checkObjects(manifest);
       confirmed = manifest;
     }
     return confirmed;
   }
 
   /** Whether another process has published since then. It may have deleted whatever this one uploaded and has not published. */
-  boolean wasInterruptedSince(Manifest manifest) {
-    return newestForeign > manifest.getNumber();
+  boolean wasInterruptedSince(long number) {
+    return newestForeign > number;
   }
 
   boolean isOpen() { return confirmed != null; }
@@ -59,13 +58,20 @@ final class ManifestPublisher {
     confirmed = null;
   }
 
-  /**
-   * Publishes the table's next manifest.
-   *
-   * @param draft a changed copy of {@link #current}
-   * @return the objects that no later manifest can refer to, except through a fold that this process is running
-   */
-  List<ObjectName> publish(Manifest.Builder draft) throws StorageException {
+  /** Must precede a manifest with another image. */
+  void archive(Manifest current) throws StorageException {
+    table.checkNotRetired();
+    table.history.archive(current);
+    archiveVersion++;
+  }
+
+  /** Changes whenever the archive may have grown. */
+  long archiveVersion() {
+    return archiveVersion;
+  }
+
+  /** Publishes a changed copy of {@link #current} as the table's next manifest. */
+  void publish(Manifest.Builder draft) throws StorageException {
     table.checkNotRetired();
     reset();
     long previous = draft.getNumber();
@@ -74,42 +80,27 @@ final class ManifestPublisher {
     if (!table.blocks.putManifest(table.manifestKey(manifest.getNumber()), manifest)) {
       throw conflict(manifest);
     }
-    List<ObjectName> garbage = unreferenced(manifest, table.list());
-    if (previous > 0 && garbage.stream().noneMatch(name -> name.isManifest() && name.number() == previous)) {
+    NavigableSet<Long> numbers = table.history.numbers();
+    if (numbers.isEmpty() || numbers.last() != manifest.getNumber()) {
+      throw conflict(manifest);
+    }
+    if (previous > 0 && !numbers.contains(previous)) {
+      checkObjects(manifest);
       throw conflict(manifest);
     }
     confirmed = manifest;
     table.manifests.offer(table.storage, manifest);
-    return garbage;
+    for (long superseded : numbers.headSet(manifest.getNumber())) {
+      table.blocks.delete(table.manifestKey(superseded));
+    }
   }
 
-  /** Fails unless the listing shows the manifest to be the newest and complete. */
-  private List<ObjectName> unreferenced(Manifest manifest, List<ObjectName> listing) throws StorageException {
-    if (StoredTable.newestNumber(listing) != manifest.getNumber()) {
-      throw conflict(manifest);
-    }
-    TreeSet<String> unseen = new TreeSet<>();
+  private void checkObjects(Manifest manifest) throws StorageException {
     try {
-      unseen.addAll(Images.objects(table.blocks, manifest.getImage()).keySet());
+      ManifestContents.spotCheck(table.blocks, manifest);
     } catch (StorageException e) {
       throw table.diagnose(e, manifest.getNumber());
     }
-    manifest.getDeltasList().forEach(delta -> unseen.add(delta.getBlock().getObject()));
-    List<ObjectName> garbage = new ArrayList<>();
-    for (ObjectName name : listing) {
-      // Data with a higher number is being written for a later manifest.
-      boolean superseded = name.isManifest()
-          ? name.number() < manifest.getNumber()
-          : name.number() <= manifest.getNumber();
-      if (!unseen.remove(name.key()) && superseded) {
-        garbage.add(name);
-      }
-    }
-    if (!unseen.isEmpty()) {
-      throw StorageException
-          .broken("object " + unseen.first() + " is missing from object store " + table.blocks.location());
-    }
-    return garbage;
   }
 
   private StorageException conflict(Manifest manifest) {

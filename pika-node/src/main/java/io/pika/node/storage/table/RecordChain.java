@@ -16,35 +16,45 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Checks that records continue their slots without a gap, and tracks each slot's position, digest, history and key count. */
-final class RecordChain {
+public final class RecordChain {
   private static final SlotSummary EMPTY = new SlotSummary(Position.NONE, Digest.NONE, History.NONE, 0);
 
-  private final int table;
   private final Map<Integer, SlotCheckpoint> start = new TreeMap<>();
   private final Map<Integer, SlotSummary> advanced = new HashMap<>();
   private long timeMs;
 
-  RecordChain(int table, List<SlotCheckpoint> checkpoints) {
-    this.table = table;
+  public RecordChain(List<SlotCheckpoint> checkpoints) {
     checkpoints.forEach(checkpoint -> start.put(checkpoint.getSlot(), checkpoint));
   }
 
   /** @param source where the records come from, for the error */
-  void extend(ByteBuffer records, String source) throws StorageException {
+  public void extend(ByteBuffer records, String source) throws StorageException {
+    extendUntil(Long.MAX_VALUE, records, source);
+  }
+
+  /** Stops before the first record that is later than a time, and returns the bytes before it. */
+  int extendUntil(long lastMs, ByteBuffer records, String source) throws StorageException {
     try {
+      int bytes = 0;
       while (records.hasRemaining()) {
-        extend(new RecordView(records));
+        RecordView record = new RecordView(records);
+        if (record.timeMs() > lastMs) {
+          break;
+        }
+        extend(record);
+        bytes += record.header().bytes();
       }
+      return bytes;
     } catch (IllegalArgumentException e) {
       throw StorageException.broken(source + " does not continue the table's stored log: " + e.getMessage());
     }
   }
 
-  private void extend(RecordView record) {
+  /** Throws an {@link IllegalArgumentException} if the record does not continue its slot. */
+  public void extend(RecordView record) {
     RecordHeader header = record.header();
-    if (header.table() != table || header.dropsTable()) {
-      throw new IllegalArgumentException(
-          "found a record of table " + header.table() + ", slot " + header.slot());
+    if (header.dropsTable()) {
+      throw new IllegalArgumentException("found a record that drops table " + header.table());
     }
     SlotSummary before = advanced.computeIfAbsent(header.slot(), this::initial);
     Position position = header.position();
@@ -63,11 +73,11 @@ final class RecordChain {
   }
 
   /** The latest time in the records so far. */
-  long timeMs() {
+  public long timeMs() {
     return timeMs;
   }
 
-  List<SlotCheckpoint> checkpoints() {
+  public List<SlotCheckpoint> checkpoints() {
     Map<Integer, SlotCheckpoint> all = new TreeMap<>(start);
     advanced.forEach((slot, summary) -> all.put(slot, Checkpoints.encode(slot, summary)));
     return List.copyOf(all.values());

@@ -4,39 +4,68 @@ import static java.util.Objects.requireNonNull;
 
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
-import io.pika.core.rpc.StorageProto.Delta;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.format.Spool;
+import io.pika.node.storage.history.Deltas;
+import io.pika.node.storage.history.ManifestContents;
+import io.pika.node.storage.history.Manifests;
 import io.pika.node.storage.image.SortedChanges;
 import io.pika.node.wal.Wal;
-import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** What the loader and the uploader of a table share during one storage generation. Thread-safe. */
+/** A table's manifests and log, as any storage server reads them during one storage generation. Thread-safe. */
 public final class StoredTable {
   /** What all tables of a server share. */
   public record Context(String clusterId, BlockStore blocks, ManifestCache manifests) {}
+
+  /** A manifest whose objects this server does not collect until it is closed. */
+  public final class Snapshot implements AutoCloseable {
+    private final Manifest manifest;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private Snapshot(Manifest manifest) {
+      this.manifest = manifest;
+    }
+
+    public Manifest manifest() {
+      return manifest;
+    }
+
+    @Override
+    public void close() {
+      if (!closed.getAndSet(true)) {
+        snapshots.decrementAndGet();
+      }
+    }
+  }
 
   final Table table;
   final Serverless.Storage storage;
   final BlockStore blocks;
   final ManifestCache manifests;
   final TableLog log;
-  /** Running loads. Superseded objects are deleted only when there are none. */
-  final AtomicInteger loads = new AtomicInteger();
+  final Manifests history;
+  /** Open snapshots. History expires only while there are none. */
+  final AtomicInteger snapshots = new AtomicInteger();
   /** Loads that still need the WAL. It is trimmed only when there are none. */
   final AtomicInteger walReaders = new AtomicInteger();
+  private final AtomicLong pin = new AtomicLong(-1);
+  private volatile long suspendedEpoch = -1;
   private final String clusterId;
   private volatile boolean retired;
 
   public StoredTable(Context context, Table table, Wal wal) {
     this.table = table;
     storage = requireNonNull(table.serverless()).storage();
-    blocks = context.blocks();
+    blocks = context.blocks().forTable(table.id());
+    history = new Manifests(blocks, storage.prefix());
     manifests = context.manifests();
     clusterId = context.clusterId();
     log = new TableLog(wal, table.id());
@@ -52,30 +81,117 @@ public final class StoredTable {
     manifests.evict(storage);
   }
 
-  void checkNotRetired() throws StorageException {
+  public void checkNotRetired() throws StorageException {
     if (retired) {
       throw StorageException.unavailable("this storage server no longer holds the table");
     }
   }
 
-  List<ObjectName> list() throws StorageException {
-    return blocks.list(storage.prefix());
+  /** No compute node will read below this offset again. Until the first pin, no history expires. */
+  public void pin(long offset) {
+    pin.accumulateAndGet(offset, Math::max);
+  }
+
+  long pinnedOffset() {
+    return pin.get();
+  }
+
+  /** No compute node of this or a lower epoch serves the table any more. */
+  public void markSuspended(long epoch) {
+    suspendedEpoch = epoch;
+  }
+
+  /** A later compute node starts reading after all records of earlier epochs, so this holds even if the topology is stale. */
+  void pinIfSuspended(Manifest head) {
+    if (ManifestContents.highestEpoch(head) <= suspendedEpoch) {
+      pin(head.getWalEnd());
+    }
+  }
+
+  public Snapshot snapshot() throws StorageException {
+    snapshots.incrementAndGet();
+    try {
+      return new Snapshot(fetchManifest());
+    } catch (StorageException | RuntimeException e) {
+      snapshots.decrementAndGet();
+      throw e;
+    }
+  }
+
+  public Wal.Extent extent() throws StorageException {
+    return log.extent();
   }
 
   String manifestKey(long number) {
     return ObjectName.manifest(storage.prefix(), number);
   }
 
-  /** The highest manifest number in a listing, or 0. */
-  static long newestNumber(List<ObjectName> listing) {
-    return listing.stream().filter(ObjectName::isManifest).mapToLong(ObjectName::number).max().orElse(0);
+  /** The newest manifest that this server has seen. */
+  public Optional<Manifest> cachedManifest() {
+    return manifests.get(storage);
+  }
+
+  /** A manifest whose image ends at or before a committed offset: the newest if possible. */
+  public Manifest manifestAt(long offset) throws StorageException {
+    Optional<Manifest> cached = cachedManifest();
+    Manifest head = cached.isPresent() ? cached.get() : fetchManifest();
+    if (offset == 0 || offset != head.getWalEnd()) {
+      Wal.Extent extent = log.extent();
+      checkWalReaches(head, extent);
+      if (extent.end() < offset) {
+        throw StorageException.broken(
+            "the WAL has lost data: it ends at offset " + extent.end() + ", but had committed offset "
+                + offset);
+      }
+      if (head.getWalEnd() < extent.start()) {
+        head = fetchManifest();
+      }
+    }
+    return history.atOffset(head, offset);
+  }
+
+  /** Reads the log between two committed record boundaries after the manifest's image, from deltas and the WAL. */
+  public void readRecords(Manifest manifest, long from, long to, Deltas.Records sink)
+      throws StorageException {
+    Manifest covering = manifest;
+    for (long at = from; at < to;) {
+      try {
+        Deltas.read(blocks, covering, at, to, sink);
+      } catch (StorageException e) {
+        throw diagnose(e, covering.getNumber());
+      }
+      at = readWal(Math.max(at, covering.getWalEnd()), to, sink);
+      if (at < to) {
+        Manifest cached = cachedManifest().orElse(covering);
+        covering = history.atOffset(cached.getWalEnd() > at ? cached : fetchManifest(), at);
+      }
+    }
+  }
+
+  /** Returns the offset reached, which is before the end if the WAL has been trimmed past it. */
+  private long readWal(long from, long to, Deltas.Records sink) throws StorageException {
+    for (TableLog.Reader reader = log.read(from, to); reader.hasNext();) {
+      long offset = reader.offset();
+      try (Spool records = blocks.newSpool()) {
+        try {
+          reader.next(records);
+        } catch (StorageException e) {
+          if (reader.wasTrimmed()) {
+            return offset;
+          }
+          throw e;
+        }
+        sink.accept(offset, records.content());
+      }
+    }
+    return to;
   }
 
   /** Reads the newest manifest and checks that the WAL continues it. If nothing was ever uploaded, that is an empty one with number 0. */
-  Manifest fetchManifest() throws StorageException {
+  public Manifest fetchManifest() throws StorageException {
     // The start is read before the manifest and the end after it, so that concurrent progress is not mistaken for data loss.
     Wal.Extent extent = log.extent();
-    Manifest manifest = read(newestNumber(list()));
+    Manifest manifest = readHead();
     if (manifest.getWalEnd() < extent.start()) {
       String found = manifest.getNumber() == 0
           ? "no manifest under " + storage.prefix()
@@ -100,47 +216,39 @@ public final class StoredTable {
     }
   }
 
-  private Manifest read(long number) throws StorageException {
-    if (number == 0) {
-      return Manifest.newBuilder().setClusterId(clusterId).setTable(table.id()).setTableName(table.name())
-          .setSlotCount(table.slots()).build();
+  private Manifest readHead() throws StorageException {
+    Manifest head = history.newest().orElseGet(() -> withIdentity(Manifest.getDefaultInstance()).build());
+    if (!head.getClusterId().equals(clusterId) || head.getTable() != table.id()) {
+      throw StorageException.broken("object " + manifestKey(head.getNumber())
+          + " does not belong here: it is a manifest of table " + head.getTable() + " in cluster "
+          + head.getClusterId());
     }
-    Manifest manifest;
-    try {
-      manifest = blocks.readManifest(manifestKey(number));
-    } catch (StorageException e) {
-      throw diagnose(e, number);
-    }
-    if (!manifest.getClusterId().equals(clusterId) || manifest.getTable() != table.id()
-        || manifest.getNumber() != number) {
-      throw StorageException.broken(
-          "object " + manifestKey(number) + " does not belong here: it is manifest " + manifest.getNumber()
-              + " of table " + manifest.getTable() + " in cluster " + manifest.getClusterId());
-    }
-    return manifest;
+    return head;
   }
 
-  /** An object that is missing because its manifest has been superseded needs a retry, not an operator. */
-  StorageException diagnose(StorageException failure, long manifestNumber) throws StorageException {
-    if (failure.kind() == StorageException.Kind.BROKEN && newestNumber(list()) > manifestNumber) {
+  Manifest.Builder withIdentity(Manifest content) {
+    return content.toBuilder().setClusterId(clusterId).setTable(table.id()).setTableName(table.name())
+        .setSlotCount(table.slots());
+  }
+
+  /** Turns a failure into a passing one if the manifest has expired. The caller then starts again from {@link #manifestAt}. */
+  public StorageException diagnose(StorageException failure, long manifestNumber) throws StorageException {
+    StorageException diagnosed = history.diagnose(failure, manifestNumber);
+    if (diagnosed.kind() != failure.kind()) {
       manifests.evict(storage);
-      return StorageException.unavailable("manifest " + manifestKey(manifestNumber)
-          + " was superseded during the read: " + failure.getMessage());
     }
-    return failure;
+    return diagnosed;
   }
 
   /** Reads a manifest's deltas and verifies that they lead from its image to its positions and digests. */
   RecordChain readDeltas(Manifest manifest, SortedChanges changes) throws StorageException {
-    RecordChain chain = new RecordChain(table.id(), manifest.getImage().getSlotsList());
-    for (Delta delta : manifest.getDeltasList()) {
+    RecordChain chain = new RecordChain(manifest.getImage().getSlotsList());
+    Deltas.read(blocks, manifest, 0, manifest.getWalEnd(), (offset, records) -> {
       checkNotRetired();
-      try (Spool records = blocks.newSpool()) {
-        blocks.read(Block.DELTA, delta.getBlock(), records);
-        chain.extend(records.content(), "object " + delta.getBlock().getObject());
-        changes.add(records.content());
-      }
-    }
+      chain.extend(records.duplicate(),
+          "the delta at offset " + offset + " of " + manifestKey(manifest.getNumber()));
+      changes.add(records);
+    });
     if (!chain.checkpoints().equals(manifest.getSlotsList())) {
       throw Block.damaged(manifestKey(manifest.getNumber()), "its slot digests do not match its deltas");
     }

@@ -27,7 +27,7 @@ public final class TableLoader {
   }
 
   public void load(long walOffset, Replies replies) throws StorageException {
-    table.loads.incrementAndGet();
+    table.snapshots.incrementAndGet();
     try (SortedChanges changes = new SortedChanges(table.blocks)) {
       Snapshot snapshot = readLog(walOffset, changes);
       ReplyEncoder encoder = new ReplyEncoder(table.blocks, snapshot.slots(), replies);
@@ -38,7 +38,7 @@ public final class TableLoader {
       }
       encoder.finish();
     } finally {
-      table.loads.decrementAndGet();
+      table.snapshots.decrementAndGet();
     }
   }
 

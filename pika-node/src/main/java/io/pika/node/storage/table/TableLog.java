@@ -1,5 +1,6 @@
 package io.pika.node.storage.table;
 
+import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.Spool;
 import io.pika.node.wal.Wal;
@@ -34,6 +35,19 @@ final class TableLog {
     }
   }
 
+  /** Makes the log of a new table start where its manifest ends. */
+  void seed(Manifest manifest) throws StorageException {
+    try {
+      wal.seed(table, manifest.getWalEnd(),
+          manifest.getSlotsList().stream().filter(slot -> slot.getIndex() > 0)
+              .map(slot -> new Wal.SlotEnd(slot.getSlot(), slot.getIndex(), slot.getDigest())).toList());
+    } catch (WalException e) {
+      throw e.kind() == WalException.Kind.OUT_OF_ORDER
+          ? StorageException.broken(String.valueOf(e.getMessage()))
+          : translate(e);
+    }
+  }
+
   /** Both offsets are committed record boundaries. */
   Reader read(long from, long to) {
     return new Reader(from, to);
@@ -48,6 +62,7 @@ final class TableLog {
   final class Reader {
     private final long end;
     private long offset;
+    private boolean trimmed;
     private ByteBuffer fetched = ByteBuffer.allocate(0);
 
     private Reader(long from, long to) {
@@ -57,6 +72,11 @@ final class TableLog {
 
     long offset() {
       return offset;
+    }
+
+    /** Whether {@link #next} failed because the records have moved to the object store. */
+    boolean wasTrimmed() {
+      return trimmed;
     }
 
     boolean hasNext() {
@@ -87,6 +107,7 @@ final class TableLog {
         try {
           fetched = wal.read(table, offset);
         } catch (WalException e) {
+          trimmed = e.kind() == WalException.Kind.TRIMMED;
           throw translate(e);
         }
         if (!fetched.hasRemaining()) {

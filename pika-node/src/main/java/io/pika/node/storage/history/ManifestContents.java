@@ -1,0 +1,54 @@
+package io.pika.node.storage.history;
+
+import io.pika.core.rpc.HistoryProto.StoredState;
+import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.core.rpc.StorageProto.SlotCheckpoint;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.format.ObjectName;
+import io.pika.node.storage.image.Images;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/** What a manifest holds: its objects and its totals. */
+public final class ManifestContents {
+  private static final int MAX_CHECKED_PAGES = 2;
+
+  private ManifestContents() {}
+
+  /** The keys of all packs and deltas that the manifest reaches, under any prefix. */
+  public static NavigableSet<String> objects(BlockStore blocks, Manifest manifest) throws StorageException {
+    NavigableSet<String> objects = new TreeSet<>(Images.objects(blocks, manifest.getImage()).keySet());
+    manifest.getDeltasList().forEach(delta -> objects.add(delta.getBlock().getObject()));
+    return objects;
+  }
+
+  /** Checks that objects exist: all of a small table, and the oldest of a large one, which a lifecycle rule would remove first. */
+  public static void spotCheck(BlockStore blocks, Manifest manifest) throws StorageException {
+    NavigableSet<String> unseen = objects(blocks, manifest);
+    for (int page = 0; page < MAX_CHECKED_PAGES && !unseen.isEmpty(); page++) {
+      String first = unseen.first();
+      String justBefore = first.substring(0, first.length() - 1);
+      blocks.listKeys(ObjectName.prefixOf(first) + ObjectName.DATA, justBefore, Listing.PAGE_KEYS)
+          .forEach(unseen::remove);
+      if (unseen.contains(first)) {
+        throw StorageException
+            .broken("object " + first + " is missing from object store " + blocks.location());
+      }
+    }
+  }
+
+  public static long highestEpoch(Manifest manifest) {
+    return manifest.getSlotsList().stream().mapToLong(SlotCheckpoint::getEpoch).max().orElse(0);
+  }
+
+  public static StoredState summarize(Manifest manifest) {
+    long deltaBytes = manifest.getDeltasList().stream().mapToLong(delta -> delta.getBlock().getLength())
+        .sum();
+    return StoredState.newBuilder().setSlotCount(manifest.getSlotCount())
+        .setKeys(manifest.getSlotsList().stream().mapToLong(SlotCheckpoint::getKeys).sum())
+        .setBytes(Images.storedBytes(manifest.getImage()) + deltaBytes).setTimeMs(manifest.getTimeMs())
+        .setEpoch(highestEpoch(manifest)).setOriginPrefix(manifest.getOriginPrefix())
+        .setOriginTimeMs(manifest.getOriginTimeMs()).build();
+  }
+}

@@ -1,0 +1,137 @@
+package io.pika.node.storage.history;
+
+import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.format.Block;
+import io.pika.node.storage.format.ObjectName;
+import java.time.Instant;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The manifests under one prefix. Only the newest, the head, stays in {@code manifests/}, so finding it does not depend on the length of
+ * the history. A manifest that is followed by a new image is archived first; any other is contained in its successor. Thread-safe.
+ */
+public final class Manifests {
+  private static final int HEAD_READ_ATTEMPTS = 3;
+
+  private final BlockStore blocks;
+  private final String prefix;
+
+  public Manifests(BlockStore blocks, String prefix) {
+    this.blocks = blocks;
+    this.prefix = prefix;
+  }
+
+  /** The numbers of the head and of predecessors that are not deleted yet. */
+  public NavigableSet<Long> numbers() throws StorageException {
+    NavigableSet<Long> numbers = new TreeSet<>();
+    for (String key : new Listing(blocks, prefix + ObjectName.MANIFESTS).toList()) {
+      ObjectName.parse(prefix, key).ifPresent(name -> numbers.add(name.number()));
+    }
+    return numbers;
+  }
+
+  public Optional<Manifest> newest() throws StorageException {
+    for (int attempt = 0; attempt < HEAD_READ_ATTEMPTS; attempt++) {
+      NavigableSet<Long> numbers = numbers();
+      if (numbers.isEmpty()) {
+        return Optional.empty();
+      }
+      Optional<Manifest> head = find(ObjectName.manifest(prefix, numbers.last()), numbers.last());
+      if (head.isPresent()) {
+        return head;
+      }
+    }
+    throw StorageException
+        .unavailable("the newest manifest under " + prefix + " was superseded during the read");
+  }
+
+  private Optional<Manifest> find(String key, long number) throws StorageException {
+    Optional<Manifest> manifest = blocks.findMessage(Block.MANIFEST, key, Manifest.parser());
+    if (manifest.isPresent() && manifest.get().getNumber() != number) {
+      throw Block.damaged(key, "it contains manifest " + manifest.get().getNumber());
+    }
+    return manifest;
+  }
+
+  public void archive(Manifest manifest) throws StorageException {
+    blocks.putManifest(ArchivedManifest.of(manifest).key(prefix), manifest);
+  }
+
+  /** One page of the archive, including expired manifests that are not deleted yet. */
+  public List<ArchivedManifest> oldestArchived() throws StorageException {
+    return blocks.listKeys(prefix + ArchivedManifest.DIRECTORY, "", Listing.PAGE_KEYS).stream()
+        .flatMap(key -> ArchivedManifest.parse(key).stream()).toList();
+  }
+
+  /** The head if its image ends at or before the offset, otherwise the manifest with the offset in its deltas. */
+  public Manifest atOffset(Manifest head, long offset) throws StorageException {
+    if (head.getImage().getWalEnd() <= offset) {
+      return head;
+    }
+    Manifest found = firstRetained(head, new ArchivedManifest(offset + 1, 0, 0).key(prefix), _ -> true);
+    if (found.getImage().getWalEnd() > offset) {
+      throw StorageException.unavailable("WAL offset " + offset + " is no longer retained under " + prefix);
+    }
+    return found;
+  }
+
+  /** The manifest with the first record after a time in its deltas, or the head if there is no such record. */
+  public Manifest atTime(Manifest head, long timeMs) throws StorageException {
+    if (head.getImage().getTimeMs() <= timeMs) {
+      return head;
+    }
+    Manifest found = firstRetained(head, "", archived -> archived.timeMs() > timeMs);
+    if (found.getImage().getTimeMs() > timeMs) {
+      throw diagnose(StorageException.broken("the manifest for " + Instant.ofEpochMilli(timeMs)
+          + " is missing from " + prefix + ArchivedManifest.DIRECTORY), head.getHistoryFrom());
+    }
+    return found;
+  }
+
+  Manifest oldestRetained(Manifest head) throws StorageException {
+    return firstRetained(head, "", _ -> true);
+  }
+
+  private Manifest firstRetained(Manifest head, String after, Predicate<ArchivedManifest> wanted)
+      throws StorageException {
+    for (Listing keys = new Listing(blocks, prefix + ArchivedManifest.DIRECTORY, after); keys.hasNext();) {
+      String key = keys.next();
+      Optional<Long> number = ArchivedManifest.parse(key).filter(wanted).map(ArchivedManifest::number);
+      if (number.isPresent() && number.get() >= head.getHistoryFrom()) {
+        return number.get() >= head.getNumber()
+            ? head
+            : find(key, number.get()).orElseThrow(() -> expired(number.get()));
+      }
+    }
+    return head;
+  }
+
+  /** An object that is missing because its manifest has expired needs a retry, not an operator. */
+  public StorageException diagnose(StorageException failure, long number) throws StorageException {
+    boolean collected = failure.kind() == StorageException.Kind.BROKEN
+        && (isDropped() || newest().filter(head -> head.getHistoryFrom() > number).isPresent());
+    return collected ? expired(number) : failure;
+  }
+
+  /** Success proves that no collection of the manifest's objects had started before this call. */
+  void checkRetained(long number) throws StorageException {
+    if (isDropped() || newest().filter(head -> head.getHistoryFrom() <= number).isEmpty()) {
+      throw expired(number);
+    }
+  }
+
+  boolean isDropped() throws StorageException {
+    return new Listing(blocks, prefix + GarbageCollector.TOMBSTONE_DIRECTORY).hasNext();
+  }
+
+  private StorageException expired(long number) {
+    return StorageException
+        .unavailable("manifest " + number + " under " + prefix + " expired during the read");
+  }
+}
