@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /**
  * Stands between two processes and passes bytes, until it is told to hold them, one way or both: connections stay open, new ones
@@ -41,6 +42,7 @@ public final class FaultProxy implements AutoCloseable {
   private final Condition released = lock.newCondition();
   private final Set<Way> held = EnumSet.noneOf(Way.class);
   private volatile long delayNanos;
+  private volatile Predicate<byte[]> admits = _ -> true;
 
   /** Some bytes on their way; none: no more will come. */
   private static final class Part {
@@ -85,6 +87,11 @@ public final class FaultProxy implements AutoCloseable {
   public void redirect(int port) {
     targetPort = port;
     open.forEach(FaultProxy::closeQuietly);
+  }
+
+  /** Sees each read of bytes for the target, and may block. False closes that connection instead of passing them. */
+  public void filter(Predicate<byte[]> admitted) {
+    admits = admitted;
   }
 
   /** How much has been passed to the target so far. */
@@ -201,6 +208,9 @@ public final class FaultProxy implements AutoCloseable {
   private void write(BlockingQueue<Part> onTheWay, Socket from, Socket to, Way way) {
     try {
       for (Part part = next(onTheWay, way); part.bytes.length > 0; part = next(onTheWay, way)) {
+        if (way == Way.TO_TARGET && !admits.test(part.bytes)) {
+          throw new IOException("refused by the filter");
+        }
         to.getOutputStream().write(part.bytes);
         if (way == Way.TO_TARGET) {
           bytesToTarget.addAndGet(part.bytes.length);

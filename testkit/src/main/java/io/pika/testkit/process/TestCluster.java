@@ -378,7 +378,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  static boolean serves(Member node, String table, String password) {
+  public static boolean serves(Member node, String table, String password) {
     try (RespConnection client = connect(node, table, password)) {
       return client.call("PING").equals(new RespValue.Simple("PONG"));
     } catch (IOException | IllegalStateException notYet) {

@@ -5,6 +5,7 @@ import io.pika.testkit.process.FaultProxy;
 import io.pika.testkit.process.FreePort;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.s3.MinioServer;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -12,8 +13,14 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** MinIO behind a proxy that counts traffic, and can drop connections or reply 503 SlowDown instead. */
+/** MinIO behind a proxy that counts traffic, and can intercept a request, drop connections or reply 503 SlowDown instead. */
 final class FaultyS3 implements AutoCloseable {
   private static final byte[] SLOW_DOWN = "<Error><Code>SlowDown</Code><Message>Too many requests</Message></Error>"
       .getBytes(StandardCharsets.UTF_8);
@@ -22,11 +29,13 @@ final class FaultyS3 implements AutoCloseable {
     WORKING, DOWN, THROTTLING
   }
 
+  private final Path directory;
   private final MinioServer minio;
   private final FaultProxy proxy;
   private final HttpServer throttle;
 
   FaultyS3(Path directory) throws IOException {
+    this.directory = directory;
     minio = MinioServer.start(directory);
     proxy = FaultProxy.to(minio.port());
     throttle = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/",
@@ -56,6 +65,37 @@ final class FaultyS3 implements AutoCloseable {
       case DOWN -> FreePort.any();
       case THROTTLING -> throttle.getAddress().getPort();
     });
+  }
+
+  /**
+   * Holds the next request with this method and a path that contains a match, runs the action, and discards the request. The result
+   * completes after the action.
+   */
+  Future<?> intercept(String method, String pathPattern, Runnable action) {
+    Pattern request = Pattern.compile(method + " \\S*" + pathPattern);
+    AtomicBoolean seen = new AtomicBoolean();
+    FutureTask<Boolean> task = new FutureTask<>(action, true);
+    proxy.filter(bytes -> {
+      if (!request.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).lookingAt()
+          || seen.getAndSet(true)) {
+        return true;
+      }
+      task.run();
+      return false;
+    });
+    return task;
+  }
+
+  /** The keys in a bucket. MinIO keeps each object as a directory with a file {@code xl.meta}. */
+  List<String> keys(String bucket) {
+    return keysBelow(directory.resolve("data").resolve(bucket).toFile(), "").sorted().toList();
+  }
+
+  private static Stream<String> keysBelow(File parent, String key) {
+    return new File(parent, "xl.meta").exists()
+        ? Stream.of(key.substring(1))
+        : Stream.ofNullable(parent.listFiles()).flatMap(Stream::of)
+            .flatMap(child -> keysBelow(child, key + "/" + child.getName()));
   }
 
   long requestBytes() {
