@@ -8,6 +8,8 @@ import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.DiskCache;
 import io.pika.node.storage.client.ReplyDecoder;
 import io.pika.node.storage.history.Manifests;
+import io.pika.node.storage.read.TableReader;
+import io.pika.node.storage.read.TailBudget;
 import io.pika.node.storage.table.FoldPolicy;
 import io.pika.node.storage.table.ManifestCache;
 import io.pika.node.storage.table.StoredTable;
@@ -93,6 +95,10 @@ final class ManualServer {
     for (boolean done = false; !done;) {
       done = uploader.drop();
     }
+  }
+
+  TableReader newReader(TailBudget budget) {
+    return new TableReader(model.id, () -> table, blocks, budget);
   }
 
   void assertLoadsTheModel() throws StorageException {

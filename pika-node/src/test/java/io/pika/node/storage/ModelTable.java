@@ -10,10 +10,12 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.history.Digest;
 import io.pika.node.history.History;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogRecord;
+import io.pika.node.storage.format.Checkpoints;
 import io.pika.node.store.api.SlotEntry;
 import io.pika.node.store.api.SlotSummary;
 import io.pika.node.wal.Wal;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -147,6 +150,22 @@ final class ModelTable {
         .put((byte) op);
     Stream.of(fields).forEach(field -> out.putInt(field.length).put(field));
     return out.array();
+  }
+
+  Map<Integer, NavigableMap<Bytes, Bytes>> copyOfSlots() {
+    Map<Integer, NavigableMap<Bytes, Bytes>> copy = new TreeMap<>();
+    slots.forEach((slot, contents) -> copy.put(slot, new TreeMap<>(contents)));
+    return copy;
+  }
+
+  List<SlotCheckpoint> checkpoints() {
+    return summaries.entrySet().stream().map(slot -> Checkpoints.encode(slot.getKey(), slot.getValue()))
+        .toList();
+  }
+
+  Wal.Fenced fenced() {
+    return new Wal.Fenced(extent(), checkpoints().stream()
+        .map(slot -> new Wal.SlotEnd(slot.getSlot(), slot.getIndex(), slot.getDigest())).toList(), true);
   }
 
   void assertEquals(Loaded loaded) {

@@ -3,6 +3,7 @@ package io.pika.node.storage.server;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.pika.core.rpc.TieringStatus;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.ObjectStoreException;
 import java.nio.ByteBuffer;
@@ -96,6 +97,12 @@ final class MeteredObjectStore implements ObjectStore, MeterBinder {
     } catch (ObjectStoreException e) {
       throw failed(deletes, e);
     }
+  }
+
+  void addTo(TieringStatus.Builder status) {
+    List.of(puts, gets, lists, deletes)
+        .forEach(each -> status.putRequests(each.name(), each.requests().sum()));
+    status.setUploadedBytes(puts.bytes().sum()).setDownloadedBytes(gets.bytes().sum());
   }
 
   private ObjectStoreException failed(Operation operation, ObjectStoreException e) {

@@ -2,6 +2,7 @@ package io.pika.node.storage.server;
 
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -19,6 +20,12 @@ final class Pools {
         Thread.ofPlatform().daemon().name(name + "-", 1).factory());
     pool.allowCoreThreadTimeOut(true);
     return pool;
+  }
+
+  /** Starts a thread only if none is idle. With all threads busy, or after a stop, the caller runs the task. */
+  static ExecutorService elastic(String name, int maxThreads) {
+    return new ThreadPoolExecutor(0, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(),
+        Thread.ofPlatform().daemon().name(name + "-", 1).factory(), (task, pool) -> task.run());
   }
 
   static void stop(ExecutorService pool) {

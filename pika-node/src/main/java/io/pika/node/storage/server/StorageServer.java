@@ -8,6 +8,7 @@ import io.pika.core.model.Table;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.StorageStatus;
 import io.pika.core.rpc.TableUpload;
+import io.pika.core.rpc.TieringStatus;
 import io.pika.core.topology.Topology;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.service.Role;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 public final class StorageServer implements Role {
   private static final int MAX_REPORTED_TABLES = 100;
   private static final int MAX_PROBLEMS = 10;
+  private static final int PREFETCH_THREADS = 32;
 
   /**
    * The settings and dependencies of a storage server.
@@ -53,6 +55,9 @@ public final class StorageServer implements Role {
   private final ExecutorService probing = Pools.create("storage-probe", 1, 1);
   private final TableScheduler tables;
   private final LoadService loads;
+  private final ExecutorService prefetch = Pools.elastic("storage-prefetch", PREFETCH_THREADS);
+  private final ReadService reads;
+  private final TieringReport tiering;
   private final HistoryService history;
 
   private StorageServer(Options options) {
@@ -61,11 +66,15 @@ public final class StorageServer implements Role {
     objects = new MeteredObjectStore(options.objects(), failures::release);
     probe = new StoreProbe(objects, "probe-" + options.clusterId() + "-" + options.self() + "/", failures);
     cache = new DiskCache(options.directory(), options.cacheBytes());
-    var context = new StoredTable.Context(options.clusterId(), new BlockStore(objects, cache),
+    var context = new StoredTable.Context(options.clusterId(),
+        new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
+            prefetch),
         new ManifestCache());
     tables = new TableScheduler(options, context, probe);
     history = new HistoryService(options, context, tables);
     loads = new LoadService(tables);
+    reads = new ReadService(options, context, tables);
+    tiering = new TieringReport(options, context);
   }
 
   /** Waits for neither the object store nor the WAL. */
@@ -73,12 +82,13 @@ public final class StorageServer implements Role {
     StorageServer server = new StorageServer(options);
     server.probing.execute(server.probe);
     server.tables.start();
+    server.reads.start();
     return server;
   }
 
   @Override
   public List<BindableService> services() {
-    return List.of(loads, history);
+    return List.of(loads, reads, history);
   }
 
   public HistoryService history() {
@@ -98,7 +108,11 @@ public final class StorageServer implements Role {
         reported.putIfAbsent(table.getTable(), table);
       }
     }
-    heartbeat.setStorage(StorageStatus.newBuilder().setObjectStore(objects.location()).setError(probe.error())
+    TieringStatus.Builder usage = TieringStatus.newBuilder().setCacheBytes(cache.usedBytes());
+    objects.addTo(usage);
+    tiering.addTo(usage);
+    heartbeat.setStorage(StorageStatus.newBuilder().setTiering(usage).setObjectStore(objects.location())
+        .setError(probe.error())
         .addAllTables(reported.values()));
   }
 
@@ -123,6 +137,7 @@ public final class StorageServer implements Role {
   public void bindTo(MeterRegistry registry) {
     objects.bindTo(registry);
     loads.bindTo(registry);
+    reads.bindTo(registry);
     Gauge.builder("pika_object_store_up", () -> probe.passedOnce() && probe.error().isEmpty() ? 1 : 0)
         .description("1 if the last probe of the object store succeeded").register(registry);
     Gauge
@@ -134,7 +149,7 @@ public final class StorageServer implements Role {
             () -> tables.lagging().stream().mapToLong(TableUpload::getLagMs).max().orElse(0) / 1000.0)
         .description("Longest time that a table has been waiting for upload").register(registry);
     Gauge.builder("pika_storage_failing_tables", () -> failingTables().count())
-        .description("Tables with an upload or load error").register(registry);
+        .description("Tables with an upload or read error").register(registry);
     Gauge.builder("pika_storage_cache_bytes", cache::usedBytes).description("Space charged to the disk cache")
         .register(registry);
     FunctionCounter.builder("pika_storage_cache_hits", cache, DiskCache::hits)
@@ -147,6 +162,8 @@ public final class StorageServer implements Role {
   public void close() {
     Pools.stop(probing);
     loads.close();
+    reads.close();
+    Pools.stop(prefetch);
     tables.close();
     objects.close();
   }

@@ -17,7 +17,7 @@ public final class ManifestCache {
           + manifest.getSerializedSize())
       .build();
 
-  Optional<Manifest> get(Serverless.Storage storage) {
+  public Optional<Manifest> get(Serverless.Storage storage) {
     return Optional.ofNullable(manifests.getIfPresent(storage));
   }
 

@@ -1,0 +1,121 @@
+package io.pika.node.storage.read;
+
+import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.TableReads.At;
+import io.pika.node.storage.TableReads.Direction;
+import io.pika.node.storage.image.ImageCursor;
+import io.pika.node.storage.image.ImageReader;
+import io.pika.node.storage.table.StoredTable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A slot at a WAL offset, for one read. It keeps its part of the tail until it is closed. */
+final class SlotSnapshot implements AutoCloseable {
+  private final StoredTable table;
+  private final Manifest manifest;
+  private final ImageReader image;
+  private final At at;
+  private final List<TailSegment> segments;
+  /** Newest first. */
+  private final List<TailRun> runs = new ArrayList<>();
+
+  SlotSnapshot(StoredTable table, Manifest manifest, ImageReader image, At at, List<TailSegment> segments) {
+    this.table = table;
+    this.manifest = manifest;
+    this.image = image;
+    this.at = at;
+    this.segments = segments;
+    segments.reversed().forEach(segment -> runs.addAll(segment.runs.reversed()));
+  }
+
+  void get(ByteBuffer key, RowSink rows) throws StorageException {
+    TailEntry changed = newestChange(key);
+    if (changed == null) {
+      try (ImageCursor found = image.find(at.slot(), key)) {
+        if (found.next()) {
+          rows.add(key, found.value(), found.value().limit());
+        } else {
+          rows.addAbsent();
+        }
+      }
+    } else if (changed.isDeleted()) {
+      rows.addAbsent();
+    } else {
+      add(changed, rows);
+    }
+  }
+
+  /** Brings what {@link #get} needs into the caches. From any thread. */
+  void prefetch(ByteBuffer key) throws StorageException {
+    if (newestChange(key) == null) {
+      image.find(at.slot(), key).close();
+    }
+  }
+
+  private @Nullable TailEntry newestChange(ByteBuffer key) {
+    for (TailRun run : runs) {
+      TailEntry point = run.find(at, key);
+      TailEntry range = run.covering(at, key);
+      TailEntry newest = point != null && point.isNewerThan(range) ? point : range;
+      if (newest != null) {
+        return isAfterImage(newest) ? newest : null;
+      }
+    }
+    return null;
+  }
+
+  /** The newest range delete after the image that covers a key. */
+  @Nullable
+  TailEntry rangeDelete(ByteBuffer key) {
+    for (TailRun run : runs) {
+      TailEntry range = run.covering(at, key);
+      if (range != null) {
+        return isAfterImage(range) ? range : null;
+      }
+    }
+    return null;
+  }
+
+  /** The oldest segment may start before the end of the image. */
+  boolean isAfterImage(TailEntry entry) {
+    return entry.recordOffset() >= manifest.getImage().getWalEnd();
+  }
+
+  List<TailRun.Cursor> scanTail(KeyRange range) {
+    return runs.stream().map(run -> run.cursor(at, range)).toList();
+  }
+
+  ImageCursor scanImage(KeyRange range) throws StorageException {
+    return range.direction() == Direction.FORWARD
+        ? image.scan(at.slot(), range.from(), range.to())
+        : image.scanReverse(at.slot(), range.from(), range.to());
+  }
+
+  /** Adds a put of the tail, from its record if the tail kept too little of the value. */
+  void add(TailEntry put, RowSink rows) throws StorageException {
+    if (put.value().limit() >= Math.min(put.valueLength(), rows.maxValueBytes())) {
+      rows.add(put.key(), put.value(), put.valueLength());
+      return;
+    }
+    table.readRecords(manifest, put.recordOffset(), put.recordOffset() + put.recordBytes(),
+        (offset, record) -> {
+          List<TailEntry> found = new ArrayList<>(1);
+          Consumer<TailEntry> match = effect -> {
+            if (effect.sequence() == put.sequence()) {
+              found.add(effect);
+            }
+          };
+          new RecordEffects(match, match).replay(offset, record);
+          rows.add(put.key(), found.getFirst().value(), put.valueLength());
+        });
+  }
+
+  @Override
+  public void close() {
+    segments.forEach(TailSegment::release);
+  }
+}
