@@ -435,7 +435,7 @@ public final class NodeMain implements AutoCloseable {
   private static StartException cannotOpen(StoreException refused) {
     return switch (refused.kind()) {
       case DAMAGED -> new StartException(ExitCode.DAMAGE, refused);
-      case LOCKED, FOREIGN, OTHER_OWNER, DISK -> new StartException(ExitCode.DIRECTORY, refused);
+      case LOCKED, FOREIGN, OTHER_OWNER, DISK, REMOTE -> new StartException(ExitCode.DIRECTORY, refused);
     };
   }
 

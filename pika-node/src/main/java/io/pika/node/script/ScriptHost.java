@@ -18,6 +18,16 @@ public interface ScriptHost {
   /** Whether who runs the script may run a known command, with what arguments it has. */
   boolean mayRun(Request request);
 
+  /** The seed of math.random. A run that is repeated must draw the same numbers. */
+  default long seed(long fresh) {
+    return fresh;
+  }
+
+  /** Whether the run's result is discarded. SCRIPT KILL does not see such a run, because ending it would not end the command. */
+  default boolean isDryRun() {
+    return false;
+  }
+
   /** Why a command was not run at all. */
   final class NotAllowed extends Exception {
     private static final long serialVersionUID = 1L;

@@ -82,7 +82,7 @@ public final class ScriptRunner {
     }
     int steps = Math.clamp(TEXT_BETWEEN_LOOKS / (textBytes + 1), 1, STEPS_BETWEEN_LOOKS);
     Globals globals = globals(call);
-    LuaState state = state(globals, bounds.timeMs.getAsLong(),
+    LuaState state = state(host, globals, bounds.timeMs.getAsLong(),
         Math.min(BRIEF_BYTES, bounds.memoryBytes.getAsLong()));
     state.keepBrief(steps, () -> meter.accept(steps));
     try {
@@ -95,8 +95,8 @@ public final class ScriptRunner {
   private Reply runHere(Call call, ScriptHost host) throws Exception {
     Globals globals = globals(call);
     long ms = bounds.timeMs.getAsLong();
-    LuaState state = state(globals, ms, bounds.memoryBytes.getAsLong());
-    try (AutoCloseable run = running.begin(call, state)) {
+    LuaState state = state(host, globals, ms, bounds.memoryBytes.getAsLong());
+    try (AutoCloseable run = host.isDryRun() ? null : running.begin(call, state)) {
       return reply(call, host, state, globals);
     } catch (LuaAborted aborted) {
       throw new RefusalException(ScriptErrors.stopped(call.program, aborted, ms));
@@ -110,11 +110,11 @@ public final class ScriptRunner {
     };
   }
 
-  private LuaState state(Globals globals, long ms, long memoryBytes) {
+  private LuaState state(ScriptHost host, Globals globals, long ms, long memoryBytes) {
     LuaState state = new LuaState(globals.table(), new LuaState.Limits(ms * NANOS_OF_MS, memoryBytes),
         nanoClock,
         threads.coroutines());
-    state.seedRandom(seeds.incrementAndGet());
+    state.seedRandom(host.seed(seeds.incrementAndGet()));
     return state;
   }
 

@@ -10,11 +10,14 @@ import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.TooManyEffectsException;
 import io.pika.node.store.api.WatchStamp;
+import io.pika.node.store.engine.KeyReader;
+import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.format.CollectionIds;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.slot.HeavyKeys;
+import io.pika.node.store.slot.NonBlockingReader;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.Snapshots;
@@ -48,6 +51,8 @@ public final class Batch {
   private final ArrayList<Undo> undos = new ArrayList<>();
   private final WorkMeter meter;
   private @Nullable Prefetch prefetch;
+  private final @Nullable RemoteReader remote;
+  private @Nullable Attempt attempt;
   /** What is to be told when all is safe. */
   private final List<Notification> announcements = new ArrayList<>();
 
@@ -102,6 +107,7 @@ public final class Batch {
   Batch(Store store, InstantSource clock, SpareBuffers spares) {
     this.records = new RecordBuffer(spares);
     this.store = store;
+    this.remote = store.slots().remote();
     this.clock = clock;
     this.nowMs = clock.millis();
     this.meter = new WorkMeter(clock);
@@ -109,6 +115,25 @@ public final class Batch {
 
   public long nowMs() {
     return nowMs;
+  }
+
+  /** Null unless the batch belongs to a {@link WorkingSet}. */
+  public @Nullable Attempt attempt() {
+    return attempt;
+  }
+
+  void attempt(Attempt repeated) {
+    attempt = repeated;
+  }
+
+  boolean mayMiss() {
+    return remote != null;
+  }
+
+  KeyReader reader(SlotState slot) {
+    return remote == null
+        ? store.engine()
+        : new NonBlockingReader(remote, slot, attempt == null ? null : attempt.fetcher());
   }
 
   WorkMeter meter() {
@@ -181,7 +206,12 @@ public final class Batch {
     if (known != null) {
       return known;
     }
-    SlotView view = new SlotView(this, store.engine(), store.slots().state(table, slot));
+    SlotState state = store.slots().state(table, slot);
+    return addView(state, reader(state));
+  }
+
+  SlotView addView(SlotState state, KeyReader reader) {
+    SlotView view = new SlotView(this, reader, state);
     views.add(view);
     return view;
   }
@@ -228,6 +258,9 @@ public final class Batch {
     keysBefore = view.state().keys();
     collections = 0;
     messageBytes = 0;
+    if (view.counters != null) {
+      view.counters.beginCommand();
+    }
     return view;
   }
 
@@ -253,7 +286,10 @@ public final class Batch {
       slot.recordCreated(epoch, checksum, records.newestBytes());
     }
     if (changes != null) {
-      changes.report();
+      changes.endCommand();
+      if (remote == null) {
+        changes.report();
+      }
     }
     return changed;
   }
@@ -264,6 +300,9 @@ public final class Batch {
     current = null;
     if (view.changes != null) {
       view.changes.discard();
+    }
+    if (view.counters != null) {
+      view.counters.undoCommand();
     }
     boolean any = changed || undos.size() > undosBefore;
     if (changed) {
@@ -352,7 +391,7 @@ public final class Batch {
   /** The same of a key that the slot does not have: see {@link Memtable#add}. */
   void add(SlotState slot, HashedKey key, byte[] value) {
     // The index of expiry may have an entry twice where clocks differ; the expirer takes out what is left of that.
-    assert key.bytes()[0] == Layout.EXPIRY || !SlotLookup.has(slot, key.bytes(), store.engine())
+    assert mayMiss() || key.bytes()[0] == Layout.EXPIRY || !SlotLookup.has(slot, key.bytes(), store.engine())
         : "a key is added that is there";
     Memtable layer = recordPut(slot, key, value);
     undos.add(new UndoEntry(layer, key, layer.add(key, value)));
@@ -486,6 +525,7 @@ public final class Batch {
     if (!records.isEmpty()) {
       for (int i = 0; i < views.size(); i++) {
         if (views.get(i).hasRecord()) {
+          views.get(i).reportChanges();
           store.markDirty(views.get(i).state());
         }
       }
@@ -534,6 +574,7 @@ public final class Batch {
     takeBack(0);
     views.forEach(view -> {
       view.restore();
+      view.undoReports();
       view.state().takenBack();
       forgetTouches(view.state());
       view.forgetRead();

@@ -4,6 +4,7 @@ import io.pika.node.store.cache.RowCache;
 import io.pika.node.store.cache.RowCacheSegment;
 import io.pika.node.store.cache.SlotRowCache;
 import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.slot.SlotState;
@@ -60,12 +61,14 @@ public final class ColdKeys {
 
   /** Whether whoever runs commands should not wait for so many. */
   public static boolean takeLong(Store store, int keys) {
-    return keys * store.engine().usualReadNanos() >= LONG_NANOS || keys > 0 && store.engine().mayStall();
+    // A remote engine never makes a command wait: it misses.
+    return !WorkingSet.isNeeded(store)
+        && (keys * store.engine().usualReadNanos() >= LONG_NANOS || keys > 0 && store.engine().mayStall());
   }
 
   /** Whether a single one usually takes that long. */
   static boolean isSlow(EngineReader engine) {
-    return engine.usualReadNanos() >= LONG_NANOS;
+    return engine.usualReadNanos() >= LONG_NANOS && !(engine instanceof RemoteReader);
   }
 
   /** For one thread to read, one after the other. */

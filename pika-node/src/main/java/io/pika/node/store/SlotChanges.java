@@ -3,8 +3,10 @@ package io.pika.node.store;
 import io.pika.core.bytes.Bytes;
 import io.pika.node.store.api.ChangeListener;
 import io.pika.node.store.format.Layout;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,8 @@ final class SlotChanges {
   private final Map<Long, Bytes> collections = new HashMap<>();
   private final Set<Bytes> keys = new LinkedHashSet<>();
   private boolean cleared;
+  /** Of commands that have ended. A batch that may still miss and be undone reports them when it commits. */
+  private final List<Runnable> unreported = new ArrayList<>();
 
   SlotChanges(ChangeListener listener) {
     this.listener = listener;
@@ -43,10 +47,19 @@ final class SlotChanges {
   }
 
   void report() {
+    unreported.forEach(Runnable::run);
+    unreported.clear();
+  }
+
+  void undoBatch() {
+    unreported.clear();
+  }
+
+  void endCommand() {
     if (cleared) {
-      listener.changedAll();
+      unreported.add(listener::changedAll);
     } else {
-      keys.forEach(key -> listener.changed(key.array()));
+      keys.forEach(key -> unreported.add(() -> listener.changed(key.array())));
     }
     discard();
   }

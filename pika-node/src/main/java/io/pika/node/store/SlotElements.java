@@ -3,7 +3,7 @@ package io.pika.node.store;
 import io.pika.node.store.api.ElementSnapshot;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
-import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.slot.ElementWalks;
@@ -27,14 +27,14 @@ final class SlotElements implements Elements {
   private static final int FEW_BYTES = 64 << 10;
 
   private final Batch batch;
-  private final EngineReader engine;
+  private final KeyReader engine;
   private final SlotState slot;
   private final long collection;
   /** Who looks for an element mostly writes it next. */
   private byte @Nullable [] lastName;
   private @Nullable HashedKey lastKey;
 
-  SlotElements(Batch batch, EngineReader engine, SlotState slot, long collection) {
+  SlotElements(Batch batch, KeyReader engine, SlotState slot, long collection) {
     this.batch = batch;
     this.engine = engine;
     this.slot = slot;
@@ -85,7 +85,8 @@ final class SlotElements implements Elements {
       cursor.seek(key(FROM_START));
       while (keys.size() <= FEW && bytes <= FEW_BYTES && cursor.next()) {
         keys.add(cursor.key());
-        bytes += keys.getLast().length;
+        // A range delete is cheaper than fetching large values.
+        bytes += keys.getLast().length + (batch.mayMiss() ? cursor.value().length : 0L);
       }
     }
     if (keys.size() > FEW || bytes > FEW_BYTES || keys.size() > 1 && batch.isLarge()) {
@@ -107,6 +108,10 @@ final class SlotElements implements Elements {
 
   @Override
   public @Nullable ElementSnapshot snapshot(byte[] from, byte @Nullable [] to) {
+    Attempt attempt = batch.attempt();
+    if (attempt != null && attempt.isDryRun()) {
+      return null;
+    }
     batch.meter().copy(slot.entriesInMemory());
     return batch.snapshots().take(slot, key(from), bound(to), collection);
   }

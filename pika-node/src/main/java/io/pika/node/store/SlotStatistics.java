@@ -8,6 +8,7 @@ import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.SlotWalk;
 import io.pika.node.store.slot.WorkMeter;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +33,9 @@ public final class SlotStatistics {
 
   /** The caller holds the slot's lock. */
   public void countLookups(KeySpace keys, int hits, int misses) {
-    SlotState slot = store.slots().anyState(keys.table(), keys.slot());
-    slot.countLookups(hits, misses);
+    if (!keys.isDryRun()) {
+      store.slots().anyState(keys.table(), keys.slot()).countLookups(hits, misses);
+    }
   }
 
   /**
@@ -95,12 +97,21 @@ public final class SlotStatistics {
 
     /** Returns the start of the next page, or null at the end. */
     byte @Nullable [] page(int table, int slot, byte @Nullable [] start) {
+      Expiring before = new Expiring(keys, ttlSeconds);
+      return WorkingSet.retry(store, batches -> {
+        keys = before.keys;
+        ttlSeconds = before.ttlSeconds;
+        return Optional.ofNullable(page(batches.get(), table, slot, start));
+      }).orElse(null);
+    }
+
+    private byte @Nullable [] page(Batch batch, int table, int slot, byte @Nullable [] start) {
       int stripe = store.locks().stripe(table, slot);
       store.locks().lock(stripe);
       try {
         return store.slots().peek(table, slot).keys() == 0
             ? null
-            : count(store.slots().state(table, slot), start);
+            : count(batch, store.slots().state(table, slot), start);
       } catch (TableGoneException gone) {
         return null;
       } finally {
@@ -108,8 +119,9 @@ public final class SlotStatistics {
       }
     }
 
-    private byte @Nullable [] count(SlotState slot, byte @Nullable [] start) {
-      try (SlotCursor index = new SlotCursor(WorkMeter.unbounded(), slot, store.engine(), Layout.EXPIRY_FROM,
+    private byte @Nullable [] count(Batch batch, SlotState slot, byte @Nullable [] start) {
+      try (SlotCursor index = new SlotCursor(WorkMeter.unbounded(), slot, batch.reader(slot),
+          Layout.EXPIRY_FROM,
           Layout.EXPIRY_TO)) {
         index.seek(start == null ? slot.firstExpiry(slot.epoch()) : start);
         for (int entries = 0; index.next(); entries++) {

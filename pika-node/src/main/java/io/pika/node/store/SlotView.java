@@ -10,10 +10,10 @@ import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.KeyVisitor;
 import io.pika.node.store.api.Notification;
+import io.pika.node.store.api.Retry;
 import io.pika.node.store.api.ScanPage;
 import io.pika.node.store.api.WatchStamp;
-import io.pika.node.store.collection.CleanupBudget;
-import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.ExpiryField;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
@@ -26,9 +26,7 @@ import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WatchLog;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   /** Keys that are looked at in one go to find those that are not the slot's own. */
-  private static final int STRAYS_AT_ONCE = 512;
+  static final int STRAYS_AT_ONCE = 512;
   /** Of a page of keys, or of what is looked at for strays: fewer are taken where they are long. */
-  private static final int BYTES_AT_ONCE = 1 << 20;
+  static final int BYTES_AT_ONCE = 1 << 20;
   /** Bound of the steps that look for a live key among expired ones. */
   private static final int RANDOM_TRIES = 128;
 
@@ -48,7 +46,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   static final long NOT_ADMITTED = Long.MIN_VALUE;
 
   private final Batch batch;
-  private final EngineReader engine;
+  private final KeyReader engine;
   private final SlotState slot;
   /** The slot's, here too: who looks for a view goes no further. */
   private final int table;
@@ -62,8 +60,10 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   boolean isRearranged;
   /** Null unless a client tracks the table. */
   final @Nullable SlotChanges changes;
+  /** Null unless the batch may miss. */
+  final @Nullable CounterUndo counters;
 
-  SlotView(Batch batch, EngineReader engine, SlotState slot) {
+  SlotView(Batch batch, KeyReader engine, SlotState slot) {
     super(slot);
     this.batch = batch;
     this.engine = engine;
@@ -71,6 +71,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     this.table = slot.table();
     this.number = slot.slot();
     this.changes = batch.changesOf(slot.table());
+    this.counters = batch.mayMiss() ? new CounterUndo(slot) : null;
   }
 
   SlotState state() {
@@ -112,6 +113,11 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   }
 
   @Override
+  public @Nullable Retry retry() {
+    return batch.attempt();
+  }
+
+  @Override
   public @Nullable Entry find(byte[] key) {
     byte[] found = read(key);
     return found == null || Layout.expired(found, nowMs()) ? null : Layout.entry(found);
@@ -132,7 +138,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   }
 
   /** Of an entry that is about to go: its value is not asked for. */
-  private byte @Nullable [] readHead(byte[] key) {
+  byte @Nullable [] readHead(byte[] key) {
     return key == lastKey
         ? lastFound
         : withCleanup(key, batch.meter().read(SlotLookup.readHead(slot, batch.metaKey(slot, key), engine)));
@@ -201,7 +207,9 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
       }
       batch.put(slot, metaKey, after);
     }
-    batch.heavyKeys().written(slot, key, before, after);
+    if (!isDryRun()) {
+      batch.heavyKeys().written(slot, key, before, after);
+    }
     slot.touch(key);
     if (changes != null) {
       changes.found(key, after);
@@ -237,7 +245,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   }
 
   /** @param field see {@link ExpiryField} */
-  private void unlist(byte[] key, long field) {
+  void unlist(byte[] key, long field) {
     if (field != ExpiryField.NEVER) {
       batch.delete(slot, Layout.expiry(ExpiryField.listedAtMs(field), key));
     }
@@ -252,9 +260,9 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     return before != null && delete(key, before);
   }
 
-  private boolean delete(byte[] key, byte[] before) {
-    announceIfExpired(key, before);
+  boolean delete(byte[] key, byte[] before) {
     dropElements(before);
+    announceIfExpired(key, before);
     remove(key, before);
     return !Layout.expired(before, nowMs());
   }
@@ -296,7 +304,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   }
 
   /** The elements of what the entry says; those of a string are none. */
-  private void dropElements(byte[] entry) {
+  void dropElements(byte[] entry) {
     if (Layout.isCollection(entry)) {
       new SlotElements(batch, engine, slot, Layout.collectionOf(entry)).clear();
     }
@@ -371,6 +379,14 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   @Override
   public byte @Nullable [] walk(KeyRange range, int limit, KeyVisitor visitor) {
+    if (!batch.mayMiss()) {
+      return visit(range, limit, visitor);
+    }
+    BufferedVisitor page = new BufferedVisitor();
+    return page.replay(visitor, visit(range, limit, page));
+  }
+
+  private byte @Nullable [] visit(KeyRange range, int limit, KeyVisitor visitor) {
     if (slot.keys() == 0) {
       return null;
     }
@@ -460,112 +476,27 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     return log == null || log.isTouched(key, stamp);
   }
 
-  /** Looks at up to so many keys that are listed as due, and notes when the next one is. Returns how many it has deleted. */
   int expireDue(int limit, long epoch) {
-    List<byte[]> due = new ArrayList<>();
-    long next = SlotState.NEVER;
-    try (
-        SlotCursor cursor = new SlotCursor(batch.meter(), slot, engine, Layout.EXPIRY_FROM,
-            Layout.EXPIRY_TO)) {
-      cursor.seek(slot.firstExpiry(epoch));
-      for (long bytes = 0; next == SlotState.NEVER && cursor.next();) {
-        if (due.isEmpty()) {
-          // Not the one behind those that go now: their deletes may be taken back.
-          slot.foundFirstExpiry(cursor.key(), epoch);
-        }
-        long at = Layout.dueOf(cursor.key());
-        if (at > nowMs() || due.size() == limit || bytes >= BYTES_AT_ONCE) {
-          next = at;
-        } else {
-          due.add(cursor.key());
-          bytes += due.getLast().length;
-        }
-      }
-    }
-    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
-    long keysBefore = slot.keys();
-    for (byte[] listing : due) {
-      next = Math.min(next, expire(listing, strays, new CleanupBudget(due.size())));
-    }
-    slot.clearExpirySchedule();
-    if (strays != null && !deleteStrays(strays)) {
-      next = nowMs();
-    }
-    if (next != SlotState.NEVER) {
-      // What is left over goes behind the slots that wait already.
-      batch.due(slot, Math.max(next, nowMs()));
-    }
-    return (int) (keysBefore - slot.keys());
-  }
-
-  /**
-   * Takes an entry that is due out of the index, and its key away if that is due too. Where a clock was set back, or another leader's was ahead, the key
-   * may be gone or listed elsewhere.
-   *
-   * @return when the key is listed instead, or {@link SlotState#NEVER}
-   */
-  private long expire(byte[] listing, @Nullable OrphanedKeys strays, CleanupBudget budget) {
-    byte[] key = Layout.userKeyOfExpiry(listing);
-    byte[] entry = strays == null || strays.isOwn(slot.slot(), key) ? readHead(key) : null;
-    long field = Layout.expiryField(entry, 0);
-    long atMs = ExpiryField.expireAtMs(field);
-    boolean goes = entry != null && Layout.expired(entry, nowMs());
-    if (!goes || Layout.dueOf(listing) != atMs && Layout.dueOf(listing) != ExpiryField.listedAtMs(field)) {
-      batch.delete(slot, listing);
-    }
-    if (entry != null && goes) {
-      delete(key, entry);
-      return SlotState.NEVER;
-    }
-    long next = entry != null && Layout.hasCleanup(entry)
-        ? Cleanups.step(batch, this, key, Layout.entry(entry), budget)
-        : SlotState.NEVER;
-    if (ExpiryField.mayBeListedAnew(field, nowMs())) {
-      // Where the key was listed twice, it is there already.
-      batch.put(slot, newListing(key, atMs), Layout.NO_VALUE);
-      return Math.min(next, atMs);
-    }
-    return next;
-  }
-
-  /** Some of them. Nobody sees, counts or hears of them. Whether none is left. */
-  private boolean deleteStrays(OrphanedKeys strays) {
-    Map<byte[], byte[]> found = new LinkedHashMap<>();
-    byte[] from = strays.from();
-    boolean ended = false;
-    try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
-      cursor.seek(from);
-      long bytes = 0;
-      for (int i = 0; i < STRAYS_AT_ONCE && bytes < BYTES_AT_ONCE && !ended; i++) {
-        ended = !cursor.next();
-        if (!ended) {
-          byte[] key = cursor.key();
-          byte[] entry = cursor.value();
-          bytes += key.length + entry.length;
-          from = Arrays.copyOf(key, key.length + 1);
-          if (!strays.isOwn(slot.slot(), Layout.userKey(key))) {
-            found.put(key, entry);
-          }
-        }
-      }
-    }
-    found.forEach((key, entry) -> {
-      dropElements(entry);
-      unlist(Layout.userKey(key), Layout.expiryField(entry, 0));
-      Cleanups.relist(batch, this, Layout.userKey(key), entry, null);
-      batch.delete(slot, key);
-    });
-    if (ended) {
-      batch.delete(slot, Layout.STRAYS_KEY);
-    } else {
-      batch.put(slot, HashedKey.of(Layout.STRAYS_KEY), strays.from(from).encode());
-    }
-    lastKey = null;
-    return ended;
+    return new ExpiryPass(batch, this, engine).expireDue(limit, epoch);
   }
 
   /** What was read is not to be trusted after effects were taken back. */
   void forgetRead() {
     lastKey = null;
+  }
+
+  void reportChanges() {
+    if (changes != null) {
+      changes.report();
+    }
+  }
+
+  void undoReports() {
+    if (changes != null) {
+      changes.undoBatch();
+    }
+    if (counters != null) {
+      counters.undoBatch();
+    }
   }
 }

@@ -103,6 +103,13 @@ class DifferentialTest {
   }
 
   @Test
+  void everyReplyOverARemoteEngineIsRedisReply(@TempDir Path data) {
+    try (Target tested = new RemoteTarget(new RemoteSlot(data))) {
+      assertNoDifference(tested, PROGRAMS / 4);
+    }
+  }
+
+  @Test
   void everyLongReplyOfTheHandlersIsRedisReply() {
     try (Target tested = HandlersTarget.alone(inPieces)) {
       assertNoDifference(tested, PROGRAMS);

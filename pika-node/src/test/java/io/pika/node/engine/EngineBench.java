@@ -115,7 +115,7 @@ public final class EngineBench implements AutoCloseable, Leadership {
     }
   }
 
-  static String text(@Nullable Reply reply) {
+  public static String text(@Nullable Reply reply) {
     return switch (reply) {
       case Reply.Bulk bulk -> new String(bulk.bytes(), StandardCharsets.UTF_8);
       case Reply.Err error -> "-" + error.text();

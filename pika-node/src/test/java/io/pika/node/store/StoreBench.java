@@ -47,7 +47,7 @@ public final class StoreBench implements AutoCloseable {
     return new StoreBench(directory, options, RocksEngine::new);
   }
 
-  StoreBench(Path directory, StoreOptions options, EngineVolume volume) {
+  public StoreBench(Path directory, StoreOptions options, EngineVolume volume) {
     this.directory = directory;
     this.volume = volume;
     this.options = options;

@@ -11,7 +11,7 @@ import io.netty.buffer.ByteBuf;
  *                                              or for a reply that continues: its number 8, bytes |
  * </pre>
  *
- * <p>Order is the code of {@link PeerRequest.Order}.
+ * <p>Order is the code of {@link PeerRequest.Order}. With the flag 0x40, the request has one slot, and slotTo holds its client number.
  */
 final class PeerFrame {
   static final int LENGTH_BYTES = 4;
@@ -22,6 +22,7 @@ final class PeerFrame {
   static final int REFUSAL_BODY = 8;
   /** Before the bytes of a reply that continues. */
   static final int NUMBER_BYTES = 8;
+  private static final int HAS_CLIENT = 0x40;
 
   private PeerFrame() {}
 
@@ -29,10 +30,10 @@ final class PeerFrame {
   static void writeRequestHeader(int requestId, PeerRequest request, ByteBuf out) {
     out.writeInt(REQUEST_HEADER + request.command().readableBytes());
     out.writeInt(requestId);
-    out.writeByte(request.order().code);
+    out.writeByte(request.order().code | (request.client() == 0 ? 0 : HAS_CLIENT));
     out.writeInt(request.table());
     out.writeShort(request.slotFrom());
-    out.writeShort(request.slotTo());
+    out.writeShort(request.client() == 0 ? request.slotTo() : request.client());
     out.writeLong(request.epoch());
     out.writeByte(request.protocol());
     out.writeInt(request.timeoutMs());
@@ -60,10 +61,13 @@ final class PeerFrame {
 
   /** A request whose id has been read: the rest of {@code frame}, the command as a retained slice of it. */
   static PeerRequest readRequest(ByteBuf frame) throws BadFrameException {
-    PeerRequest.Order order = PeerRequest.Order.of(frame.readByte());
+    int code = frame.readByte();
+    boolean hasClient = (code & HAS_CLIENT) != 0;
+    PeerRequest.Order order = PeerRequest.Order.of(code & ~HAS_CLIENT);
     int table = frame.readInt();
     int slotFrom = frame.readUnsignedShort();
-    int slotTo = frame.readUnsignedShort();
+    int slotTo = hasClient ? slotFrom : frame.readUnsignedShort();
+    int client = hasClient ? frame.readUnsignedShort() : 0;
     long epoch = frame.readLong();
     int protocol = frame.readByte();
     int timeoutMs = frame.readInt();
@@ -74,7 +78,7 @@ final class PeerFrame {
       throw new BadFrameException("a request's header makes no sense");
     }
     return new PeerRequest(table, slotFrom, slotTo, epoch, order, protocol, timeoutMs,
-        frame.readRetainedSlice(frame.readableBytes()));
+        frame.readRetainedSlice(frame.readableBytes()), client);
   }
 
   /** A reply whose id has been read. */

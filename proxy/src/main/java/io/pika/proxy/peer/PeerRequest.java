@@ -13,11 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param protocol the client's RESP version, 2 or 3: the reply is made for it
  * @param timeoutMs how long the sender waits for the answer
  * @param command the request exactly as the client sent it; whoever holds the record owns one reference
+ * @param client 1 to {@link #MAX_CLIENT}: the request need only stay in order with those of the same number; 0: none. Needs feature
+ *     level 2 and a single slot
  */
 public record PeerRequest(int table, int slotFrom, int slotTo, long epoch, Order order, int protocol,
-    int timeoutMs, ByteBuf command) {
+    int timeoutMs, ByteBuf command, int client) {
+  public static final int MAX_CLIENT = 0xffff;
   /** As a timeout: none. */
   public static final int FOR_EVER = Integer.MAX_VALUE;
+
+  public PeerRequest(int table, int slotFrom, int slotTo, long epoch, Order order, int protocol,
+      int timeoutMs, ByteBuf command) {
+    this(table, slotFrom, slotTo, epoch, order, protocol, timeoutMs, command, 0);
+  }
 
   /** How a request stands to others of the sender's. The codes are on the wire and never change. */
   public enum Order {

@@ -16,4 +16,9 @@ public interface LocalBatch {
 
   /** True if a request of this slot was taken and has not been run yet. Rarely asked. */
   boolean holds(int table, int slot);
+
+  /** The session's number in forwarded requests: see {@link io.pika.proxy.peer.PeerRequest#client}. Sessions may share one. */
+  default int client() {
+    return 0;
+  }
 }

@@ -25,6 +25,8 @@ final class Routed implements ReplySink, Upstream.Callback, Refusable {
   int slots;
   /** Its place among the requests of the slot. */
   long sequence;
+  /** See {@link LocalBatch#client}. */
+  int client;
   private @Nullable SlotRange sentTo;
   /** Null while the local executor has it, and after the reply. */
   private @Nullable Request request;

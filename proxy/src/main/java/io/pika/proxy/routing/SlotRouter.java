@@ -54,7 +54,12 @@ final class SlotRouter {
 
     @Override
     public void execute(Table table, int slot, Request request, int protocol, ReplySink sink) {
-      enter(table, slot, request, protocol, before, sink);
+      enter(table, slot, request, protocol, before, before.client, sink);
+    }
+
+    @Override
+    public int client() {
+      return before.client;
     }
 
     @Override
@@ -85,7 +90,8 @@ final class SlotRouter {
     if (range.leader() == self && mayJoin(batch, table.id(), slot)) {
       batch.execute(table, slot, request, protocol, sink);
     } else {
-      enter(table, slot, request, protocol, batch instanceof NoBatch none ? none.before : null, sink);
+      enter(table, slot, request, protocol, batch instanceof NoBatch none ? none.before : null,
+          batch.client(), sink);
     }
   }
 
@@ -95,11 +101,12 @@ final class SlotRouter {
    * @param before what it was, or was a part of, until the table got more slots: it keeps its time
    */
   private void enter(Table table, int slot, Request request, int protocol, @Nullable Routed before,
-      ReplySink sink) {
+      int client, ReplySink sink) {
     SlotRange range = table.range(slot);
     long nowMs = timer.nowMs();
     Routed routed = new Routed(this, table.id(), slot, request, protocol, sink,
         before == null ? deadlineMs(table, nowMs) : before.deadlineMs, table.slots());
+    routed.client = table.isServerless() ? client : 0;
     List<Runnable> after = new ArrayList<>(0);
     Lanes.Stripe stripe = lanes.of(table.id(), slot);
     synchronized (stripe) {
@@ -380,7 +387,7 @@ final class SlotRouter {
     Request request = routed.handOver();
     ReplySink sink = KeyedSink.andThen(routed.sink, whenAnswered);
     if (slot != SlotHash.SEVERAL) {
-      enter(table, slot, request, routed.protocol, routed, sink);
+      enter(table, slot, request, routed.protocol, routed, routed.client, sink);
     } else if (sink instanceof KeyedSink) {
       request.release();
       sink.reply(RouteErrors.CROSS_SLOT);
@@ -419,7 +426,7 @@ final class SlotRouter {
     int timeoutMs = options.attemptMs(topology.table(lane.table), routed.request(),
         routed.deadlineMs - nowMs);
     upstream.send(range.leader(), new PeerRequest(lane.table, lane.slot, lane.slot, range.epoch(), order,
-        routed.protocol, timeoutMs, routed.request().retainedRaw()), routed);
+        routed.protocol, timeoutMs, routed.request().retainedRaw(), routed.client), routed);
   }
 
   private void beginHere(Lanes.Stripe stripe, Lane lane) {

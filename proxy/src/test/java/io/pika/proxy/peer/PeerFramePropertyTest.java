@@ -21,10 +21,11 @@ final class PeerFramePropertyTest {
   void aRequestComesOutAsItWentIn(@ForAll @IntRange(max = Integer.MAX_VALUE) int table,
       @ForAll @IntRange(max = 16383) int slot,
       @ForAll @LongRange(max = Long.MAX_VALUE) long epoch, @ForAll PeerRequest.Order order,
-      @ForAll @IntRange(min = 2, max = 3) int protocol, @ForAll @Size(min = 1, max = 100) byte[] command)
+      @ForAll @IntRange(min = 2, max = 3) int protocol, @ForAll @Size(min = 1, max = 100) byte[] command,
+      @ForAll @IntRange(max = PeerRequest.MAX_CLIENT) int client)
       throws BadFrameException {
     PeerRequest request = new PeerRequest(table, slot, slot, epoch, order, protocol, 17,
-        Unpooled.wrappedBuffer(command));
+        Unpooled.wrappedBuffer(command), client);
     ByteBuf frame = Unpooled.buffer();
     PeerFrame.writeRequestHeader(99, request, frame);
     frame.writeBytes(request.command().duplicate());

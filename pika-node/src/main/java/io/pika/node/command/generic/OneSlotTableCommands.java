@@ -48,7 +48,7 @@ public final class OneSlotTableCommands {
       case DBSIZE -> Reply.of(keys.keys());
       case KEYS -> matching(keys, ScanOptions.matching(args.takeBytes()));
       case SCAN -> scan.run(keys, ScanOptions.query(args));
-      case RANDOMKEY -> Reply.bulkOrNil(keys.randomKey(random));
+      case RANDOMKEY -> Reply.bulkOrNil(keys.randomKey(keys.random(random)));
       case FLUSHDB, FLUSHALL -> {
         takeFlushMode(args);
         keys.clear();

@@ -141,7 +141,7 @@ public final class HashCommands {
     byte[] key = args.takeBytes();
     ReplyItems items = items();
     if (!args.hasNext()) {
-      Hashes.randomOne(keys, key, random, (field, value) -> items.add(field));
+      Hashes.randomOne(keys, key, keys.random(random), (field, value) -> items.add(field));
       return items.size() == 0 ? Reply.NIL : items.list().getFirst();
     }
     long count = RawArguments.signedCount(args);
@@ -165,10 +165,10 @@ public final class HashCommands {
   private void draw(KeySpace keys, byte[] key, long count, int width, ReplyItems items,
       BiConsumer<byte[], byte[]> each) {
     if (count >= 0) {
-      Hashes.randomDifferent(keys, key, count, random, each);
+      Hashes.randomDifferent(keys, key, count, keys.random(random), each);
     } else if (Hashes.size(keys, key) > 0) {
       items.expect(-count);
-      Hashes.randomAny(keys, key, (int) -count, random, each);
+      Hashes.randomAny(keys, key, (int) -count, keys.random(random), each);
       items.shuffle(width, random);
     }
   }

@@ -81,8 +81,8 @@ final class LongReply implements PieceSource {
     } catch (ElementSnapshot.ClosedException e) {
       return broken(e.getMessage());
     } catch (StoreException e) {
-      LOG.error("A long reply could not be read from the disk", e);
-      return broken("the disk cannot be read, see the log");
+      LOG.error("A long reply could not be read", e);
+      return broken("its data cannot be read, see the log");
     } catch (OutOfMemoryError full) {
       // Perhaps only Netty's own bound of memory outside the heap. The client must not wait for a piece that never comes.
       LOG.error("A long reply found no memory: {}", full.getMessage());

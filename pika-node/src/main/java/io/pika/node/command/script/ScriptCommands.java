@@ -2,11 +2,13 @@ package io.pika.node.command.script;
 
 import io.pika.node.acl.User;
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.engine.task.Block;
 import io.pika.node.script.LibrarySet;
 import io.pika.node.script.Program;
 import io.pika.node.script.Script;
 import io.pika.node.script.ScriptFlag;
 import io.pika.node.script.ScriptRunner;
+import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.proxy.protocol.Args;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** EVAL, FCALL and their forms: a script or function in the slot of its keys. eval.c, functions.c of Redis 7.0. */
 public final class ScriptCommands {
   private static final int SHA_DIGITS = 40;
+  private static final int MAX_HELD_DENIALS = 64;
+  private static final int MAX_HELD_CALL_BYTES = 16 << 10;
   /** See {@link KeySpace#work}. */
   private static final int WORK_TO_BEGIN = 10;
   private static final int LUA_STEPS_OF_WORK = 8;
@@ -85,14 +89,31 @@ public final class ScriptCommands {
     if (user == null || body == null) {
       throw new RefusalException(UNKNOWN_USER);
     }
+    // Logged at the end, because a cache miss restarts the script.
+    List<Runnable> denials = new ArrayList<>(0);
     ScriptPermissions rights = new ScriptPermissions(user, (call, denial) -> {
       // A run that may be cut off and begun again would be logged again.
       if (keys.isWorkBounded()) {
         throw new TooMuchWorkException();
       }
-      scripts.users().denied(keys.table(), script, call, denial);
+      if (keys.isDryRun()) {
+        return;
+      }
+      if (denials.size() < MAX_HELD_DENIALS && call.rawLength() <= MAX_HELD_CALL_BYTES) {
+        Request copy = Block.onHeap(call);
+        denials.add(() -> scripts.users().denied(keys.table(), script, copy, denial));
+      } else {
+        scripts.users().denied(keys.table(), script, call, denial);
+      }
     });
-    return body.run(new Args(script.request(), 1), keys, rights);
+    try {
+      return body.run(new Args(script.request(), 1), keys, rights);
+    } catch (CacheMissException miss) {
+      denials.clear();
+      throw miss;
+    } finally {
+      denials.forEach(Runnable::run);
+    }
   }
 
   private Reply eval(Args args, Slot slot) {

@@ -6,6 +6,7 @@ import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.script.ScriptHost;
 import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.Retry;
 import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
@@ -56,6 +57,20 @@ final class SlotCommands implements ScriptHost {
   @Override
   public boolean mayRun(Request request) {
     return rights.allow(request);
+  }
+
+  @Override
+  public long seed(long fresh) {
+    Retry retry = keys.retry();
+    return retry == null ? fresh : retry.random().nextLong();
+  }
+
+  @Override
+  public boolean isDryRun() { return keys.isDryRun(); }
+
+  private long timeMs() {
+    Retry retry = keys.retry();
+    return retry == null ? keys.nowMs() : retry.scriptTimeMs();
   }
 
   private static @Nullable CommandSpec row(Request request) {
@@ -136,8 +151,8 @@ final class SlotCommands implements ScriptHost {
     return switch (request.command()) {
       case PING -> request.size() == 1 ? Reply.PONG : Reply.bulk(request.arg(1));
       case ECHO -> Reply.bulk(request.arg(1));
-      case TIME -> Reply.array(Reply.bulk(Long.toString(keys.nowMs() / 1000)),
-          Reply.bulk(Long.toString(keys.nowMs() % 1000 * 1000)));
+      case TIME -> Reply.array(Reply.bulk(Long.toString(timeMs() / 1000)),
+          Reply.bulk(Long.toString(timeMs() % 1000 * 1000)));
       case PUBLISH -> publish(request, false);
       case SPUBLISH -> publish(request, true);
       case null, default -> throw new NotAllowed(

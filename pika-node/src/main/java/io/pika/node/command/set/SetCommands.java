@@ -111,20 +111,20 @@ public final class SetCommands {
     byte[] key = args.takeBytes();
     ReplyItems items = items();
     if (!args.hasNext()) {
-      Sets.pop(keys, key, 1, random, items::add);
+      Sets.pop(keys, key, 1, keys.random(random), items::add);
       return items.size() == 0 ? Reply.NIL : items.list().getFirst();
     }
     if (args.remaining() > 1) {
       throw new RefusalException(Reply.SYNTAX_ERROR);
     }
-    Sets.pop(keys, key, args.takeLong(0, Long.MAX_VALUE, NOT_POSITIVE), random, items::add);
+    Sets.pop(keys, key, args.takeLong(0, Long.MAX_VALUE, NOT_POSITIVE), keys.random(random), items::add);
     return items.set();
   }
 
   private Reply randMember(Args args, KeySpace keys) {
     byte[] key = args.takeBytes();
     if (!args.hasNext()) {
-      return Reply.bulkOrNil(Sets.random(keys, key, random));
+      return Reply.bulkOrNil(Sets.random(keys, key, keys.random(random)));
     }
     if (args.remaining() > 1) {
       throw new RefusalException(Reply.SYNTAX_ERROR);
@@ -132,10 +132,10 @@ public final class SetCommands {
     long count = RawArguments.signedCount(args);
     ReplyItems items = items();
     if (count >= 0) {
-      Sets.randomDifferent(keys, key, count, random, items::add);
+      Sets.randomDifferent(keys, key, count, keys.random(random), items::add);
     } else if (Sets.size(keys, key) > 0) {
       items.expect(-count);
-      Sets.randomAny(keys, key, (int) -count, random, items::add);
+      Sets.randomAny(keys, key, (int) -count, keys.random(random), items::add);
       items.shuffle(1, random);
     }
     return items.array();

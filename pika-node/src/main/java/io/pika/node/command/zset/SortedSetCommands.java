@@ -141,7 +141,7 @@ public final class SortedSetCommands {
     byte[] key = args.takeBytes();
     ReplyItems items = new ReplyItems(limits.replyBytes());
     if (!args.hasNext()) {
-      SortedSets.randomAny(keys, key, 1, random, (member, score) -> items.add(member));
+      SortedSets.randomAny(keys, key, 1, keys.random(random), (member, score) -> items.add(member));
       return items.size() == 0 ? Reply.NIL : items.list().getFirst();
     }
     long count = RawArguments.signedCount(args);
@@ -164,10 +164,10 @@ public final class SortedSetCommands {
   /** @param width items for each member */
   private void draw(KeySpace keys, byte[] key, long count, int width, ReplyItems items, ScoredMembers each) {
     if (count >= 0) {
-      SortedSets.randomDifferent(keys, key, count, random, each);
+      SortedSets.randomDifferent(keys, key, count, keys.random(random), each);
     } else if (SortedSets.size(keys, key) > 0) {
       items.expect(-count * width);
-      SortedSets.randomAny(keys, key, (int) -count, random, each);
+      SortedSets.randomAny(keys, key, (int) -count, keys.random(random), each);
       items.shuffle(width, random);
     }
   }

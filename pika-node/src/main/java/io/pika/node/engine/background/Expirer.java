@@ -3,6 +3,7 @@ package io.pika.node.engine.background;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.NotLeaderException;
 import io.pika.node.store.Batch;
+import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.slot.DueSlots;
@@ -29,6 +30,8 @@ public final class Expirer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
   static final Duration MIN_PAUSE = Duration.ofMillis(50);
   static final int SLOTS_PER_TURN = 256;
+  /** Each may wait for a fetch, and a stop waits for the turn. */
+  private static final int REMOTE_SLOTS_PER_TURN = 2;
   static final int KEYS_PER_SLOT = 64;
   /** When a slot that is not led here, or a log that refuses, is asked again. */
   static final long RETRY_MS = 10_000;
@@ -142,7 +145,8 @@ public final class Expirer implements AutoCloseable {
 
   /** One turn over the slots that are due. Returns how many keys were deleted. */
   int turn() {
-    List<DueSlots.Due> slots = due.take(clock.millis(), SLOTS_PER_TURN);
+    List<DueSlots.Due> slots = due.take(clock.millis(),
+        WorkingSet.isNeeded(executor.store()) ? REMOTE_SLOTS_PER_TURN : SLOTS_PER_TURN);
     int deleted = 0;
     for (DueSlots.Due slot : slots) {
       deleted += expire(slot);

@@ -7,6 +7,7 @@ import io.pika.node.engine.task.Block;
 import io.pika.node.engine.task.BlockingCommand;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.store.Batch;
+import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeyListener;
 import io.pika.node.store.api.KeySpace;
@@ -180,6 +181,8 @@ final class BlockedClients {
     private final Map<Places, Map<Bytes, Rest>> before = new HashMap<>(0);
     private long servedBytes;
     private int looks;
+    /** Thrown once the other waiters of the key have added their misses. The batch must then be taken back. */
+    private @Nullable CacheMissException miss;
 
     /** A task whose command found nothing. */
     Reply park(SlotTask task, Block park, BlockingCommand waiting, Batch batch) {
@@ -253,6 +256,9 @@ final class BlockedClients {
       for (Map.Entry<Bytes, Rest> next = own.next(); next != null; next = own.next()) {
         Bytes key = next.getKey();
         Rest rest = serve(own, epoch, batch, key, next.getValue());
+        if (miss != null) {
+          throw miss;
+        }
         // What those who wait for a key have done to it themselves brings nothing to the others.
         own.ready.remove(key);
         own.unfinished.remove(key);
@@ -299,8 +305,11 @@ final class BlockedClients {
         return new Look(refused.reply(), false);
       } catch (StoreException e) {
         batch.drop();
-        LOG.error("{} could not read the disk when it was woken", waiter.park.request(), e);
-        return new Look(SlotExecutor.UNREADABLE, false);
+        return new Look(SlotExecutor.unreadable(waiter.park.request(), e), false);
+      } catch (CacheMissException e) {
+        batch.drop();
+        miss = e;
+        return new Look(null, false);
       } catch (RuntimeException | StackOverflowError e) {
         batch.drop();
         LOG.error("{} failed when it was woken: a bug", waiter.park.request(), e);
@@ -319,6 +328,7 @@ final class BlockedClients {
       served.clear();
       servedBytes = 0;
       looks = 0;
+      miss = null;
       unfinished.clear();
       before.forEach((own, rests) -> {
         own.ready.clear();

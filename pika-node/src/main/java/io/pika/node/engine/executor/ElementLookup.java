@@ -47,12 +47,16 @@ record ElementLookup(int first, int step, UnaryOperator<byte[]> name) {
   }
 
   static List<byte[]> names(Command command, Request request) {
+    return names(command, request, MOST);
+  }
+
+  static List<byte[]> names(Command command, Request request, int limit) {
     ElementLookup lookup = KNOWN.get(command);
     if (lookup == null || lookup.first >= request.size()) {
       return List.of();
     }
     List<byte[]> names = new ArrayList<>(1);
-    for (int i = lookup.first; i < request.size() && names.size() < MOST; i += lookup.step) {
+    for (int i = lookup.first; i < request.size() && names.size() < limit; i += lookup.step) {
       if (request.argLength(i) <= LONGEST) {
         names.add(lookup.name.apply(request.arg(i)));
       }

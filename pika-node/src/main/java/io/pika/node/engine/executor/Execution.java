@@ -14,10 +14,13 @@ import io.pika.node.engine.task.Transaction;
 import io.pika.node.engine.task.Unblock;
 import io.pika.node.engine.task.Watch;
 import io.pika.node.log.LogException;
+import io.pika.node.store.Attempt;
 import io.pika.node.store.Batch;
 import io.pika.node.store.ColdKeys;
 import io.pika.node.store.Prefetch;
 import io.pika.node.store.Store;
+import io.pika.node.store.WorkingSet;
+import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.StoreException;
@@ -45,7 +48,7 @@ final class Execution {
    * Of the effects of one command or transaction: they are held in memory several times over until they are written. One value alone may be
    * longer.
    */
-  private static final long EFFECT_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 64L << 20,
+  static final long EFFECT_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 64L << 20,
       256L << 20);
   private static final Reply.Err CHANGES_TOO_MUCH = Reply.error(
       "ERR this command changes more than " + EFFECT_BYTES + " bytes; nothing was changed");
@@ -98,12 +101,13 @@ final class Execution {
 
   /** Whatever goes wrong, each task that is taken has a reply or its slot is refused. */
   Executed execute(List<SlotTask> tasks, Map<Slot, Verdict> refused, Reply.@Nullable Err noWrites,
-      long steps) {
+      long steps, @Nullable WorkingSet data) {
     @Nullable Reply[] replies = new @Nullable Reply[tasks.size()];
     long lease = leadership.lease();
     try {
       checkLeadership(tasks, refused);
-      return execute(tasks, refused, replies, noWrites, steps, lease);
+      return execute(tasks, refused, replies, noWrites, steps, lease,
+          data == null ? store.batch() : data.batch());
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError bug) {
       LOG.error("A batch failed: a bug", bug);
       forget(replies);
@@ -113,8 +117,7 @@ final class Execution {
   }
 
   private Executed execute(List<SlotTask> tasks, Map<Slot, Verdict> refused, @Nullable Reply[] replies,
-      Reply.@Nullable Err noWrites, long steps, long lease) {
-    Batch batch = store.batch();
+      Reply.@Nullable Err noWrites, long steps, long lease, Batch batch) {
     BlockedClients.Turn turn = parking.turn();
     BitSet refusals = new BitSet();
     boolean done = false;
@@ -126,6 +129,10 @@ final class Execution {
         return Executed.nothing(cold);
       }
       RunResult ran = runAll(tasks, refused, replies, batch, turn, noWrites, refusals);
+      if (ran.stopped() == Stop.MISSED) {
+        batch.bound(steps);
+        ran = collectMisses(tasks, refused, ran, batch, turn);
+      }
       if (noWrites == null && followers.areAsked()) {
         confirmInherited(tasks, replies, batch);
       }
@@ -163,6 +170,18 @@ final class Execution {
     }
   }
 
+  private static RunResult collectMisses(List<SlotTask> tasks, Map<Slot, Verdict> refused, RunResult ran,
+      Batch batch, BlockedClients.Turn turn) {
+    Attempt attempt = batch.attempt();
+    if (attempt == null) {
+      return ran;
+    }
+    List<SlotTask> rest = MissRetries.pipeline(tasks.subList(ran.taken(), tasks.size()), refused);
+    boolean isShort = DryRuns.collectMisses(rest, batch, attempt);
+    rest.forEach(turn::forgetWrites);
+    return isShort ? ran : new RunResult(ran.taken(), Stop.TURN_OVER, List.of());
+  }
+
   private boolean isUnconfirmed(SlotTask task, Batch batch) {
     return followers.areAsked() && !followers.isSharedLog()
         && batch.mayHaveRivals(task.table(), task.slot(), task.epoch())
@@ -196,9 +215,8 @@ final class Execution {
   }
 
   /** Goes on serving who waits in a slot for what is there. If that cannot be now, the slot's next command goes on. */
-  Executed serveWaiting(BlockedClients.Place place, long epoch, Reply.@Nullable Err noWrites) {
+  Executed serveWaiting(BlockedClients.Place place, long epoch, Reply.@Nullable Err noWrites, Batch batch) {
     parking.goesOnNow(place);
-    Batch batch = store.batch();
     BlockedClients.Turn turn = parking.turn();
     @Nullable Reply[] none = {};
     long lease = leadership.lease();
@@ -251,7 +269,7 @@ final class Execution {
     forget(replies);
     refusals.clear();
     long bytes = 0;
-    for (int i = 0; i < replies.length; i++) {
+    for (int i = 0; i < tasks.size(); i++) {
       if (bytes > SlotExecutor.MAX_REPLY_BYTES) {
         return new RunResult(i, Stop.REPLIES_LONG, List.of());
       }
@@ -271,16 +289,26 @@ final class Execution {
         replies[i] = mayRead ? runOne(task, batch, turn, refusal) : refusal;
       } catch (TooMuchWorkException e) {
         return new RunResult(i, Stop.TURN_OVER, List.of());
+      } catch (CacheMissException e) {
+        return new RunResult(i, Stop.MISSED, List.of());
       }
       if (refusal == null && turn.maySomebodyWait()) {
-        batch.unbounded(() -> turn.serve(task, batch));
+        try {
+          batch.unbounded(() -> turn.serve(task, batch));
+        } catch (CacheMissException e) {
+          // A write and the clients that it unblocks are one step, so the write waits too. Only the whole batch can be undone by now.
+          batch.undo();
+          turn.takeBack();
+          RunResult before = runAll(tasks.subList(0, i), refused, replies, batch, turn, noWrites, refusals);
+          return before.stopped() == Stop.NO ? new RunResult(i, Stop.MISSED, List.of()) : before;
+        }
       }
       if (replies[i] == refusal) {
         refusals.set(i);
       }
       bytes += ReplySize.of(replies[i]);
     }
-    return RunResult.all(replies.length);
+    return RunResult.all(tasks.size());
   }
 
   /** Those of a try that has not come to anything. */
@@ -307,6 +335,10 @@ final class Execution {
   private Reply runOne(SlotTask task, Batch batch, BlockedClients.Turn turn, Reply.@Nullable Err refusal) {
     KeySpace keys = batch.begin(task.table(), task.slot(), task.epoch());
     batch.limit(EFFECT_BYTES);
+    Attempt attempt = batch.attempt();
+    if (attempt != null) {
+      attempt.begin(task.request());
+    }
     boolean kept = false;
     try {
       Reply reply = runJob(task, batch, turn, keys);
@@ -323,7 +355,7 @@ final class Execution {
     } catch (RefusalException e) {
       batch.drop();
       return e.reply();
-    } catch (TooMuchWorkException e) {
+    } catch (TooMuchWorkException | CacheMissException e) {
       batch.drop();
       throw e;
     } catch (TooManyEffectsException e) {
@@ -331,8 +363,7 @@ final class Execution {
       return CHANGES_TOO_MUCH;
     } catch (StoreException e) {
       batch.drop();
-      LOG.error("{} could not read the disk", task.request(), e);
-      return SlotExecutor.UNREADABLE;
+      return SlotExecutor.unreadable(task.request(), e);
     } catch (RuntimeException | StackOverflowError e) {
       batch.drop();
       LOG.error("{} failed: a bug", task.request(), e);

@@ -10,6 +10,8 @@ import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
 import io.pika.node.store.Store;
+import io.pika.node.store.WorkingSet;
+import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.TableGoneException;
@@ -18,6 +20,8 @@ import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -44,16 +48,20 @@ public final class SingleSlotRunner {
   }
 
   /**
-   * Runs something under the slot's lock, which it waits for, and logs what it changed.
+   * Runs something under the slot's lock, which it waits for, and logs what it changed. After a cache miss, the work is undone and repeated.
    *
    * @throws NotLeaderException this node does not lead the slot at that epoch
    * @throws RefusalException what it changed was refused and taken back
    */
   public <T> T run(int table, int slot, long epoch, SlotWork<T> work) {
+    return WorkingSet.retry(store, batches -> attempt(table, slot, epoch, work, batches));
+  }
+
+  private <T> T attempt(int table, int slot, long epoch, SlotWork<T> work, Supplier<Batch> batches) {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
-      Batch batch = store.batch();
+      Batch batch = batches.get();
       requireLed(batch, table, slot, epoch);
       return runAndCommit(table, slot, batch, batch.begin(table, slot, epoch), work);
     } finally {
@@ -146,7 +154,7 @@ public final class SingleSlotRunner {
       } finally {
         batch.drop();
       }
-    } catch (TooMuchWorkException tooLong) {
+    } catch (TooMuchWorkException | CacheMissException tooLong) {
       return null;
     } finally {
       store.locks().unlock(stripes);
@@ -159,9 +167,14 @@ public final class SingleSlotRunner {
    * @return the command with explicit stream ids if it finds nothing until the next write; otherwise null
    */
   public @Nullable Request ifBlocked(int table, int slot, Block park) {
+    return WorkingSet.retry(store, batches -> Optional.ofNullable(ifBlocked(table, slot, park, batches)))
+        .orElse(null);
+  }
+
+  private @Nullable Request ifBlocked(int table, int slot, Block park, Supplier<Batch> batches) {
     int stripe = store.locks().stripe(table, slot);
     store.locks().lock(stripe);
-    Batch batch = store.batch();
+    Batch batch = batches.get();
     try {
       batch.bound(SlotExecutor.STEPS_AT_ONCE);
       KeySpace keys = batch.begin(table, slot, batch.epoch(table, slot));

@@ -16,7 +16,9 @@ import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
 import io.pika.node.store.ColdKeys;
 import io.pika.node.store.Store;
+import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.Notification;
+import io.pika.node.store.api.StoreException;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,6 +68,7 @@ public final class SlotExecutor {
   private final Followers followers;
   private final DelayedReplies answers;
   private final SingleSlotRunner oneSlot;
+  private final MissRetries retries = new MissRetries(this);
   private final BlockedClients parking = new BlockedClients();
   private final HotKeys hotKeys = new HotKeys(System::nanoTime,
       bound -> ThreadLocalRandom.current().nextInt(bound));
@@ -193,7 +196,7 @@ public final class SlotExecutor {
   }
 
   /** The first tasks: as many as run together, or what of them is sent away. */
-  private RunResult runSome(List<SlotTask> tasks, Map<Slot, Verdict> refused, TaskOwner home) {
+  RunResult runSome(List<SlotTask> tasks, Map<Slot, Verdict> refused, TaskOwner home) {
     SlotTask first = tasks.getFirst();
     if (isRefused(first, refused)) {
       refuse(first, refused);
@@ -212,6 +215,9 @@ public final class SlotExecutor {
       int closed = gates.lock(stripes);
       if (closed == StripeGates.OPEN) {
         RunResult ran = runLocked(piece, stripes, refused, noWrites, home);
+        if (ran.stopped() == RunResult.Stop.MISSED && MissRetries.workingSet(home) == null) {
+          return retry(piece, ran.taken(), refused, home);
+        }
         boolean turnedOutLong = ran.stopped() == RunResult.Stop.TURN_OVER && ran.taken() == 0;
         return turnedOutLong ? sendAway(first, home) : ran;
       }
@@ -279,7 +285,7 @@ public final class SlotExecutor {
       Reply.@Nullable Err noWrites, @Nullable TaskOwner home) {
     Execution.Executed executed;
     try {
-      executed = execution.execute(piece, refused, noWrites, STEPS_AT_ONCE);
+      executed = execution.execute(piece, refused, noWrites, STEPS_AT_ONCE, MissRetries.workingSet(home));
     } finally {
       store.locks().unlock(stripes);
     }
@@ -304,6 +310,12 @@ public final class SlotExecutor {
   /** False: no other thread reads them. See {@link DiskReaders#offer}. */
   public boolean readAhead(ColdKeys cold, Executor home, Runnable then) {
     return readers != null && readers.offer(cold, home, then);
+  }
+
+  private RunResult retry(List<SlotTask> piece, int taken, Map<Slot, Verdict> refused, TaskOwner home) {
+    List<SlotTask> waiting = MissRetries.pipeline(piece.subList(taken, piece.size()), refused);
+    retries.start(waiting, home);
+    return new RunResult(taken + waiting.size(), RunResult.Stop.AWAY, waiting);
   }
 
   private RunResult sendAway(SlotTask task, TaskOwner home) {
@@ -337,7 +349,8 @@ public final class SlotExecutor {
     Map<Slot, Verdict> refused = new HashMap<>();
     Execution.Executed executed = null;
     try {
-      executed = execution.execute(one, refused, noWrites, Batch.UNBOUNDED);
+      executed = execution.execute(one, refused, noWrites, Batch.UNBOUNDED,
+          MissRetries.workingSet(piece.home()));
     } finally {
       gates.open(piece.stripe());
       if (executed == null) {
@@ -375,7 +388,8 @@ public final class SlotExecutor {
     Execution.Executed executed = null;
     store.locks().lock(piece.stripe());
     try {
-      executed = execution.execute(piece.tasks(), refused, noWrites, STEPS_AT_ONCE);
+      executed = execution.execute(piece.tasks(), refused, noWrites, STEPS_AT_ONCE,
+          MissRetries.workingSet(piece.home()));
     } finally {
       store.locks().unlock(piece.stripe());
       if (executed == null) {
@@ -398,7 +412,12 @@ public final class SlotExecutor {
     } finally {
       piece.home().execute(() -> {
         turnAway(ran, executed, refused);
-        piece.home().back(left);
+        if (executed.stopped() == RunResult.Stop.MISSED && executed.taken() == 0
+            && MissRetries.workingSet(piece.home()) == null) {
+          retries.start(left, piece.home());
+        } else {
+          piece.home().back(left);
+        }
       });
     }
   }
@@ -422,16 +441,16 @@ public final class SlotExecutor {
 
   /** On a worker: more of those who wait in a slot, when a batch has served enough. */
   private void serveWaiting(BlockedClients.Place place, long epoch) {
-    Reply.Err noWrites = room.refusal();
     int stripe = store.locks().stripe(place.table(), place.slot());
-    Execution.Executed executed;
-    store.locks().lock(stripe);
-    try {
-      executed = execution.serveWaiting(place, epoch, noWrites);
-    } finally {
-      store.locks().unlock(stripe);
-    }
-    tell(List.of(), executed);
+    tell(List.of(), WorkingSet.retry(store, batches -> {
+      Reply.Err noWrites = room.refusal();
+      store.locks().lock(stripe);
+      try {
+        return execution.serveWaiting(place, epoch, noWrites, batches.get());
+      } finally {
+        store.locks().unlock(stripe);
+      }
+    }));
   }
 
   /**
@@ -460,6 +479,15 @@ public final class SlotExecutor {
   public Reply.@Nullable Err whyNoWrites() {
     store.room().await();
     return room.refusal();
+  }
+
+  /** The reply to a command whose read failed. Logs a disk error; a failed fetch is logged already. */
+  public static Reply.Err unreadable(Object command, StoreException failure) {
+    if (failure.kind() == StoreException.Kind.REMOTE) {
+      return Reply.error("ERR the table's data cannot be read: " + failure.getMessage());
+    }
+    LOG.error("{} could not read the disk", command, failure);
+    return UNREADABLE;
   }
 
   public static Reply.Err misconf(LogException failure) {

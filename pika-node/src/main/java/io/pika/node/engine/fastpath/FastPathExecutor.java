@@ -13,6 +13,7 @@ import io.pika.node.store.ColdKeys;
 import io.pika.node.store.Overwritten;
 import io.pika.node.store.Store;
 import io.pika.node.store.StringsInPlace;
+import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.api.TooMuchWorkException;
@@ -200,7 +201,8 @@ public final class FastPathExecutor implements FastPath {
         streak.position = position;
         streak.lease = lease;
       }
-    } catch (LogException | StoreException | TableGoneException | TooMuchWorkException e) {
+    } catch (LogException | StoreException | TableGoneException | TooMuchWorkException
+        | CacheMissException e) {
       LOG.debug("Streaks go the general way, which tells what is wrong: {}", e.getMessage());
     } catch (RuntimeException | OutOfMemoryError bug) {
       LOG.error("Streaks failed, and go the general way: a bug", bug);

@@ -6,6 +6,7 @@ import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.RangeTask;
 import io.pika.node.log.LogException;
 import io.pika.node.store.SlotStatistics;
+import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.KeyFilter;
 import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.KeyspaceCounters;
@@ -183,9 +184,18 @@ public final class RangeExecutor {
   private ScanPage deletePage(RangeTask task, int slot, byte @Nullable [] after, KeyFilter filter) {
     return executor.oneSlot().run(task.table(), slot, task.epoch(), (batch, keys) -> {
       ScanPage page = keys.scan(after, filter, PAGE_KEYS);
+      CacheMissException missed = null;
       for (byte[] key : page.keys()) {
-        keys.delete(key);
-        keys.announce('g', "del", key);
+        try {
+          keys.delete(key);
+          keys.announce('g', "del", key);
+        } catch (CacheMissException miss) {
+          // Go on, so that the misses of all keys are fetched together.
+          missed = miss;
+        }
+      }
+      if (missed != null) {
+        throw missed;
       }
       return page;
     });
@@ -279,7 +289,7 @@ public final class RangeExecutor {
       for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
         byte[][] key = new byte[1][];
         executor.oneSlot().run(task.table(), slot, task.epoch(), (batch, keys) -> {
-          key[0] = keys.randomKey(random);
+          key[0] = keys.randomKey(keys.random(random));
           return true;
         });
         if (key[0] != null) {
@@ -396,10 +406,8 @@ public final class RangeExecutor {
       case NotLeaderException notLed -> task.reply().refused(notLed.verdict());
       case RefusalException refused -> task.reply().done(refused.reply());
       case TooMuchWorkException later -> throw later;
-      case StoreException _ -> {
-        LOG.error("A command over a whole table could not read the disk", failure);
-        executor.answers().tell(task, SlotExecutor.UNREADABLE, lease);
-      }
+      case StoreException unread ->
+        executor.answers().tell(task, SlotExecutor.unreadable("A command over a whole table", unread), lease);
       default -> {
         LOG.error("A command over a whole table failed: a bug", failure);
         executor.answers().tell(task, SlotExecutor.INTERNAL, lease);

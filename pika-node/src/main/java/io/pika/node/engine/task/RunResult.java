@@ -27,6 +27,8 @@ public record RunResult(int taken, Stop stopped, List<SlotTask> away) {
     REPLIES_LONG,
     /** The rest is for another call; others should have their turn before it. */
     TURN_OVER,
+    /** The next task needs remote data. The executor handles this; callers never see it. */
+    MISSED,
     /** The rest is for another call when those that went away are back. */
     AWAY
   }

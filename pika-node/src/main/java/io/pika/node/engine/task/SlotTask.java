@@ -8,14 +8,15 @@ import io.pika.proxy.protocol.Request;
  *
  * @param epoch what the caller believes; the task is refused if it is not the slot's
  * @param waits for the disk if it must, whatever runs it: what it asks for has been read ahead, or nobody else waits for this thread
+ * @param client tells the clients of one peer connection apart; 0 if unknown
  */
 public record SlotTask(int table, int slot, long epoch, Request request, SlotJob job, TaskReply reply,
-    boolean waits) {
+    boolean waits, int client) {
   public SlotTask(int table, int slot, long epoch, Request request, SlotJob job, TaskReply reply) {
-    this(table, slot, epoch, request, job, reply, false);
+    this(table, slot, epoch, request, job, reply, false, 0);
   }
 
   public SlotTask waiting() {
-    return new SlotTask(table, slot, epoch, request, job, reply, true);
+    return new SlotTask(table, slot, epoch, request, job, reply, true, client);
   }
 }

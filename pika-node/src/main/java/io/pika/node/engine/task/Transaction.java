@@ -16,6 +16,7 @@ import io.pika.proxy.protocol.RequestParser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -47,7 +48,8 @@ public final class Transaction implements SlotJob {
   /** A key as it was seen when it was watched. */
   public record Watched(byte[] key, WatchStamp stamp) {}
 
-  private record Step(Request request, KeyHandler handler) {}
+  /** One queued command. */
+  public record Step(Request request, KeyHandler handler) {}
 
   private Transaction(List<Watched> watched, List<Step> steps) {
     this.watched = watched;
@@ -94,6 +96,10 @@ public final class Transaction implements SlotJob {
       arguments[2 + i] = requests.get(i);
     }
     return Request.of(arguments);
+  }
+
+  public List<Step> steps() {
+    return Collections.unmodifiableList(steps);
   }
 
   public int size() {

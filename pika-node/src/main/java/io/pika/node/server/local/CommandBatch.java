@@ -8,6 +8,7 @@ import io.pika.node.engine.task.RunResult;
 import io.pika.node.engine.task.SlotJob;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.TaskOwner;
+import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.LocalBatch;
@@ -128,6 +129,11 @@ public final class CommandBatch implements LocalBatch, TaskOwner {
     if (!isHeldUp() && (tasks.size() >= MAX_COMMANDS || bytes >= MAX_BYTES)) {
       run();
     }
+  }
+
+  @Override
+  public int client() {
+    return 1 + System.identityHashCode(this) % PeerRequest.MAX_CLIENT;
   }
 
   @Override

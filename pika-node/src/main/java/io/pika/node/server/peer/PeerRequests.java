@@ -207,7 +207,7 @@ public final class PeerRequests implements PeerService {
       }
       recordActivity(forwarded, request);
       batch.add(new SlotTask(forwarded.table(), forwarded.slotFrom(), forwarded.epoch(), request, job,
-          inOrder(forwarded, reply)));
+          inOrder(forwarded, reply), false, forwarded.client()));
     }
 
     /** Resolving or cancelling a blocking command does not keep a table awake. */

@@ -36,7 +36,7 @@ final class PeerTasks {
   private final Consumer<SlotTask> dropped;
   /** What may run: of slots of which nothing is away. */
   private List<SlotTask> ready = new ArrayList<>();
-  /** Slots of which tasks are away, with those that wait behind them. */
+  /** {@linkplain #lane Lanes} of which tasks are away, with those that wait behind them. */
   private final Map<Long, List<SlotTask>> away = new HashMap<>();
   /** Slots of which a task has been refused in this turn. */
   private final Map<Long, Verdict> refused = new HashMap<>();
@@ -76,7 +76,7 @@ final class PeerTasks {
       Trip trip = new Trip();
       RunResult ran = engine.run(batch, trip);
       trip.tasks = ran.away();
-      trip.tasks.forEach(task -> away.computeIfAbsent(slot(task), _ -> new ArrayList<>(0)));
+      trip.tasks.forEach(task -> away.computeIfAbsent(lane(task), _ -> new ArrayList<>(0)));
       makeReady(batch.subList(ran.taken(), batch.size()));
       stopped = ran.stopped();
     }
@@ -146,7 +146,7 @@ final class PeerTasks {
       if (why != null) {
         task.reply().refused(why);
       } else {
-        away.getOrDefault(slot(task), ready).add(task);
+        away.getOrDefault(lane(task), ready).add(task);
       }
     }
   }
@@ -175,7 +175,7 @@ final class PeerTasks {
     public void back(List<SlotTask> notTaken) {
       List<SlotTask> next = new ArrayList<>(notTaken);
       for (SlotTask task : tasks) {
-        List<SlotTask> behind = away.remove(slot(task));
+        List<SlotTask> behind = away.remove(lane(task));
         if (behind != null) {
           next.addAll(behind);
         }
@@ -187,6 +187,11 @@ final class PeerTasks {
   /** A task that was run here has been refused. On the loop. */
   void refused(int table, int slot, Verdict why) {
     refused.put(slot(table, slot), why);
+  }
+
+  /** Tasks of one lane keep their order. If the peer tags its clients, a client that waits for remote data delays no other. */
+  private static long lane(SlotTask task) {
+    return slot(task) | (long) task.client() << Short.SIZE;
   }
 
   private static long slot(SlotTask task) {

@@ -39,6 +39,23 @@ public interface KeySpace {
   /** Counts work that the store does not see, in its steps: about a microsecond each. */
   void work(int steps);
 
+  /** Null unless the command is being repeated after a {@link CacheMissException}. */
+  default @Nullable Retry retry() {
+    return null;
+  }
+
+  /** The generator for draws that decide what the command reads. */
+  default RandomGenerator random(RandomGenerator usual) {
+    Retry retry = retry();
+    return retry == null ? usual : retry.random();
+  }
+
+  /** See {@link Retry#isDryRun}. */
+  default boolean isDryRun() {
+    Retry retry = retry();
+    return retry != null && retry.isDryRun();
+  }
+
   /** A live key's metadata; one that has expired is absent. */
   @Nullable
   Entry find(byte[] key);

@@ -14,7 +14,9 @@ public final class StoreException extends RuntimeException {
     /** Files are damaged or missing; see {@link io.pika.node.log.DamagedLogException}. */
     DAMAGED,
     /** The disk or RocksDB failed; may work later. */
-    DISK
+    DISK,
+    /** Data could not be fetched from another machine; the message is meant for the client. */
+    REMOTE
   }
 
   private final Kind kind;

@@ -118,4 +118,9 @@ public abstract class WrappedKeySpace implements KeySpace {
   public void publish(boolean toShard, byte[] channel, byte[] content) {
     keys.publish(toShard, channel, content);
   }
+
+  @Override
+  public @Nullable Retry retry() {
+    return keys.retry();
+  }
 }

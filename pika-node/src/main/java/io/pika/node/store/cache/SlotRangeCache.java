@@ -2,7 +2,7 @@ package io.pika.node.store.cache;
 
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.engine.EngineIterator;
-import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.KeyWords;
 import io.pika.node.store.memtable.Memtable;
@@ -142,7 +142,7 @@ public final class SlotRangeCache {
   }
 
   /** Reads what lies around a key, and keeps it if it is not too large. False: it is not worth it. Never call it during a flush of the slot. */
-  public boolean read(byte[] key, Region region, byte[] prefix, EngineReader engine) {
+  public boolean read(byte[] key, Region region, byte[] prefix, KeyReader engine) {
     if (credit < READ) {
       credit += cache.borrow(LOT);
     }

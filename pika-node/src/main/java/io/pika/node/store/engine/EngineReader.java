@@ -10,10 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; calls may block. A read sees every batch committed before it. Data that cannot be read is a
  * {@link io.pika.node.store.api.StoreException}, never an absent key. The caller owns the returned arrays.
  */
-public interface EngineReader {
-  /** Returns null if the key is absent. */
-  byte @Nullable [] get(byte[] key);
-
+public interface EngineReader extends KeyReader {
   /**
    * Reads keys in order until their values total {@code enoughBytes}. Called with no slot lock held, to fill the row
    * cache before commands run.
@@ -27,6 +24,7 @@ public interface EngineReader {
   /**
    * Iterates over [from, to) under a prefix, as of this call. Bounds, seek targets and returned keys omit the prefix.
    */
+  @Override
   EngineIterator iterate(byte[] prefix, byte[] from, byte[] to);
 
   default EngineIterator iterate(byte[] from, byte[] to) {

@@ -3,7 +3,7 @@ package io.pika.node.store.slot;
 import io.pika.node.store.cache.CachedRange;
 import io.pika.node.store.cache.SlotRangeCache;
 import io.pika.node.store.engine.EngineIterator;
-import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.Layout;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ final class CachingIterator implements EngineIterator {
   private static final int MOST_READ = 2;
 
   private final SlotState slot;
-  private final EngineReader engine;
+  private final KeyReader engine;
   private final SlotCursor.Bounds bounds;
   private final SlotRangeCache.Region region;
   private int read;
@@ -28,7 +28,7 @@ final class CachingIterator implements EngineIterator {
   private int end;
   private @Nullable EngineIterator rocks;
 
-  CachingIterator(SlotState slot, EngineReader engine, SlotCursor.Bounds bounds,
+  CachingIterator(SlotState slot, KeyReader engine, SlotCursor.Bounds bounds,
       SlotRangeCache.Region region) {
     this.slot = slot;
     this.engine = engine;
@@ -91,7 +91,7 @@ final class CachingIterator implements EngineIterator {
   private EngineIterator rocks() {
     EngineIterator known = rocks;
     if (known == null) {
-      known = engine.iterate(slot.prefix(), bounds.from(), bounds.to());
+      known = engine.iterate(slot.prefix(), bounds.from(), bounds.to(), region.mostOfValue());
       rocks = known;
     }
     return known;
@@ -129,7 +129,10 @@ final class CachingIterator implements EngineIterator {
 
   @Override
   public byte[] value() {
-    return range == null ? rocks().value() : range.value(place);
+    if (range != null) {
+      return range.value(place);
+    }
+    return region.mostOfValue() == Integer.MAX_VALUE ? rocks().value() : rocks().value(region.mostOfValue());
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.pika.node.store.slot;
 
 import io.pika.node.history.Position;
-import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.proxy.routing.SlotHash;
@@ -29,7 +29,7 @@ public record OrphanedKeys(int slots, Position since, byte[] from) {
   }
 
   /** Null: all keys of the slot are its own. Under its lock. */
-  public static @Nullable OrphanedKeys of(SlotState slot, EngineReader engine) {
+  public static @Nullable OrphanedKeys of(SlotState slot, KeyReader engine) {
     byte[] found = SlotLookup.read(slot, HashedKey.of(Layout.STRAYS_KEY), engine);
     return found == null ? null : decode(found);
   }

@@ -2,8 +2,8 @@ package io.pika.node.store.slot;
 
 import io.pika.node.store.cache.SlotRangeCache;
 import io.pika.node.store.engine.EngineIterator;
-import io.pika.node.store.engine.EngineReader;
 import io.pika.node.store.engine.EngineSnapshot;
+import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.memtable.MemtableCursor;
@@ -33,7 +33,7 @@ public final class SlotCursor implements AutoCloseable {
   private byte[] key = Layout.NO_VALUE;
   private byte[] value = Layout.NO_VALUE;
 
-  public SlotCursor(WorkMeter meter, SlotState slot, EngineReader base, byte[] from, byte[] to) {
+  public SlotCursor(WorkMeter meter, SlotState slot, KeyReader base, byte[] from, byte[] to) {
     this(meter, slot, from, to,
         slot.isStored() ? base.iterate(slot.prefix(), from, to) : EngineIterator.EMPTY);
   }
@@ -42,7 +42,7 @@ public final class SlotCursor implements AutoCloseable {
   public record Bounds(byte[] from, byte[] to) {}
 
   /** Over elements of one collection. Most are small and young: RocksDB need not be asked, nor given an iterator to make. */
-  public static SlotCursor ofElements(WorkMeter meter, SlotState slot, EngineReader base, long collection,
+  public static SlotCursor ofElements(WorkMeter meter, SlotState slot, KeyReader base, long collection,
       Bounds bounds) {
     return new SlotCursor(meter, slot, bounds.from, bounds.to, slot.mayStore(collection)
         ? new CachingIterator(slot, base, bounds, SlotRangeCache.Region.elements(collection))
@@ -50,7 +50,7 @@ public final class SlotCursor implements AutoCloseable {
   }
 
   /** Over keys. The values of strings are not all there. */
-  public static SlotCursor ofHeads(WorkMeter meter, SlotState slot, EngineReader base) {
+  public static SlotCursor ofHeads(WorkMeter meter, SlotState slot, KeyReader base) {
     Bounds all = new Bounds(Layout.META_FROM, Layout.META_TO);
     return new SlotCursor(meter, slot, all.from, all.to,
         slot.isStored()
@@ -62,7 +62,7 @@ public final class SlotCursor implements AutoCloseable {
     this(meter, slot, from, to, slot.isStored() ? snapshot.iterate(from, to) : EngineIterator.EMPTY);
   }
 
-  private SlotCursor(WorkMeter meter, SlotState slot, byte[] from, byte[] to, EngineIterator base) {
+  SlotCursor(WorkMeter meter, SlotState slot, byte[] from, byte[] to, EngineIterator base) {
     this.meter = meter;
     this.slot = slot;
     this.active = new MemtableCursor(slot.active(), from, to);

@@ -3,7 +3,7 @@ package io.pika.node.store.slot;
 import io.pika.node.store.cache.CachedRange;
 import io.pika.node.store.cache.RowCache;
 import io.pika.node.store.cache.SlotRangeCache;
-import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
@@ -18,7 +18,7 @@ public final class SlotLookup {
   private SlotLookup() {}
 
   /** For assertions: bypasses the caches. */
-  public static boolean has(SlotState slot, byte[] key, EngineReader engine) {
+  public static boolean has(SlotState slot, byte[] key, KeyReader engine) {
     byte[] found = slot.find(key);
     return found == null
         ? slot.isStored() && engine.get(Layout.key(slot.prefix(), key)) != null
@@ -27,13 +27,17 @@ public final class SlotLookup {
 
   /** Caches the neighbours of a key. Returns false if that does not pay, or a flush may be changing them. */
   public static boolean cacheRange(SlotState slot, byte[] key, SlotRangeCache.Region region,
-      EngineReader engine) {
-    return slot.flushing() == null && slot.ranges().read(key, region, slot.prefix(), engine);
+      KeyReader engine) {
+    return slot.flushing() == null && switch (engine) {
+      case NonBlockingReader remote -> remote.cacheRange(key, region);
+      case DryRunReader _ -> false;
+      default -> slot.ranges().read(key, region, slot.prefix(), engine);
+    };
   }
 
   /** Returns an element's value, possibly truncated to {@code maxBytes}, or null if it is absent. */
   public static byte @Nullable [] readElement(SlotState slot, long collection, HashedKey key,
-      EngineReader engine, int maxBytes) {
+      KeyReader engine, int maxBytes) {
     byte[] found = slot.find(key, maxBytes);
     if (found != null) {
       return found == Memtable.DELETED ? null : found;
@@ -62,16 +66,16 @@ public final class SlotLookup {
   }
 
   /** Returns null if the key is absent. */
-  public static byte @Nullable [] read(SlotState slot, HashedKey key, EngineReader engine) {
+  public static byte @Nullable [] read(SlotState slot, HashedKey key, KeyReader engine) {
     return read(slot, key, engine, Integer.MAX_VALUE);
   }
 
   /** Like {@link #read}, but may return only the entry's header, which is all that an overwrite needs. */
-  public static byte @Nullable [] readHead(SlotState slot, HashedKey key, EngineReader engine) {
+  public static byte @Nullable [] readHead(SlotState slot, HashedKey key, KeyReader engine) {
     return read(slot, key, engine, Layout.HEAD_BYTES);
   }
 
-  private static byte @Nullable [] read(SlotState slot, HashedKey key, EngineReader engine, int maxBytes) {
+  private static byte @Nullable [] read(SlotState slot, HashedKey key, KeyReader engine, int maxBytes) {
     byte[] found = slot.find(key, maxBytes);
     if (found != null) {
       return found == Memtable.DELETED ? null : found;
@@ -79,7 +83,7 @@ public final class SlotLookup {
     return slot.isStored() ? readBelow(slot, key, engine, maxBytes) : null;
   }
 
-  private static byte @Nullable [] readBelow(SlotState slot, HashedKey key, EngineReader engine,
+  private static byte @Nullable [] readBelow(SlotState slot, HashedKey key, KeyReader engine,
       int maxBytes) {
     byte[] known = key.stored() == null ? slot.reads().get(key, maxBytes) : key.stored();
     if (known != null) {
@@ -88,7 +92,7 @@ public final class SlotLookup {
     return readStored(slot, key, engine, maxBytes);
   }
 
-  private static byte @Nullable [] readStored(SlotState slot, HashedKey key, EngineReader engine,
+  private static byte @Nullable [] readStored(SlotState slot, HashedKey key, KeyReader engine,
       int maxBytes) {
     byte[] read = engine.get(Layout.key(slot.prefix(), key.bytes()));
     slot.reads().put(key.bytes(), read, maxBytes);

@@ -10,6 +10,7 @@ import io.pika.node.store.cache.SlotRangeCache;
 import io.pika.node.store.cache.SlotRowCache;
 import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.EngineReader;
+import io.pika.node.store.engine.RemoteReader;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.format.Layout.SlotHeader;
 import io.pika.node.store.memory.HashedKey;
@@ -34,6 +35,8 @@ public final class SlotRegistry implements AutoCloseable {
   private static final long AT_ONCE = 1;
 
   private final EngineReader engine;
+  private final @Nullable RemoteReader remote;
+  private final FetchLimits fetchLimits = new FetchLimits();
   private final IntPredicate isDropping;
   private final RowCache reads;
   private final RangeCache ranges;
@@ -46,6 +49,7 @@ public final class SlotRegistry implements AutoCloseable {
   /** @param isDropping by table id; the slots of such a table are refused */
   public SlotRegistry(EngineReader engine, StoreOptions options, long nowMs, IntPredicate isDropping) {
     this.engine = engine;
+    this.remote = engine instanceof RemoteReader reader ? reader : null;
     this.isDropping = isDropping;
     this.reads = new RowCache(options.readBytes(), options.lentBytes());
     this.ranges = new RangeCache(options.rangeBytes());
@@ -211,6 +215,22 @@ public final class SlotRegistry implements AutoCloseable {
 
   public int loadedSlots() {
     return tables.values().stream().mapToInt(TableSlots::count).sum();
+  }
+
+  /** Null if the engine is local. */
+  public @Nullable RemoteReader remote() {
+    return remote;
+  }
+
+  public FetchLimits fetchLimits() {
+    return fetchLimits;
+  }
+
+  /** Under the slot's lock: an unregistered state with the slot's header, for the writes of a dry run. */
+  public SlotState overlay(SlotState live) {
+    return new SlotState(live.table(), live.slot(), live.prefix(), lives.incrementAndGet(),
+        new SlotRowCache(reads, SlotBloomFilter.unknown(storedKeys)), new SlotRangeCache(ranges), Slabs.NONE,
+        live.header());
   }
 
   public DueSlots dueSlots() {

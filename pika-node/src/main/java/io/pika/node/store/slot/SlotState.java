@@ -16,6 +16,8 @@ import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memory.Slabs;
 import io.pika.node.store.memtable.Memtable;
 import java.lang.ref.WeakReference;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +87,8 @@ public final class SlotState {
   /** Held by {@link WatchLogs}; null: nobody watched the slot. */
   private @Nullable WeakReference<WatchLog> watchLog;
   private @Nullable KeyListener listener;
+  /** Null until a command misses. Members are removed without the lock. */
+  private @Nullable Set<FetchedRows> fetchedRows;
 
   /** @param stored what RocksDB has of the slot; null: nothing */
   SlotState(int table, int slot, byte[] prefix, long life, SlotRowCache reads, SlotRangeCache ranges,
@@ -319,6 +323,12 @@ public final class SlotState {
     return new KeyspaceCounters(hits, misses, expiredKeys);
   }
 
+  public void restoreCounters(KeyspaceCounters before) {
+    hits = before.hits();
+    misses = before.misses();
+    expiredKeys = before.expiredKeys();
+  }
+
   public void resetCounters() {
     hits = 0;
     misses = 0;
@@ -433,6 +443,9 @@ public final class SlotState {
   public void endFlush(Memtable flushed, long flushedIndex) {
     flushing = null;
     ranges.flushed(flushed);
+    if (fetchedRows != null) {
+      fetchedRows.forEach(rows -> rows.flushed(flushed));
+    }
     stored = true;
     storedIndex = flushedIndex;
   }
@@ -514,5 +527,13 @@ public final class SlotState {
    */
   public boolean mayStore(long collection) {
     return stored && CollectionIds.recordIndex(collection) <= storedIndex;
+  }
+
+  /** What waiting commands have fetched of this slot. */
+  Set<FetchedRows> fetchedRows() {
+    if (fetchedRows == null) {
+      fetchedRows = ConcurrentHashMap.newKeySet();
+    }
+    return fetchedRows;
   }
 }

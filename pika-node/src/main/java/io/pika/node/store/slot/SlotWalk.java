@@ -26,6 +26,9 @@ public final class SlotWalk implements AutoCloseable {
 
   /** The next slot; -1: there is none. */
   public int next() {
+    if (at > to) {
+      return -1;
+    }
     int inMemory = nextInMemory();
     int found = inMemory == at ? at : Math.min(nextStored(), inMemory);
     at = found == Integer.MAX_VALUE ? at : found + 1;

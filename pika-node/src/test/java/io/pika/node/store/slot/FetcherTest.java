@@ -1,0 +1,124 @@
+package io.pika.node.store.slot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pika.node.store.StoreBench;
+import io.pika.node.store.api.CacheMissException;
+import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.FakeRemoteEngine;
+import io.pika.node.store.engine.KeyReader;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.memory.HashedKey;
+import io.pika.node.store.memtable.Memtable;
+import java.time.Duration;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FetcherTest {
+  private static final int KEYS = 100;
+
+  private final FakeRemoteEngine engine = new FakeRemoteEngine();
+  private final SlotRegistry slots = new SlotRegistry(engine, StoreBench.TINY, 0, _ -> false);
+  private final SlotState slot = slots.state(1, 0);
+  private final NavigableMap<Integer, Integer> model = new TreeMap<>();
+  private final Random random = new Random(1);
+
+  @AfterEach
+  void close() {
+    slots.close();
+  }
+
+  private static byte[] key(int number) {
+    return new byte[]{Layout.META, (byte) number};
+  }
+
+  private byte[] stored(int number) {
+    return Layout.key(slot.prefix(), key(number));
+  }
+
+  /** A value is identified by its length. */
+  private synchronized void flushRandomWrites() {
+    Memtable memtable = slot.writable();
+    try (EngineBatch batch = engine.newBatch()) {
+      for (int writes = 1 + random.nextInt(40); writes > 0; writes--) {
+        int number = random.nextInt(KEYS);
+        if (random.nextInt(20) == 0) {
+          memtable.deleteRange(key(number), key(number + 10));
+          batch.deleteRange(stored(number), stored(number + 10));
+          model.subMap(number, number + 10).clear();
+        } else if (random.nextInt(4) == 0) {
+          memtable.put(HashedKey.of(key(number)), Memtable.DELETED);
+          batch.delete(stored(number));
+          model.remove(number);
+        } else {
+          byte[] value = new byte[random.nextInt(random.nextInt(4) == 0 ? 100_000 : 10)];
+          memtable.put(HashedKey.of(key(number)), value);
+          batch.put(stored(number), value);
+          model.put(number, value.length);
+        }
+      }
+      batch.commit();
+    }
+    slot.endFlush(Objects.requireNonNull(slot.beginFlush()), 0);
+    memtable.close();
+  }
+
+  private void assertReadsMatchTheModel(Fetcher fetcher, int from, int to, KeyRange.Order order) {
+    KeyReader reader = new NonBlockingReader(engine, slot, fetcher);
+    Span span = new Span(key(from), key(to), order);
+    while (true) {
+      try (EngineIterator rows = reader.iterate(slot.prefix(), span.from(), span.to())) {
+        byte[] value = reader.get(stored(to));
+        assertThat(value == null ? -1 : value.length).isEqualTo(model.getOrDefault(to, -1));
+        Map<Integer, Integer> found = new TreeMap<>();
+        for (span.seekFirst(rows); rows.valid(); span.step(rows)) {
+          assertThat(found.put((int) rows.key()[1], rows.value().length)).isNull();
+        }
+        assertThat(found).isEqualTo(model.subMap(from, to));
+        return;
+      } catch (CacheMissException miss) {
+        fetcher.fetch();
+      }
+    }
+  }
+
+  @Test
+  void fetchedDataFollowsFlushesThatOverlapEveryFetch() {
+    engine.network = this::flushRandomWrites;
+    for (int command = 0; command < 100; command++) {
+      engine.missPercent = random.nextBoolean() ? 100 : 3;
+      try (Fetcher fetcher = new Fetcher(engine, slots.fetchLimits())) {
+        for (int read = 0; read < 6; read++) {
+          int from = random.nextInt(KEYS);
+          assertReadsMatchTheModel(fetcher, from, random.nextInt(from, KEYS),
+              random.nextBoolean() ? KeyRange.Order.UP : KeyRange.Order.DOWN);
+        }
+      }
+    }
+    assertThat(slots.fetchLimits().usedBytes()).isZero();
+    assertThat(slot.fetchedRows()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, 60, more than 200 bytes", "100000000, 0, did not arrive within 0 s"})
+  void commandFailsAtALimit(long maxBytes, int seconds, String message) {
+    flushRandomWrites();
+    FetchLimits limits = new FetchLimits(maxBytes, Duration.ofSeconds(seconds));
+    try (Fetcher fetcher = new Fetcher(engine, limits)) {
+      assertThatThrownBy(() -> assertReadsMatchTheModel(fetcher, 0, KEYS, KeyRange.Order.UP))
+          .isInstanceOf(StoreException.class).hasMessageContaining(message);
+    }
+    assertThat(limits.usedBytes()).isZero();
+  }
+}
