@@ -75,8 +75,10 @@ public final class BranchTasks {
   /** A running job that still needs the objects under a prefix. */
   public static Optional<JobRecord> jobReading(ClusterState state, String prefix) {
     return state.runningJobs().stream().filter(job -> job.kind().restoresTable() && job.step() == JobStep.RUN)
-        .filter(job -> state.table(job.subject()) instanceof TableRecord table
-            && lineage(table).location().equals(prefix))
+        .filter(job -> {
+          TableRecord table = state.table(job.subject());
+          return table != null && lineage(table).location().equals(prefix);
+        })
         .findFirst();
   }
 

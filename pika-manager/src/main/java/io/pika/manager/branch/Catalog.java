@@ -57,7 +57,8 @@ public final class Catalog {
     this.candidatesByName = entries.stream().filter(entry -> !entry.superseded())
         .collect(Collectors.groupingBy(Entry::name, Collectors.counting()));
     for (TableRecord table : state.tablesByName().values()) {
-      if (table.details().lineage() instanceof Lineage lineage && lineage.kind() == Lineage.Kind.RECOVERY) {
+      Lineage lineage = table.details().lineage();
+      if (lineage != null && lineage.kind() == Lineage.Kind.RECOVERY) {
         recoveredByPrefix.put(lineage.location(), table);
       }
     }

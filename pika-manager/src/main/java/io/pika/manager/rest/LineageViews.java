@@ -31,8 +31,10 @@ final class LineageViews {
   /** The tree that contains a table. A branch has a higher id than its parent, so one ascending pass finds all of it. */
   static ArrayNode family(ClusterState state, TableRecord member) {
     TableRecord oldest = member;
-    while (live(state, parentId(oldest)).orElse(null) instanceof TableRecord parent) {
-      oldest = parent;
+    Optional<TableRecord> parent = live(state, parentId(oldest));
+    while (parent.isPresent()) {
+      oldest = parent.get();
+      parent = live(state, parentId(oldest));
     }
     int rootId = parentId(oldest) == NO_PARENT ? oldest.id() : parentId(oldest);
     ArrayNode tables = Call.object().arrayNode().add(rootId == oldest.id()
@@ -64,7 +66,8 @@ final class LineageViews {
   }
 
   private static int parentId(TableRecord table) {
-    return table.details().lineage() instanceof Lineage lineage && lineage.kind() == Lineage.Kind.BRANCH
+    Lineage lineage = table.details().lineage();
+    return lineage != null && lineage.kind() == Lineage.Kind.BRANCH
         ? lineage.sourceId()
         : NO_PARENT;
   }

@@ -7,7 +7,6 @@ import io.pika.manager.branch.Catalog.Status;
 import io.pika.manager.branch.StorageCalls;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.Decision;
-import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.JobRecord.Origin;
 import io.pika.manager.state.Lineage;
 import io.pika.manager.state.Request;
@@ -72,7 +71,7 @@ final class RecoveryApi {
     chosen.forEach(entry -> before.recoveredAs(entry).map(table -> term.state().lifeJob(table.id()))
         .ifPresent(job -> jobs.put(entry.prefix(), job.id())));
     boolean done = term.controller().await(() -> jobs.values().stream()
-        .noneMatch(id -> term.state().job(id) instanceof JobRecord job && job.isRunning()), timeout);
+        .map(term.state()::job).noneMatch(job -> job != null && job.isRunning()), timeout);
     Catalog after = before.refreshed();
     ArrayNode tables = json.putArray("tables");
     for (Entry entry : chosen) {

@@ -184,7 +184,8 @@ final class TablesApi {
     call.allowQuery("wait");
     call.refuseBody();
     order(call, "drop", (id, origin) -> {
-      if (find(call).serverless() instanceof Serverless serverless) {
+      Serverless serverless = find(call).serverless();
+      if (serverless != null) {
         requireNoReader(call, serverless.storage().prefix());
       }
       return new Request.DropTable(id, origin);

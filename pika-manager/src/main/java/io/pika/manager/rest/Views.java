@@ -67,7 +67,8 @@ final class Views {
       });
       json.set("serverless", view);
     }
-    if (table.details().lineage() instanceof Lineage lineage) {
+    Lineage lineage = table.details().lineage();
+    if (lineage != null) {
       json.set("lineage", LineageViews.lineage(term.state(), lineage));
     }
     return json;

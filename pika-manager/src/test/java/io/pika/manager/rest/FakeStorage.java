@@ -22,6 +22,7 @@ import io.pika.core.rpc.TableHistoryGrpc;
 import io.pika.core.settings.HostPort;
 import io.pika.manager.task.Descriptors;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Map;
@@ -42,12 +43,13 @@ final class FakeStorage extends TableHistoryGrpc.TableHistoryImplBase implements
   private final Server server;
 
   FakeStorage() throws IOException {
-    server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).addService(this)
+    server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .addService(this)
         .intercept(new SecretCheck(SecretCheck.ofNodes("", "cluster-of-the-test"))).build().start();
   }
 
   HostPort address() {
-    return new HostPort("127.0.0.1", server.getPort());
+    return new HostPort(InetAddress.getLoopbackAddress().getHostAddress(), server.getPort());
   }
 
   void store(String prefix, TableDescriptor.Builder descriptor) {
