@@ -227,6 +227,10 @@ class LauncherTest {
         .isEqualTo(1);
     assertThat(project.resolve("maven.log")).content().contains("-Dit.test=ServerlessHistoryIT",
         "-Dpika.soak=true", "-Dpika.faults=5 verify");
+    pika(Map.of(), "soak", "tiering", "-Dpika.megabytes=9");
+    assertThat(project.resolve("maven.log")).content()
+        .contains("-Dpika.full=true -Dit.test=LargeTableIT -Dpika.megabytes=9");
+    assertThat(pika(Map.of(), "soak", "full").text()).contains("names of integration suites");
     pika(Map.of(), "soak", "77");
     assertThat(project.resolve("maven.log")).content().contains("-Dpika.seeds=77", "-Dpika.storage.seeds=77");
   }

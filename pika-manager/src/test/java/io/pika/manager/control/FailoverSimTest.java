@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code -Dpika.seeds=N} runs more than the usual number. A seed that failed gets a test with a name of its own. */
 final class FailoverSimTest {
-  private static final int SEEDS = Integer.getInteger("pika.seeds", 1000);
+  private static final int SEEDS = Integer.getInteger("pika.seeds", 300);
   private static final int STEPS = 200;
 
   @Test

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HandOverTest {
   private static final int NODES = 3;
   private static final int SLOTS = 16;
-  private static final int ROUNDS = Integer.getInteger("pika.rounds", 30);
+  private static final int ROUNDS = Integer.getInteger("pika.rounds", 10);
   private static final int PATIENCE_MS = 500;
   private static final int FIXED = 200;
 

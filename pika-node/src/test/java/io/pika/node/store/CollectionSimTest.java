@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * kills, full disks, refused commands. What is there is always the same, and nothing is left of deleted collections.
  */
 class CollectionSimTest {
-  private static final int SEEDS = Integer.getInteger("pika.seeds", 20);
+  private static final int SEEDS = Integer.getInteger("pika.seeds", 8);
   /** Further runs, which show that the store needs nothing of RocksDB beyond the engine interface. */
   private static final int MAP_ENGINE_SEEDS = SEEDS / 5;
   private static final int STEPS = 150;

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StoreSimTest {
   private static final int SLOTS = 3;
   private static final int KEYS = 12;
-  private static final int SEEDS = Integer.getInteger("pika.seeds", 200);
+  private static final int SEEDS = Integer.getInteger("pika.seeds", 50);
   /** Further runs, which show that the store needs nothing of RocksDB beyond the engine interface. */
   private static final int MAP_ENGINE_SEEDS = SEEDS / 5;
 

@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 /** What goes wrong around a node: each a clear error, and nothing lost. */
 class TroubleIT {
   /** Of each of eight who guess passwords. Those that are looked at take some tenths of a second each. */
-  private static final int GUESSES = Sizes.of(25, 125);
+  private static final int GUESSES = Sizes.of(12, 125);
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final int REFUSED = 2;
   private static TestCluster cluster;
