@@ -1,12 +1,11 @@
 package io.pika.tests.bench;
 
-import com.google.errorprone.annotations.FormatMethod;
+import static io.pika.tests.bench.AimTable.format;
+import static io.pika.tests.bench.AimTable.percentiles;
+
 import io.pika.tests.bench.load.Distribution;
 import io.pika.tests.bench.run.Activations;
-import io.pika.tests.bench.run.Case;
 import io.pika.tests.bench.run.Comparison;
-import io.pika.tests.bench.run.Measurement;
-import io.pika.tests.bench.run.Median;
 import io.pika.tests.bench.run.RunPlan;
 import io.pika.tests.bench.run.Workload;
 import io.pika.tests.bench.server.PikaServers;
@@ -17,7 +16,6 @@ import io.pika.tests.bench.server.Workplace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,10 +51,11 @@ final class ServerlessCommand extends MeasuringCommand {
 
   @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "10", description = "Longest warm-up of each side. Default: ${DEFAULT-VALUE}.") private int warmUp;
 
-  private boolean incomplete;
+  private final AimTable results;
 
   ServerlessCommand(Surroundings surroundings) {
     super(surroundings);
+    results = new AimTable(surroundings.out());
   }
 
   @Override
@@ -70,11 +69,11 @@ final class ServerlessCommand extends MeasuringCommand {
     try (Workplace workplace = Workplace.in(surroundings.root())) {
       surroundings.err().println("starting a serverless cluster");
       PikaServers pika = PikaServers.start(surroundings.root(), workplace, Map.of());
-      pika.upServerless(workplace);
-      surroundings.out().printf("%n| measurement | result | aim |%n|---|---|---|%n");
+      pika.upServerless(workplace, Map.of());
+      results.header();
       measure(pika, workplace);
     }
-    return incomplete ? 1 : 0;
+    return results.exitCode();
   }
 
   private void measure(PikaServers pika, Workplace workplace) throws IOException, InterruptedException {
@@ -85,16 +84,16 @@ final class ServerlessCommand extends MeasuringCommand {
     }
     if (parts.contains(Part.CREATE)) {
       Activations.Creations times = activations.creations(CREATIONS);
-      row("create a table", percentiles(times.create()), "1,000 ms");
-      row("connect and AUTH, first for the table", percentiles(times.firstAuth()), "");
-      row("connect and AUTH, later", percentiles(times.laterAuth()), "");
+      results.row("create a table", percentiles(times.create()), "1,000 ms");
+      results.row("connect and AUTH, first for the table", percentiles(times.firstAuth()), "");
+      results.row("connect and AUTH, later", percentiles(times.laterAuth()), "");
     }
     if (parts.contains(Part.WAKE)) {
-      row("wake a 1 MB table, to the first reply", percentiles(activations.wakes(wakes)),
+      results.row("wake a 1 MB table, to the first reply", percentiles(activations.wakes(wakes)),
           "p50 50 ms, p99 100 ms");
     }
     if (parts.contains(Part.FAILOVER)) {
-      row("compute failover", percentiles(activations.failovers(FAILOVERS)), "3,000 ms");
+      results.row("compute failover", percentiles(activations.failovers(FAILOVERS)), "3,000 ms");
     }
     if (parts.contains(Part.GET) || parts.contains(Part.SET)) {
       Target gateway = activations.activeTable("load");
@@ -111,9 +110,10 @@ final class ServerlessCommand extends MeasuringCommand {
     ProcessFigures before = stack.figures();
     Thread.sleep(Duration.ofSeconds(idleSeconds));
     ProcessFigures after = stack.figures();
-    row("idle memory", format("%,d MB resident in %d processes", after.rssBytes() >> 20, stack.pids().size()),
+    results.row("idle memory",
+        format("%,d MB resident in %d processes", after.rssBytes() >> 20, stack.pids().size()),
         "2,048 MB");
-    row("idle CPU",
+    results.row("idle CPU",
         format("%.1f %% of a core", 100 * (after.cpuSeconds() - before.cpuSeconds()) / idleSeconds), "15 %");
   }
 
@@ -124,39 +124,7 @@ final class ServerlessCommand extends MeasuringCommand {
         KEYS, Distribution.UNIFORM, rounds, Duration.ofSeconds(seconds), warmUp, Rival.ALWAYS,
         RunPlan.Pacing.FULL);
     try (Comparison comparison = new Comparison(plan, ours, theirs)) {
-      comparison.run(new Comparison.Listener() {
-        @Override
-        public void measured(Measurement result) {
-          row(result.subject().title() + " through the gateway, " + CONNECTIONS + " connections",
-              format("%.2f (%.2f to %.2f): %,.0f/s against %,.0f/s", result.ratio(), result.lowestRatio(),
-                  result.highestRatio(), result.ours().perSecond(), result.theirs().perSecond()),
-              aim);
-        }
-
-        @Override
-        public void failed(Case subject, String why) {
-          incomplete = true;
-          row(subject.title(), "failed: " + why, aim);
-        }
-      });
+      results.compare(comparison, "through the gateway, " + CONNECTIONS + " connections", aim);
     }
-  }
-
-  private static String percentiles(List<Double> millis) {
-    List<Double> sorted = millis.stream().sorted().toList();
-    int count = sorted.size();
-    String p99 = count < 100 ? "" : format(", p99 %,.0f ms", sorted.get(Math.ceilDiv(99 * count, 100) - 1));
-    return format("p50 %,.0f ms%s, max %,.0f ms (n = %d)",
-        Median.of(sorted.stream().mapToDouble(each -> each)), p99,
-        sorted.getLast(), count);
-  }
-
-  private void row(String measurement, String result, String aim) {
-    surroundings.out().printf("| %s | %s | %s |%n", measurement, result, aim);
-  }
-
-  @FormatMethod
-  private static String format(String pattern, Object... values) {
-    return String.format(Locale.ROOT, pattern, values);
   }
 }

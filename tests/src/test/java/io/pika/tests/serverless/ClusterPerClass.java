@@ -52,6 +52,10 @@ final class ClusterPerClass implements AfterEachCallback, AfterAllCallback {
 
   static void saveLogs(TestCluster processes, String test) throws IOException {
     System.out.println(test + " failed; the last lines of each log:\n" + processes.logs());
+    copyLogs(processes, test);
+  }
+
+  static void copyLogs(TestCluster processes, String test) throws IOException {
     Path saved = Files.createDirectories(Path.of("target/serverless-logs", test));
     for (Member member : Stream.concat(processes.managers().stream(), processes.nodes().stream()).toList()) {
       Path log = member.dir().resolveSibling(member.name() + ".log");

@@ -25,7 +25,7 @@ public final class Activations {
   private static final String PASSWORD = "bench-secret";
   private static final int KEYS = 1024;
   private static final int VALUE_BYTES = 1024;
-  private static final Duration MAX_SETTLING = Duration.ofSeconds(10);
+  private static final Duration MAX_SETTLING = Duration.ofSeconds(2);
   private static final long RETRY_MS = 10;
 
   private final PikaServers pika;
@@ -129,7 +129,7 @@ public final class Activations {
     }
   }
 
-  private void create(String table, Map<String, ?> options) throws IOException, InterruptedException {
+  void create(String table, Map<String, ?> options) throws IOException, InterruptedException {
     Map<String, Object> body = new HashMap<>(options);
     body.put("name", table);
     body.put("serverless", true);
@@ -153,7 +153,7 @@ public final class Activations {
     }
   }
 
-  private void suspend(String table) throws IOException, InterruptedException {
+  void suspend(String table) throws IOException, InterruptedException {
     ProcessHandle compute = compute(table);
     api.post("/tables/" + table + "/suspend?wait=15", Map.of()).good();
     await("the released compute node has exited", () -> !compute.isAlive());
@@ -164,17 +164,17 @@ public final class Activations {
     return pika.process(api.get("/tables/" + table).good().get("serverless").get("computeName").asString());
   }
 
-  private RespConnection connect() throws IOException {
+  RespConnection connect() throws IOException {
     return RespConnection.open("127.0.0.1", port, ServerlessCluster.TIMEOUT);
   }
 
-  private static void expect(RespValue expected, RespValue reply) throws IOException {
+  static void expect(RespValue expected, RespValue reply) throws IOException {
     if (!reply.equals(expected)) {
       throw new IOException("the gateway replied " + reply + " instead of " + expected);
     }
   }
 
-  private static double millisSince(long startedNanos) {
+  static double millisSince(long startedNanos) {
     return (System.nanoTime() - startedNanos) / 1e6;
   }
 }

@@ -33,6 +33,14 @@ public final class Comparison implements AutoCloseable {
     void failed(Case subject, String why);
   }
 
+  /** Loads the data ahead of {@link #run}, so that the caller can change where it resides. */
+  public void fill() throws IOException, InterruptedException {
+    for (Case subject : plan.cases()) {
+      ours.fill(subject);
+      theirs.fill(subject);
+    }
+  }
+
   public void run(Listener listener) throws IOException, InterruptedException {
     for (Case subject : plan.cases()) {
       try {

@@ -62,11 +62,15 @@ public final class PikaServers implements AutoCloseable {
    */
   public static PikaServers start(Path root, Workplace workplace, Map<String, String> settings)
       throws IOException, InterruptedException {
-    PikaServers servers = new PikaServers(root, workplace.directory("pika"), freePorts());
-    workplace.keep(servers);
+    PikaServers servers = prepare(root, workplace);
     servers.setNode(1, settings);
     servers.up(1);
     return servers;
+  }
+
+  /** Chooses a directory and ports, and starts nothing. */
+  public static PikaServers prepare(Path root, Workplace workplace) throws IOException {
+    return workplace.keep(new PikaServers(root, workplace.directory("pika"), freePorts()));
   }
 
   /** What this node is told by its settings, from its next start on. */
@@ -83,10 +87,14 @@ public final class PikaServers implements AutoCloseable {
   }
 
   /** Adds the serverless roles. The default table stays on node 1. */
-  public void upServerless(Workplace workplace) throws IOException, InterruptedException {
+  public void upServerless(Workplace workplace, Map<String, String> environment, String... options)
+      throws IOException, InterruptedException {
     // The launcher knows how to stop a pool that the manager keeps refilling.
     workplace.keep(() -> launcher("down", "--dir", dir.toString()));
-    launcher("up", "--serverless", "--dir", dir.toString(), "--base-port", Integer.toString(ports.base()));
+    launcher(environment, Stream.concat(
+        Stream.of("up", "--serverless", "--dir", dir.toString(), "--base-port",
+            Integer.toString(ports.base())),
+        Stream.of(options)).toArray(String[]::new));
   }
 
   /** The load goes to a table through the gateway; every process that runs now is counted. */
@@ -96,6 +104,11 @@ public final class PikaServers implements AutoCloseable {
       LocalProcess.running(file).ifPresent(process -> pids.add(process.pid()));
     }
     return new Target("gateway", ports.base(), pids, List.of(), table);
+  }
+
+  /** Like {@link #gateway}, but counts only the gateway, so that compute nodes may exit meanwhile. */
+  public Target gatewayAlone(String table) throws IOException {
+    return new Target("gateway", ports.base(), List.of(process("gateway-1").pid()), List.of(), table);
   }
 
   /** @param member as {@code ./pika status} names it */
@@ -152,6 +165,11 @@ public final class PikaServers implements AutoCloseable {
         .mapToDouble(
             words -> words[0].equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(words[0]))
         .findFirst().orElse(0) * 1000;
+  }
+
+  /** A series, with its labels, summed over the three nodes of the serverless stack. */
+  public long total(String series) {
+    return IntStream.rangeClosed(1, 3).mapToLong(node -> metric(metrics(node), series)).sum();
   }
 
   private String metrics(int node) {
@@ -231,11 +249,17 @@ public final class PikaServers implements AutoCloseable {
   }
 
   private void launcher(String... arguments) throws IOException, InterruptedException {
+    launcher(Map.of(), arguments);
+  }
+
+  private void launcher(Map<String, String> environment, String... arguments)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(root.resolve("pika").toString()));
     command.addAll(List.of(arguments));
     File log = dir.resolve("launcher.log").toFile();
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
         .redirectInput(new File("/dev/null")).redirectOutput(log);
+    builder.environment().putAll(environment);
     builder.environment().put("PIKA_NO_BUILD", "1");
     builder.environment().put("PIKA_JAVA_HOME", System.getProperty("java.home"));
     int code = builder.start().waitFor();

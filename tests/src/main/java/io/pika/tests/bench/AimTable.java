@@ -1,0 +1,69 @@
+package io.pika.tests.bench;
+
+import com.google.errorprone.annotations.FormatMethod;
+import io.pika.tests.bench.run.Case;
+import io.pika.tests.bench.run.Comparison;
+import io.pika.tests.bench.run.Measurement;
+import io.pika.tests.bench.run.Median;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+
+/** Prints results beside their aims as a Markdown table, each row as soon as it is known. */
+final class AimTable {
+  private final PrintWriter out;
+  private boolean incomplete;
+
+  AimTable(PrintWriter out) {
+    this.out = out;
+  }
+
+  void header() {
+    out.printf("%n| measurement | result | aim |%n|---|---|---|%n");
+  }
+
+  void row(String measurement, String result, String aim) {
+    out.printf("| %s | %s | %s |%n", measurement, result, aim);
+  }
+
+  void compare(Comparison comparison, String conditions, String aim)
+      throws IOException, InterruptedException {
+    comparison.run(new Comparison.Listener() {
+      @Override
+      public void measured(Measurement result) {
+        row(result.subject().title() + " " + conditions,
+            format("%.2f (%.2f to %.2f): %,.0f/s against %,.0f/s", result.ratio(), result.lowestRatio(),
+                result.highestRatio(), result.ours().perSecond(), result.theirs().perSecond()),
+            aim);
+      }
+
+      @Override
+      public void failed(Case subject, String why) {
+        incomplete = true;
+        row(subject.title(), "failed: " + why, aim);
+      }
+    });
+  }
+
+  /** 1 if a case could not be measured. A missed aim is no failure. */
+  int exitCode() {
+    return incomplete ? 1 : 0;
+  }
+
+  static double median(List<Double> values) {
+    return Median.of(values.stream().mapToDouble(each -> each));
+  }
+
+  static String percentiles(List<Double> millis) {
+    List<Double> sorted = millis.stream().sorted().toList();
+    int count = sorted.size();
+    String p99 = count < 100 ? "" : format(", p99 %,.0f ms", sorted.get(Math.ceilDiv(99 * count, 100) - 1));
+    return format("p50 %,.0f ms%s, max %,.0f ms (n = %d)", median(sorted), p99, sorted.getLast(), count);
+  }
+
+  @FormatMethod
+  static String format(String pattern, Object... values) {
+    return String.format(Locale.ROOT, pattern, values);
+  }
+}

@@ -1,0 +1,132 @@
+package io.pika.tests.bench;
+
+import static io.pika.tests.bench.AimTable.format;
+import static io.pika.tests.bench.AimTable.median;
+import static io.pika.tests.bench.AimTable.percentiles;
+
+import io.pika.testkit.process.FaultProxy;
+import io.pika.testkit.s3.MinioServer;
+import io.pika.tests.bench.load.Distribution;
+import io.pika.tests.bench.run.Comparison;
+import io.pika.tests.bench.run.RunPlan;
+import io.pika.tests.bench.run.TieredTables;
+import io.pika.tests.bench.run.Workload;
+import io.pika.tests.bench.server.PikaServers;
+import io.pika.tests.bench.server.Rival;
+import io.pika.tests.bench.server.Workplace;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "tiering", mixinStandardHelpOptions = true, sortOptions = false, description = {
+    "Measure a serverless table on MinIO that is larger than its caches, beside one of 5 MB.",
+    "Needs free disk space of about four times --size."}, footer = {"", "Examples:", "  ./pika bench tiering",
+        "  ./pika bench tiering --size 500 --cache 100 --delays 20"})
+final class TieringCommand extends MeasuringCommand {
+  private static final int SMALL_MB = 5;
+  private static final int COLD_READS = 200;
+  private static final int HOT_KEYS = 100_000;
+
+  @Option(names = "--size", paramLabel = "MB", defaultValue = "5120", description = "Of the large table. Default: ${DEFAULT-VALUE}.") private int megabytes;
+  @Option(names = "--cache", paramLabel = "MB", defaultValue = "500", description = "Of each storage server. Default: ${DEFAULT-VALUE}.") private int cacheMegabytes;
+  @Option(names = "--delays", paramLabel = "MS", split = ",", defaultValue = "0,20", description = "Added to each S3 call, in turn. Default: ${DEFAULT-VALUE}.") private List<Integer> delays = List
+      .of();
+  @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Of each comparison. Default: ${DEFAULT-VALUE}.") private int rounds;
+  @Option(names = "--overwrite", paramLabel = "MB", defaultValue = "256", description = "Size of the table that is overwritten four times; 0 skips it. Default: ${DEFAULT-VALUE}.") private int overwriteMegabytes;
+
+  private final AimTable results;
+
+  private interface Timing {
+    double millis(String table) throws IOException, InterruptedException;
+  }
+
+  TieringCommand(Surroundings surroundings) {
+    super(surroundings);
+    results = new AimTable(surroundings.out());
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    check(megabytes >= 1 && megabytes <= 1_000_000, "--size must be from 1 to 1000000");
+    check(overwriteMegabytes >= 0 && overwriteMegabytes <= 1_000_000,
+        "--overwrite must be from 0 to 1000000");
+    check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
+    check(delays.stream().allMatch(delay -> delay >= 0 && delay <= 1000), "--delays must be from 0 to 1000");
+    check(MinioServer.program().isPresent(), "minio is not installed; ./pika test installs it");
+    Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
+    try (Workplace workplace = Workplace.in(surroundings.root())) {
+      MinioServer minio = workplace.keep(MinioServer.start(workplace.directory("minio")));
+      FaultProxy network = workplace.keep(FaultProxy.to(minio.port()));
+      PikaServers pika = PikaServers.prepare(surroundings.root(), workplace);
+      pika.upServerless(workplace, minio.environment(), "--object-store", minio.createBucket("bench"),
+          "--s3-endpoint",
+          "http://127.0.0.1:" + network.port(), "--storage-cache", cacheMegabytes + "mb");
+      results.header();
+      measure(pika, new TieredTables(pika, workplace.keep(pika.api())), network);
+    }
+    return results.exitCode();
+  }
+
+  private void measure(PikaServers pika, TieredTables tables, FaultProxy network)
+      throws IOException, InterruptedException {
+    tables.fill("small", SMALL_MB);
+    writes(format("load %,d MB of all types", megabytes), tables.fill("large", megabytes), "");
+    for (int delay : delays) {
+      network.delay(Duration.ofMillis(delay).dividedBy(2));
+      String suffix = ", +" + delay + " ms per S3 call";
+      compareSizes("wake" + suffix, tables::wake);
+      compareSizes("branch" + suffix, tables::branch);
+      coldReads("cold GET" + suffix, tables.coldReads("large", megabytes, COLD_READS));
+    }
+    hotReads(pika, tables);
+    network.delay(Duration.ZERO);
+    if (overwriteMegabytes > 0) {
+      writes(format("overwrite %,d MB of strings at random", overwriteMegabytes),
+          tables.overwrite("overwritten", overwriteMegabytes, 4 * overwriteMegabytes), "under 4 times");
+    }
+  }
+
+  private void writes(String title, TieredTables.Writes writes, String aim) {
+    results.row(title, format("%.1f MB/s, %.2f times the bytes uploaded", writes.megabytesPerSecond(),
+        writes.amplification()), aim);
+  }
+
+  private void compareSizes(String title, Timing timing) throws IOException, InterruptedException {
+    List<Double> large = new ArrayList<>();
+    List<Double> small = new ArrayList<>();
+    for (int round = 0; round < rounds; round++) {
+      large.add(timing.millis("large"));
+      small.add(timing.millis("small"));
+    }
+    results.row(title,
+        format("%.2f: %s against %s", median(large) / median(small), percentiles(large), percentiles(small)),
+        "at most 2 times the small table");
+  }
+
+  private void coldReads(String title, TieredTables.ColdReads reads) {
+    LongSummaryStatistics requests = reads.requests().stream().mapToLong(each -> each).summaryStatistics();
+    results.row(title, requests.getCount() == 0
+        ? "every read was cached"
+        : format("%.2f requests, at most %d; %s", requests.getAverage(), requests.getMax(),
+            percentiles(reads.millis())),
+        "2 requests");
+  }
+
+  /** The large table is suspended after the keys are written, so it must fetch them again. The small one keeps them. */
+  private void hotReads(PikaServers pika, TieredTables tables) throws IOException, InterruptedException {
+    RunPlan plan = new RunPlan(List.of(Workload.GET), List.of(16), List.of(RunPlan.USUAL_VALUE_BYTES), 50,
+        HOT_KEYS,
+        Distribution.UNIFORM, rounds, Duration.ofSeconds(1), 20, Rival.ALWAYS, RunPlan.Pacing.FULL);
+    try (Comparison comparison = new Comparison(plan, pika.gatewayAlone("large"),
+        pika.gatewayAlone("small"))) {
+      comparison.fill();
+      tables.wake("large");
+      results.compare(comparison, "of hot keys, +" + delays.getLast() + " ms per S3 call",
+          "0.9 of a resident table");
+    }
+  }
+}
