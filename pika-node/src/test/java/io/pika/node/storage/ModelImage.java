@@ -125,9 +125,10 @@ final class ModelImage {
   /** Folds, runs the merges that are due, and collects garbage. */
   void settle(FoldPolicy policy) throws StorageException {
     fold();
-    Optional<LayerMerge> due;
-    while ((due = policy.nextMerge(image, List.of())).isPresent()) {
+    Optional<LayerMerge> due = policy.nextMerge(image, List.of());
+    while (due.isPresent()) {
       merge(due.get());
+      due = policy.nextMerge(image, List.of());
     }
     collect();
   }

@@ -62,7 +62,7 @@ final class ChunkWriter implements AutoCloseable {
       if (ranges.getTo().isEmpty()) {
         ranges.setFrom(ByteString.copyFrom(lastKey.array()));
       }
-      ranges.setTo(ByteString.copyFrom(end.array()));
+      ranges.setTo(ByteString.copyFrom(end.duplicate()));
     }
   }
 
