@@ -9,7 +9,6 @@ import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.ObjectStoreException;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.Block;
-import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.format.Spool;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -161,16 +160,16 @@ public final class BlockStore {
   }
 
   /** Writes an object of one block, bypassing the cache. Returns false if the name is taken. */
-  public boolean putBlock(Block type, String object, ByteString raw) throws StorageException {
+  public boolean putMessage(Block type, String object, MessageLite message) throws StorageException {
     try (Spool stored = newSpool()) {
-      type.encode(raw.asReadOnlyByteBuffer(), object, stored);
+      type.encode(ByteBuffer.wrap(message.toByteArray()), object, stored);
       return put(object, stored.content());
     }
   }
 
-  public ByteString readBlock(Block type, String object) throws StorageException {
+  public <T> T readMessage(Block type, String object, Parser<T> parser) throws StorageException {
     try {
-      return downloadBlock(type, object);
+      return type.parse(downloadBlock(type, object), object, parser);
     } catch (ObjectStoreException e) {
       throw translate(e);
     }
@@ -184,14 +183,6 @@ public final class BlockStore {
       type.decode(stored.content(), object, raw);
       return ByteString.copyFrom(raw.content());
     }
-  }
-
-  public boolean putMessage(Block type, String object, MessageLite message) throws StorageException {
-    return putBlock(type, object, message.toByteString());
-  }
-
-  public <T> T readMessage(Block type, String object, Parser<T> parser) throws StorageException {
-    return type.parse(readBlock(type, object), object, parser);
   }
 
   /** Empty if there is no such object. */
@@ -245,11 +236,6 @@ public final class BlockStore {
   /** Removes an object or local bytes from the disk cache. */
   public void evict(String name) {
     cache.evict(name);
-  }
-
-  /** A table's objects: the data first, then the manifests in ascending order. */
-  public List<ObjectName> list(String prefix) throws StorageException {
-    return listKeys(prefix).stream().flatMap(key -> ObjectName.parse(prefix, key).stream()).toList();
   }
 
   public List<String> listKeys(String prefix) throws StorageException {
