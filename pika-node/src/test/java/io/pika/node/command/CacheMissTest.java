@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -101,6 +102,15 @@ class CacheMissTest {
     assertThat(slot.eval("local n = 0 for i = 1, 5000 do n = n + redis.call('GET', 'k' .. i) end return n"))
         .isEqualTo(":5000");
     assertThat(slot.engine.roundTrips).hasValueLessThan(100);
+  }
+
+  @Test
+  void pipelineOfLargeValuesHoldsOnlySomeAtATime() {
+    slot.load("for i = 1, 250 do redis.call('SET', 'k' .. i, string.rep('x', 120000)) end");
+    AtomicLong peak = new AtomicLong();
+    slot.duringFetch = () -> peak.accumulateAndGet(slot.store.slots().fetchLimits().usedBytes(), Math::max);
+    assertThat(slot.pipeline(numbered("GET k%d", 250))).allMatch(value -> value.length() == 120_000);
+    assertThat(peak).hasValueLessThan(20 << 20);
   }
 
   @Test

@@ -29,6 +29,8 @@ final class MissRetries {
     this.executor = executor;
   }
 
+  boolean isIdle() { return places.availablePermits() == MAX_WAITING; }
+
   /** Null unless the owner's tasks are being repeated. */
   static @Nullable WorkingSet workingSet(@Nullable TaskOwner owner) {
     return owner instanceof Pipeline pipeline ? pipeline.data : null;

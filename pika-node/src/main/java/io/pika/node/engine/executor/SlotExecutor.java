@@ -543,6 +543,11 @@ public final class SlotExecutor {
     return gates.standing();
   }
 
+  /** Whether a client's command waits for remote data. */
+  public boolean isFetching() {
+    return !retries.isIdle();
+  }
+
   public Workers workers() {
     return workers;
   }

@@ -39,6 +39,11 @@ public final class FetchLimits {
     return calls;
   }
 
+  /** The last quarter is kept for reads that a command has stopped at. */
+  boolean hasRoomForPredictions() {
+    return bytes.get() < maxBytes / 4 * 3;
+  }
+
   boolean reserve(long more) {
     return bytes.getAndUpdate(used -> used + more > maxBytes ? used : used + more) + more <= maxBytes;
   }

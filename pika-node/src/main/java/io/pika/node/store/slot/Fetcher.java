@@ -174,7 +174,7 @@ public final class Fetcher implements AutoCloseable {
   }
 
   private boolean hasRoom() {
-    return bytes.get() < stopAtBytes && limits.usedBytes() < limits.maxBytes() / 4 * 3;
+    return bytes.get() < stopAtBytes && limits.hasRoomForPredictions();
   }
 
   private void call(Runnable call) {
@@ -209,7 +209,8 @@ public final class Fetcher implements AutoCloseable {
     List<byte @Nullable []> values = engine
         .fetch(keys.stream().map(key -> Layout.key(slot.prefix(), key)).toList(), BYTES_PER_CALL);
     int kept = 0;
-    while (kept < values.size() && reserve(FetchedRows.bytes(keys.get(kept), values.get(kept)))) {
+    while (kept < values.size() && (kept == 0 || limits.hasRoomForPredictions())
+        && reserve(FetchedRows.bytes(keys.get(kept), values.get(kept)))) {
       kept++;
     }
     if (kept == 0) {
