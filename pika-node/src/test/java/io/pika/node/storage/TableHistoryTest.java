@@ -147,6 +147,25 @@ class TableHistoryTest {
   }
 
   @Test
+  void uploadsWaitForTheFoldOfAFullTail() throws Exception {
+    byte[] value = new byte[4 << 20];
+    ManualServer server = server(model);
+    while (model.extent().end() < FoldPolicy.MAX_TAIL_BYTES) {
+      model.write(0, new LogRecord.Put(ModelTable.bytes("key"), value));
+      server.uploader.upload();
+    }
+    model.put("waits", 1);
+    server.uploader.maintain(FoldPolicy.ACTIVE, 0);
+    assertThat(server.uploader.upload()).isLessThan(model.extent().end());
+    assertThat(server.uploader.isStalled()).isTrue();
+
+    server.runFold();
+    server.uploader.maintain(FoldPolicy.ACTIVE, 0);
+    assertThat(server.uploader.isStalled()).isFalse();
+    assertThat(server.uploader.upload()).isEqualTo(model.extent().end());
+  }
+
+  @Test
   void uploadsAndWakesListNeitherHistoryNorData() throws Exception {
     ManualServer server = writeAt(10, 20, 30, 40);
     Set<String> listed = new HashSet<>();

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  *
  * @param number of a manifest; for data, of the first manifest that may declare it garbage
  */
-public record ObjectName(String key, boolean isManifest, long number) {
+public record ObjectName(String key, long number) {
   public static final String MANIFESTS = "manifests/";
   public static final String DATA = "data/";
   private static final Pattern NAME = Pattern
@@ -33,7 +33,7 @@ public record ObjectName(String key, boolean isManifest, long number) {
       return Optional.empty();
     }
     boolean isManifest = name.group(1) != null;
-    return Optional.of(new ObjectName(key, isManifest, Long.parseLong(name.group(isManifest ? 1 : 2))));
+    return Optional.of(new ObjectName(key, Long.parseLong(name.group(isManifest ? 1 : 2))));
   }
 
   /** The prefix of the table that owns an object. Every object is one directory below it. */

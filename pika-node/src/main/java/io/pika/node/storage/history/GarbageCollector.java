@@ -20,7 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class GarbageCollector {
   static final String TOMBSTONE_DIRECTORY = "dropped/";
   private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
-  private static final int MAX_DELETES_PER_CALL = 128;
+  /** Small, because the table's uploads wait meanwhile. */
+  private static final int MAX_DELETES_PER_COLLECT = 32;
+  private static final int MAX_DELETES_PER_DROP = 128;
 
   private final BlockStore blocks;
   private final References references;
@@ -33,7 +35,7 @@ public final class GarbageCollector {
 
   /** Deletes the history that the head has given up, and what crashed uploads left before it. */
   public boolean collect(String prefix, Manifest head) throws StorageException {
-    deletesLeft = MAX_DELETES_PER_CALL;
+    deletesLeft = MAX_DELETES_PER_COLLECT;
     return sweepLive(prefix, head);
   }
 
@@ -42,7 +44,7 @@ public final class GarbageCollector {
     if (blocks.listKeys(prefix, "", 1).isEmpty()) {
       return true;
     }
-    deletesLeft = MAX_DELETES_PER_CALL;
+    deletesLeft = MAX_DELETES_PER_DROP;
     references.put(tombstone(prefix), prefix, List.of());
     return sweepDropped(prefix);
   }
@@ -75,7 +77,7 @@ public final class GarbageCollector {
   private boolean sweepDropped(String prefix) throws StorageException {
     for (String directory : List.of(Descriptors.DIRECTORY, ObjectName.MANIFESTS, ArchivedManifest.DIRECTORY,
         Catalog.RECOVERED_DIRECTORY)) {
-      if (!deleteAll(blocks.listKeys(prefix + directory, "", MAX_DELETES_PER_CALL + 1))) {
+      if (!deleteAll(blocks.listKeys(prefix + directory, "", deletesLeft + 1))) {
         return false;
       }
     }

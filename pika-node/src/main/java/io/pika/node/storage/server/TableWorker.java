@@ -27,7 +27,7 @@ final class TableWorker {
   /** The retention window moves in steps, so that one collection covers many manifests. */
   private static final int COLLECTIONS_PER_WINDOW = 24;
   private static final long MIN_COLLECTION_INTERVAL_MS = 1000;
-  private static final long MAX_COLLECTION_INTERVAL_MS = 3_600_000;
+  private static final long MAX_COLLECTION_INTERVAL_MS = 300_000;
 
   private interface Job {
     /** Returns false if it made no progress and should not be repeated at once. */

@@ -27,7 +27,7 @@ public final class RecordChain {
     checkpoints.forEach(checkpoint -> start.put(checkpoint.getSlot(), checkpoint));
   }
 
-  /** @param source where the records come from, for the error */
+  /** Consumes whole records. The source says where they come from, for the error. */
   public void extend(ByteBuffer records, String source) throws StorageException {
     extendUntil(Long.MAX_VALUE, records, source);
   }
