@@ -30,7 +30,6 @@ import io.pika.node.engine.executor.DiskReaders;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.engine.spi.Leadership;
-import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.replica.Replication;
 import io.pika.node.server.NodeServer;
@@ -42,6 +41,7 @@ import io.pika.node.server.stats.NodeVersion;
 import io.pika.node.server.stats.ProcessMemory;
 import io.pika.node.service.Credentials;
 import io.pika.node.settings.NodeSettings;
+import io.pika.node.settings.RoleList;
 import io.pika.node.store.MemoryLoan;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.StoreException;
@@ -113,7 +113,8 @@ public final class NodeMain implements AutoCloseable {
 
   /** Serves until the process is told to stop. */
   private static int run(Settings settings, List<Switch> switches) throws InterruptedException {
-    if (Roles.needStore(settings)) {
+    if (Roles.needStore(settings)
+        && !RoleList.parse(settings.get(NodeSettings.ROLES)).contains(NodeRole.COMPUTE)) {
       EarlyClasses.loadLibrary();
     }
     Logging.configure(settings);
@@ -187,7 +188,9 @@ public final class NodeMain implements AutoCloseable {
     Topology topology = new Topology();
     EpochFences promises = new EpochFences();
     LocalState local = Roles.needStore(settings)
-        ? LocalState.of(open(directory, settings, roles, memory, switches.contains(ACCEPT_LOG_DAMAGE), clock),
+        ? LocalState.of(roles.isCompute()
+            ? openRemote(directory, settings, memory, clock)
+            : open(directory, settings, memory, switches.contains(ACCEPT_LOG_DAMAGE), clock),
             topology, promises)
         : openWithoutStore(directory);
     if (roles.profile().roles().contains(NodeRole.DATA)) {
@@ -336,9 +339,10 @@ public final class NodeMain implements AutoCloseable {
   private void startBackgroundWork(SlotExecutor executor, Roles roles, Clock clock, Topology topology,
       MemoryLoan loan) {
     closing(loan).start();
-    if (!roles.isCompute()) {
-      closing(new Expirer(executor, clock)).start();
+    if (roles.isCompute()) {
+      return;
     }
+    closing(new Expirer(executor, clock)).start();
     BigKeySearch bigKeys = closing(new BigKeySearch(executor));
     bigKeys.start();
     topology.listen(change -> bigKeys.leadersChanged());
@@ -395,7 +399,20 @@ public final class NodeMain implements AutoCloseable {
     }
   }
 
-  private Store open(Path directory, Settings settings, Roles roles, NodeMemory memory,
+  private Store openRemote(Path directory, Settings settings, NodeMemory memory, Clock clock)
+      throws StartException {
+    try {
+      Store store = Store.openRemote(directory,
+          StoreOptions.forCompute(memory, settings.get(NodeSettings.COMPUTE_CACHE)), clock);
+      // The WAL service makes its writes durable, and the store is never opened again.
+      opened.push(store::abandon);
+      return store;
+    } catch (StoreException refused) {
+      throw cannotOpen(refused);
+    }
+  }
+
+  private Store open(Path directory, Settings settings, NodeMemory memory,
       boolean acceptLogDamage,
       Clock clock)
       throws StartException {
@@ -409,14 +426,8 @@ public final class NodeMain implements AutoCloseable {
         acceptLogDamage, settings.get(NodeSettings.REPL_LOG_SIZE));
     try {
       Store store = Store.open(directory, options.withLog(log), clock);
-      if (roles.isCompute()) {
-        // The WAL service makes its writes durable, and the store is never opened again.
-        store.log().fsync(FsyncMode.NO);
-        opened.push(store::abandon);
-      } else {
-        opened.push(store);
-        settings.onChange(NodeSettings.FSYNC, mode -> store.log().fsync(mode));
-      }
+      opened.push(store);
+      settings.onChange(NodeSettings.FSYNC, mode -> store.log().fsync(mode));
       return store;
     } catch (StoreException refused) {
       throw cannotOpen(refused);

@@ -27,7 +27,7 @@ import io.pika.node.service.ServiceChannels;
 import io.pika.node.service.ServiceServer;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.RoleList;
-import io.pika.node.storage.client.StorageClient;
+import io.pika.node.storage.client.ReadClient;
 import io.pika.node.storage.server.StorageServer;
 import io.pika.node.store.Store;
 import io.pika.node.store.format.StoreDirectory;
@@ -163,12 +163,15 @@ final class Roles implements AutoCloseable {
     };
     SlotExecutor executor = node.engine().executor().orElseThrow();
     CommitPath path = commitPath(executor.store());
+    // Shorter than the gateway's timeout, so that the client gets the error that names the cause.
+    ReadClient storage = new ReadClient(node.topology(), channels,
+        settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5));
     ComputeParts parts = new ComputeParts(node.server().self(), node.topology(), executor.store(),
-        executor, path.admission(), path.commits(), wal::group, new StorageClient(channels),
+        executor, path.admission(), path.commits(), wal::group, storage,
         manager,
         node.server()::activity, node.server()::idleWaits, node.peers().connections()::sum, node.clock());
     try (PeerPool peers = node.newPeerPool().get()) {
-      WarmUp.run(parts, channels, peers);
+      WarmUp.run(parts, storage, peers);
     }
     ComputeNode compute = new ComputeNode(parts, () -> node.end().accept(ExitCode.RESTART));
     compute.start();

@@ -7,7 +7,7 @@ import io.pika.node.wal.Wal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which commands a compute node runs. The topology is not enough: a slot that has not been loaded would look empty. The manager's lease
+ * Which commands a compute node runs. The topology is not enough: a slot must first be fenced and attached. The manager's lease
  * plays no part; {@link CommitQueue} has the one that counts.
  */
 public final class Admission implements Leadership {

@@ -7,15 +7,16 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
-import io.pika.node.engine.background.Expirer;
 import io.pika.node.log.LogException;
 import io.pika.node.storage.StorageException;
+import io.pika.node.store.transfer.AttachedTable;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +27,6 @@ final class Assignment {
   /** Clients hear of an outage only if it outlasts a raft election or a storage takeover. */
   private static final Duration OUTAGE_GRACE = Duration.ofSeconds(10);
   private static final Duration BROKEN_RETRY = Duration.ofSeconds(1);
-  /** Expired keys that are left after this are invisible, but count in DBSIZE until they are deleted. */
-  private static final Duration MAX_EXPIRY_AT_WAKE = Duration.ofSeconds(2);
   private static final Duration MAX_STREAMING_AT_SUSPEND = Duration.ofSeconds(5);
 
   /** The node has lost the table, or must give it up. */
@@ -63,40 +62,58 @@ final class Assignment {
    * the successor.
    */
   void run() throws InterruptedException {
-    try (shipper; Expirer expirer = new Expirer(parts.executor(), parts.clock())) {
-      ComputeReport.Builder released = Reports.of(ComputeEvent.COMPUTE_RELEASED)
-          .setKeys(state().activation().keys());
-      if (attach()) {
-        shipper.start();
-        parts.admission().open(writer);
-        expirer.catchUp(MAX_EXPIRY_AT_WAKE);
-        reports.send(Reports.of(ComputeEvent.COMPUTE_SERVING));
-        expirer.start();
-        serve();
-        drain();
-        released.setKeys(parts.store().keys(writer.table(), writer.fromSlot(), writer.toSlot()))
-            .setIdleWaits(ByteString.copyFrom(parts.idleWaits().apply(writer.table())));
-        release();
-      }
-      while (state().phase() == Serverless.Phase.SUSPENDING) {
-        reports.send(released);
-        pause(TICK);
+    try (shipper) {
+      long keys = state().activation().keys();
+      AttachedTable table = attach();
+      if (table == null) {
+        reportUntilSuspended(Reports.of(ComputeEvent.COMPUTE_RELEASED).setKeys(keys));
+      } else {
+        run(table);
       }
     } catch (EndedException ended) {
       LOG.info("table {} is no longer served here: {}", writer.table(), ended.getMessage());
-    } finally {
-      stopAdmitting();
     }
   }
 
-  /** False if the table is being suspended before it could be served. */
-  private boolean attach() throws EndedException, InterruptedException {
+  private void run(AttachedTable table) throws EndedException, InterruptedException {
+    // The table is closed first, which ends the reads that background work waits for.
+    try (BackgroundWork background = new BackgroundWork(parts, table); table) {
+      shipper.start(table);
+      parts.admission().open(writer);
+      try {
+        background.expireIfSmall(writer);
+        reports.send(Reports.of(ComputeEvent.COMPUTE_SERVING));
+        background.start();
+        serve(table);
+      } finally {
+        stopAdmitting();
+      }
+      drain();
+      ComputeReport.Builder released = Reports.of(ComputeEvent.COMPUTE_RELEASED)
+          .setKeys(parts.store().keys(writer.table(), writer.fromSlot(), writer.toSlot()))
+          .setIdleWaits(ByteString.copyFrom(parts.idleWaits().apply(writer.table())));
+      release();
+      table.saveHotSet();
+      reportUntilSuspended(released);
+    }
+  }
+
+  private void reportUntilSuspended(ComputeReport.Builder released)
+      throws EndedException, InterruptedException {
+    while (state().phase() == Serverless.Phase.SUSPENDING) {
+      reports.send(released);
+      pause(TICK);
+    }
+  }
+
+  /** Null if the table is being suspended before it could be served. */
+  private @Nullable AttachedTable attach() throws EndedException, InterruptedException {
     long started = System.nanoTime();
     while (state().phase() != Serverless.Phase.SUSPENDING) {
       try {
-        fenceAndLoad();
-        metrics.attached(System.nanoTime() - started);
-        return true;
+        AttachedTable table = fenceAndAttach();
+        metrics.attached(table, System.nanoTime() - started);
+        return table;
       } catch (WalException error) {
         retryAfter(error, error.kind() == WalException.Kind.UNAVAILABLE ? OUTAGE_GRACE : Duration.ZERO,
             started);
@@ -105,21 +122,22 @@ final class Assignment {
             started);
       }
     }
-    return false;
+    return null;
   }
 
-  private void fenceAndLoad() throws WalException, StorageException, EndedException, InterruptedException {
+  private AttachedTable fenceAndAttach() throws WalException, StorageException, InterruptedException {
     long started = System.nanoTime();
     Wal.Fenced fenced = wal.fence(writer);
     long fencedAt = System.nanoTime();
-    TableLoader.load(parts.storage(), table(), fenced, parts.store());
-    long loadNanos = System.nanoTime() - fencedAt;
-    LOG.info("table {}, epoch {}: fenced in {} ms, loaded in {} ms", writer.table(), writer.epoch(),
-        TimeUnit.NANOSECONDS.toMillis(fencedAt - started), TimeUnit.NANOSECONDS.toMillis(loadNanos));
+    AttachedTable table = new AttachedTable(parts.store(), parts.storage(), writer, fenced);
+    long attachNanos = System.nanoTime() - fencedAt;
+    LOG.info("table {}, epoch {}: fenced in {} ms, attached in {} ms", writer.table(), writer.epoch(),
+        TimeUnit.NANOSECONDS.toMillis(fencedAt - started), TimeUnit.NANOSECONDS.toMillis(attachNanos));
     if (!fenced.released()) {
-      Thread.sleep(CommitQueue.SUCCESSOR_WAIT.minusNanos(loadNanos));
+      Thread.sleep(CommitQueue.SUCCESSOR_WAIT.minusNanos(attachNanos));
     }
     parts.commits().commit(parts.store().log().endPosition(), started, fenced.extent());
+    return table;
   }
 
   private void retryAfter(Exception error, Duration grace, long startedNanos)
@@ -133,14 +151,15 @@ final class Assignment {
     pause(BROKEN_RETRY);
   }
 
-  private void serve() throws EndedException, InterruptedException {
+  private void serve(AttachedTable table) throws EndedException, InterruptedException {
     long activity = -1;
     long activeAt = System.nanoTime();
     for (Serverless state = state(); state.phase() != Serverless.Phase.SUSPENDING; state = state()) {
+      table.advancePin();
       long count = parts.activity().applyAsLong(writer.table());
       if (state.phase() == Serverless.Phase.WAKING) {
         reports.send(Reports.of(ComputeEvent.COMPUTE_SERVING));
-      } else if (count != activity || isStreamingReplies()) {
+      } else if (count != activity || hasOpenRequests()) {
         activity = count;
         activeAt = System.nanoTime();
       } else if (state.suspendAfterMs() > 0
@@ -153,7 +172,6 @@ final class Assignment {
 
   /** Returns when every command that ran here is committed and confirmed by the lease. */
   private void drain() throws EndedException, InterruptedException {
-    stopAdmitting();
     long stopped = System.nanoTime();
     long end = parts.store().log().endPosition();
     while (parts.commits().mustHave(writer.table(), writer.fromSlot(), end)) {
@@ -161,7 +179,7 @@ final class Assignment {
     }
     parts.commits().seal();
     shipper.close();
-    while (isStreamingReplies() && System.nanoTime() - stopped < MAX_STREAMING_AT_SUSPEND.toNanos()) {
+    while (hasOpenRequests() && System.nanoTime() - stopped < MAX_STREAMING_AT_SUSPEND.toNanos()) {
       pause(TICK);
     }
   }
@@ -180,7 +198,7 @@ final class Assignment {
     parts.executor().recheckWaiting();
   }
 
-  private boolean isStreamingReplies() { return parts.store().snapshots().count() > 0; }
+  private boolean hasOpenRequests() { return parts.store().snapshots().count() > 0 || parts.executor().isFetching(); }
 
   /** Waits for a topology change or the timeout, then does what is due in every phase. */
   private void pause(Duration timeout) throws EndedException, InterruptedException {

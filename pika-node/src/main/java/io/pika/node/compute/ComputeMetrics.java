@@ -4,7 +4,11 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.pika.node.store.api.RemoteStats;
+import io.pika.node.store.transfer.AttachedTable;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 
 /** What a compute node shows at /metrics. */
 final class ComputeMetrics implements MeterBinder {
@@ -13,6 +17,7 @@ final class ComputeMetrics implements MeterBinder {
   private final LongAdder appendedBytes = new LongAdder();
   private final LongAdder appendNanos = new LongAdder();
   private volatile long attachNanos;
+  private volatile Supplier<RemoteStats> reads = () -> RemoteStats.NONE;
 
   ComputeMetrics(CommitQueue commits) {
     this.commits = commits;
@@ -24,7 +29,8 @@ final class ComputeMetrics implements MeterBinder {
     appendNanos.add(nanos);
   }
 
-  void attached(long nanos) {
+  void attached(AttachedTable table, long nanos) {
+    reads = table::stats;
     attachNanos = nanos;
   }
 
@@ -41,6 +47,30 @@ final class ComputeMetrics implements MeterBinder {
     Gauge.builder("pika.compute.uncommitted.bytes", commits::uncommittedBytes)
         .description("Bytes of the node log that the WAL has not committed yet").register(registry);
     Gauge.builder("pika.compute.attach.seconds", () -> attachNanos / 1e9)
-        .description("Time it took to fence and load the table; 0 in the pool").register(registry);
+        .description("Time it took to fence and attach the table; 0 in the pool").register(registry);
+    Gauge.builder("pika.compute.cache.bytes", () -> reads.get().cacheBytes())
+        .description("Heap used by the page cache").register(registry);
+    Gauge.builder("pika.compute.cache.capacity.bytes", () -> reads.get().capacityBytes())
+        .description("Limit of the page cache").register(registry);
+    Gauge.builder("pika.compute.pin.lag.bytes", () -> reads.get().pinLagBytes())
+        .description("WAL bytes after the oldest offset that this node still reads").register(registry);
+    counter("pika.compute.cache.hits", RemoteStats::hits)
+        .description("Reads below the row cache that the page cache answered").register(registry);
+    counter("pika.compute.cache.misses", RemoteStats::misses)
+        .description("Reads that the page cache could not answer").register(registry);
+    counter("pika.compute.cache.evictions", RemoteStats::evictions)
+        .description("Pages evicted or reduced to their keys").register(registry);
+    counter("pika.compute.fetches", RemoteStats::fetches)
+        .description("Read requests to storage servers").register(registry);
+    counter("pika.compute.fetched.bytes", RemoteStats::fetchedBytes)
+        .description("Bytes of keys and values read from storage servers").register(registry);
+    counter("pika.compute.fetch.errors", RemoteStats::fetchErrors)
+        .description("Read requests that failed after their retries").register(registry);
+    counter("pika.compute.fetch.seconds", stats -> stats.fetchNanos() / 1e9)
+        .description("Time spent waiting for storage servers").register(registry);
+  }
+
+  private FunctionCounter.Builder<ComputeMetrics> counter(String name, ToDoubleFunction<RemoteStats> value) {
+    return FunctionCounter.builder(name, this, metrics -> value.applyAsDouble(metrics.reads.get()));
   }
 }

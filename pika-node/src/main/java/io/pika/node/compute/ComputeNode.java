@@ -83,7 +83,7 @@ public final class ComputeNode implements MeterBinder, AutoCloseable {
     metrics.bindTo(registry);
   }
 
-  /** Waits for a load in progress: the store must not be closed under it. */
+  /** Waits for the assignment to end: the store must not be closed under it. */
   @Override
   public void close() {
     thread.interrupt();

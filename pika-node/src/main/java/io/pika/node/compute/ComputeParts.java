@@ -3,7 +3,7 @@ package io.pika.node.compute;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.topology.Topology;
 import io.pika.node.engine.executor.SlotExecutor;
-import io.pika.node.storage.TableSource;
+import io.pika.node.storage.TableReads;
 import io.pika.node.store.Store;
 import io.pika.node.wal.Wal;
 import java.time.InstantSource;
@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  */
 public record ComputeParts(int self, Topology topology, Store store, SlotExecutor executor,
     Admission admission,
-    CommitQueue commits, IntFunction<Wal> wal, TableSource storage, Manager manager,
+    CommitQueue commits, IntFunction<Wal> wal, TableReads.Source storage, Manager manager,
     IntToLongFunction activity,
     IntFunction<byte[]> idleWaits, LongSupplier peerConnections, InstantSource clock) {
   /** The manager, as a compute node sees it. */

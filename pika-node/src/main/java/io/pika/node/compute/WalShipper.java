@@ -3,6 +3,7 @@ package io.pika.node.compute;
 import io.pika.node.log.LogCursor;
 import io.pika.node.log.NodeLog;
 import io.pika.node.log.RecordHeader;
+import io.pika.node.store.transfer.AttachedTable;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import java.io.IOException;
@@ -48,8 +49,8 @@ final class WalShipper implements AutoCloseable {
     log.hold(this, cursor.position());
   }
 
-  void start() {
-    Thread.ofPlatform().daemon().name("wal-shipper").start(this::run);
+  void start(AttachedTable table) {
+    Thread.ofPlatform().daemon().name("wal-shipper").start(() -> run(table));
   }
 
   /** Why nothing will be committed any more; null while it works. */
@@ -58,13 +59,13 @@ final class WalShipper implements AutoCloseable {
     return failure;
   }
 
-  private void run() {
+  private void run(AttachedTable table) {
     try (cursor) {
       while (!stopped) {
         log.awaitAppend(() -> stopped || commits.wantsAppend(),
             commits.isFull() ? FULL_POLL.toNanos() : Long.MAX_VALUE);
         if (!stopped) {
-          ship(nextBatch());
+          ship(nextBatch(), table);
         }
       }
     } catch (WalException refused) {
@@ -86,6 +87,7 @@ final class WalShipper implements AutoCloseable {
       }
       RecordHeader first = RecordHeader.peek(frame);
       if (first.dropsTable()) {
+        // Only the attached table can be dropped, and no record follows that.
         continue;
       }
       if (frame.remaining() > batch.remaining()) {
@@ -99,13 +101,14 @@ final class WalShipper implements AutoCloseable {
     return batch.flip();
   }
 
-  private void ship(ByteBuffer batch) throws WalException, InterruptedException {
+  private void ship(ByteBuffer batch, AttachedTable table) throws WalException, InterruptedException {
     long firstTry = System.nanoTime();
     while (!stopped) {
       long started = System.nanoTime();
       try {
         Wal.Extent extent = wal.append(writer, batch);
         metrics.appended(batch.remaining(), System.nanoTime() - firstTry);
+        table.committed(batch.remaining(), extent.end());
         commits.commit(cursor.position(), started, extent);
         log.hold(this, cursor.position());
         if (extent.retainedBytes() > extent.limitBytes() / 4 * 3) {

@@ -1,31 +1,29 @@
 package io.pika.node.compute;
 
-import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.ComputeEvent;
-import io.pika.core.rpc.StorageProto.LoadReply;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.fastpath.FastPathExecutor;
 import io.pika.node.engine.spi.Followers;
-import io.pika.node.service.ServiceChannels;
+import io.pika.node.engine.spi.TaskReply;
+import io.pika.node.engine.spi.Verdict;
+import io.pika.node.engine.task.KeyHandler;
+import io.pika.node.engine.task.SlotTask;
 import io.pika.node.storage.StorageException;
-import io.pika.node.storage.client.ReplyDecoder;
-import io.pika.node.storage.format.Checkpoints;
-import io.pika.node.store.SlotImage;
-import io.pika.node.store.api.SlotSummary;
+import io.pika.node.storage.client.ReadClient;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.TableGoneException;
+import io.pika.node.store.transfer.AttachedTable;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.Upstream;
+import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.time.Duration;
 import java.util.List;
@@ -36,15 +34,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rehearses a wake before the node joins the pool. A process wakes only one table, so otherwise every wake would open connections, link
- * classes and load data in the interpreter. A step that fails only makes the wake slower.
+ * classes and read data in the interpreter. A step that fails only makes the wake slower.
  */
 public final class WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
   /** No real table has this id. */
   private static final Table SAMPLE = new Table(Integer.MAX_VALUE, "warm-up", 1, TableState.READY, false, "",
       List.of(new SlotRange(0, 0, 1, 1, List.of(1))));
-  /** Enough calls for the per-entry methods to be compiled. */
-  private static final int KEYS = 2000;
+  private static final Wal.Writer WRITER = new Wal.Writer(SAMPLE.id(), 0, 0, 1, 0);
   private static final Duration NETWORK_WAIT = Duration.ofSeconds(1);
 
   private final ComputeParts parts;
@@ -58,28 +55,27 @@ public final class WarmUp {
    *
    * @param peers used to call this node's own peer port
    */
-  public static void run(ComputeParts parts, ServiceChannels channels, Upstream peers)
+  public static void run(ComputeParts parts, ReadClient storage, Upstream peers)
       throws InterruptedException {
     WarmUp warmUp = new WarmUp(parts);
-    Thread network = Thread.ofVirtual().name("warm-up").start(() -> warmUp.connect(channels));
+    Thread network = Thread.ofVirtual().name("warm-up").start(() -> warmUp.connect(storage));
     CountDownLatch refused = new CountDownLatch(1);
     peers.send(parts.self(), new PeerRequest(SAMPLE.id(), 0, 0, 1, PeerRequest.Order.FIRST, 2,
         (int) NETWORK_WAIT.toMillis(), Request.of("GET", "0").raw()), outcome -> refused.countDown());
     try {
       warmUp.useSampleTable();
-    } catch (StorageException | StoreException | TableGoneException | SlotImage.ClosedException failure) {
+    } catch (StorageException | StoreException | TableGoneException failure) {
       LOG.debug("the store was not warmed up", failure);
     }
     network.join(NETWORK_WAIT);
     boolean _ = refused.await(NETWORK_WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void connect(ServiceChannels channels) {
+  private void connect(ReadClient storage) {
     // The manager ignores a report on a table that the node does not have.
     var _ = parts.manager().report(Reports.of(ComputeEvent.COMPUTE_SERVING).setTable(SAMPLE.id()).build());
     try {
-      parts.topology().nodes().stream().filter(node -> node.has(NodeRole.STORAGE))
-          .forEach(node -> channels.to(node.id()));
+      storage.warmUp();
       for (WalGroup group : parts.topology().config().walGroups()) {
         parts.wal().apply(group.id()).extent(SAMPLE.id());
       }
@@ -88,15 +84,23 @@ public final class WarmUp {
     }
   }
 
-  private void useSampleTable() throws StorageException {
+  private void useSampleTable() throws StorageException, InterruptedException {
     Admission admission = new Admission();
-    admission.open(new Wal.Writer(SAMPLE.id(), 0, 0, 1, 0));
-    FastPathExecutor commands = new FastPathExecutor(1,
-        new SlotExecutor(parts.store(), admission, Followers.NOT_ASKED, parts.executor().workers(), null));
-    execute(commands, "SET", "key", "value");
-    reloadWithMoreKeys();
-    execute(commands, "GET", "key");
-    parts.store().dropTable(SAMPLE.id());
+    admission.open(WRITER);
+    SlotExecutor executor = new SlotExecutor(parts.store(), admission, Followers.NOT_ASKED,
+        parts.executor().workers(), null);
+    Wal.Fenced fenced = new Wal.Fenced(new Wal.Extent(SAMPLE.id(), 0, 0, 0), List.of(SampleReads.END), true);
+    try (AttachedTable table = new AttachedTable(parts.store(), (_, _) -> new SampleReads(), WRITER, fenced);
+        BackgroundWork background = new BackgroundWork(parts, table)) {
+      background.expireIfSmall(WRITER);
+      readUncached(executor);
+      FastPathExecutor commands = new FastPathExecutor(1, executor);
+      execute(commands, "GET", "uncached");
+      execute(commands, "GET", "key");
+      execute(commands, "SET", "key", "value");
+    } finally {
+      parts.store().dropTable(SAMPLE.id());
+    }
   }
 
   private static void execute(FastPathExecutor commands, String... words) {
@@ -104,26 +108,22 @@ public final class WarmUp {
     commands.run();
   }
 
-  /** Loads numbered copies of the sample's one key, encoded as a storage server sends them. */
-  private void reloadWithMoreKeys() throws StorageException {
-    ByteBuf entries = Unpooled.buffer();
-    SlotSummary one;
-    try (SlotImage image = parts.store().images().take(SAMPLE.id(), 0)) {
-      one = image.summary();
-      image.read(null, (key, value) -> {
-        for (int i = 0; i < KEYS; i++) {
-          entries.writeInt(key.length + Integer.BYTES).writeBytes(key).writeInt(i).writeInt(value.length)
-              .writeBytes(value);
-        }
-        return false;
-      });
-    }
-    LoadReply reply = LoadReply.newBuilder().setEntries(ByteString.copyFrom(entries.nioBuffer()))
-        .setEnd(Checkpoints.encode(0, new SlotSummary(one.newest(), one.digest(), one.history(), KEYS)))
-        .build();
-    Wal.Fenced fenced = new Wal.Fenced(new Wal.Extent(SAMPLE.id(), 0, 0, 0),
-        List.of(new Wal.SlotEnd(0, one.newest().index(), one.digest())), true);
-    TableLoader.load((table, offset, sink) -> new ReplyDecoder(sink).accept(reply), SAMPLE, fenced,
-        parts.store());
+  /** A miss, its fetch and the retry. */
+  private static void readUncached(SlotExecutor executor) throws InterruptedException {
+    CountDownLatch answered = new CountDownLatch(1);
+    Request request = Request.of("GET", "key");
+    KeyHandler read = (_, keys) -> keys.find(request.arg(1)) == null ? Reply.NIL : Reply.OK;
+    executor.run(List.of(new SlotTask(SAMPLE.id(), 0, WRITER.epoch(), request, read, new TaskReply() {
+      @Override
+      public void done(Reply reply) {
+        answered.countDown();
+      }
+
+      @Override
+      public void refused(Verdict why) {
+        answered.countDown();
+      }
+    })));
+    boolean _ = answered.await(NETWORK_WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

@@ -11,4 +11,9 @@ package io.pika.node.log;
  * @param broken a sync has failed; writes are refused
  */
 public record LogStats(long endPosition, long syncedPosition, long startPosition, int segments, long appends,
-    long failedAppends, long syncs, long syncNanos, boolean broken) {}
+    long failedAppends, long syncs, long syncNanos, boolean broken) {
+  /** The size of all records without their frames, in a log that was empty when it was opened. */
+  public long recordBytes() {
+    return endPosition - appends * Frame.HEADER_BYTES;
+  }
+}

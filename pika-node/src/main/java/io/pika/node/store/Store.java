@@ -26,6 +26,7 @@ import io.pika.node.store.flush.Flusher;
 import io.pika.node.store.flush.WriteStallController;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.format.StoreDirectory;
+import io.pika.node.store.remote.RemoteEngine;
 import io.pika.node.store.rocksdb.RocksEngine;
 import io.pika.node.store.slot.DueSlots;
 import io.pika.node.store.slot.HeavyKeys;
@@ -107,6 +108,20 @@ public final class Store implements AutoCloseable {
     return store;
   }
 
+  /**
+   * Opens a compute node's store in an empty directory, which gets only the node log. See {@code AttachedTable}.
+   *
+   * @param options from {@link StoreOptions#forCompute}
+   */
+  public static Store openRemote(Path directory, StoreOptions options, InstantSource clock) {
+    Store store = open(directory, options, clock, new RealDisk(),
+        _ -> new RemoteEngine(options.blockCacheBytes()));
+    store.log.start();
+    store.flusher.start(store.log);
+    store.compactor.start(store::flush);
+    return store;
+  }
+
   /** Without threads: nothing is synced or flushed but by {@link #flush} and {@link NodeLog#sync}. */
   static Store open(Path root, StoreOptions options, InstantSource clock, Disk disk,
       Function<Path, StorageEngine> openEngine) {
@@ -149,7 +164,8 @@ public final class Store implements AutoCloseable {
       throws IOException, DamagedLogException, LogException {
     this.directory = directory;
     this.engine = engine;
-    this.slots = new SlotRegistry(engine, options, clock.millis(), drops::isUnderWay);
+    this.slots = new SlotRegistry(engine, options, clock.millis(),
+        table -> drops.isUnderWay(table) || !engine.serves(table));
     this.snapshots = new Snapshots(engine, options.tierBytes(), System::nanoTime);
     this.images = new SlotImages(this);
     this.clock = clock;
@@ -411,8 +427,16 @@ public final class Store implements AutoCloseable {
           slots.findDue(table, slot);
         }
       } catch (StoreException e) {
-        LOG.error("Keys of table {} from before the start may stay on the disk when they have expired", table,
-            e);
+        LOG.warn("Expired keys of table {} may be deleted late: {}", table, e.getMessage());
+        scheduleLoaded(table);
+      }
+    }
+  }
+
+  private void scheduleLoaded(int table) {
+    for (int slot = 0; slot < RecordBuffer.WHOLE_TABLE; slot++) {
+      if (slots.loaded(table, slot) != null) {
+        due().offer(table, slot, nowMs());
       }
     }
   }

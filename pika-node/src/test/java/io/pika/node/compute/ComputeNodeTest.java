@@ -25,6 +25,7 @@ import io.pika.node.engine.task.SlotTask;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.remote.FakeStorage;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import io.pika.proxy.protocol.Reply;
@@ -38,6 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,7 +62,7 @@ class ComputeNodeTest {
 
   @BeforeEach
   void start() {
-    store = Store.open(directory, StoreOptions.DEFAULT, Clock.systemUTC());
+    store = Store.openRemote(directory, StoreOptions.DEFAULT, Clock.systemUTC());
     Admission admission = new Admission();
     CommitQueue commits = new CommitQueue(store.log()::endPosition, store.log()::wakeReaders,
         System::nanoTime, Duration.ofMinutes(1));
@@ -75,7 +77,7 @@ class ComputeNodeTest {
       public boolean isMember() { return true; }
     };
     node = new ComputeNode(new ComputeParts(1, topology, store, executor, admission, commits, group -> wal,
-        (table, offset, sink) -> {}, manager, table -> 0, table -> new byte[0], () -> 0, Clock.systemUTC()),
+        new FakeStorage(), manager, table -> 0, table -> new byte[0], () -> 0, Clock.systemUTC()),
         () -> exited.complete(true));
     node.start();
   }
@@ -190,6 +192,7 @@ class ComputeNodeTest {
     final CompletableFuture<Boolean> gate = new CompletableFuture<>();
     volatile List<SlotEnd> ends = List.of();
     volatile boolean released;
+    private final AtomicLong end = new AtomicLong();
 
     @Override
     public Fenced fence(Writer writer) {
@@ -201,6 +204,7 @@ class ComputeNodeTest {
       if (!gate.join()) {
         throw new WalException(WalException.Kind.FENCED, "fenced");
       }
+      end.addAndGet(records.remaining());
       return extent(TABLE);
     }
 
@@ -211,7 +215,7 @@ class ComputeNodeTest {
 
     @Override
     public Extent extent(int table) {
-      return new Extent(table, 0, 0, 1 << 20);
+      return new Extent(table, 0, end.get(), 1 << 20);
     }
 
     @Override

@@ -21,7 +21,8 @@ class StoreArchitectureTest {
 
   /** Package suffixes, bottom-up. The packages of one layer are independent. */
   private static final List<Set<String>> LAYERS = List.of(Set.of(".api"), Set.of(".format", ".engine"),
-      Set.of(".memory", ".collection", ".rocksdb"), Set.of(".memtable"), Set.of(".cache"), Set.of(".slot"),
+      Set.of(".memory", ".collection", ".rocksdb", ".remote"), Set.of(".memtable"), Set.of(".cache"),
+      Set.of(".slot"),
       Set.of(".compaction"), Set.of(".flush"), Set.of(""), Set.of(".transfer"));
 
   /** Their public members are the API, except those whose signature names an internal type. */

@@ -1,5 +1,7 @@
 package io.pika.node.store.api;
 
+import io.pika.core.settings.NodeMemory;
+import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import java.time.Duration;
 
@@ -28,6 +30,9 @@ public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long 
 
   private static final long LEAST_TIER_IN_SLABS = 64L << 20;
   private static final long MAX_MEMTABLE_BYTES = 256L << 20;
+  private static final long COMPUTE_SEGMENT_BYTES = 16 << 20;
+  private static final long MAX_COMPUTE_LOG_BYTES = 128 << 20;
+  private static final Duration COMPUTE_FLUSH_INTERVAL = Duration.ofSeconds(3);
   private static final int LEAST_FILES = 16;
   /**
    * Of memory for data. A file holds up to 64 MB, so all stay open of data that is some hundred times as large; one that is open takes some kilobytes. To open one for a
@@ -68,6 +73,21 @@ public record StoreOptions(LogOptions log, long tierBytes, long readBytes, long 
         Integer.MAX_VALUE);
     return new StoreOptions(log, tier, bytes - MEMTABLES * memtable - blockCache, lentBytes, blockCache,
         memtable, files, flushInterval, stallDeadline, Math.max(logRetainBytes, LOG_PER_TIER * tier));
+  }
+
+  /**
+   * The options of a compute node, where {@link #blockCacheBytes} bounds the page cache on the heap. The page, range and row caches
+   * share {@code cacheBytes}, as far as the process has the memory. Flushes are frequent, because they write nothing and move the pin.
+   */
+  public static StoreOptions forCompute(NodeMemory memory, long cacheBytes) {
+    long tier = Math.min(memory.heapBytes() / 5, cacheBytes / 2);
+    long pages = Math.min(memory.heapBytes() / 4, cacheBytes / 3);
+    long rows = Math.max(0, cacheBytes - pages - tier / 3);
+    long ownRows = Math.min(rows, memory.dataBytes());
+    return new StoreOptions(new LogOptions(FsyncMode.NO, COMPUTE_SEGMENT_BYTES, false), tier, ownRows,
+        Math.min(rows - ownRows, memory.lentBytes()), pages, DEFAULT.memtableBytes, DEFAULT.openFiles,
+        COMPUTE_FLUSH_INTERVAL,
+        DEFAULT.stallDeadline, Math.min(cacheBytes / 2, MAX_COMPUTE_LOG_BYTES));
   }
 
   public StoreOptions withLog(LogOptions newLog) {

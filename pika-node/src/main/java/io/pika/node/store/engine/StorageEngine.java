@@ -19,6 +19,14 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
     return newBatch(0);
   }
 
+  /** False if the engine cannot tell what a table holds. The store then refuses its slots instead of treating them as empty. */
+  default boolean serves(int table) {
+    return true;
+  }
+
+  /** Called under a slot's lock: its next batch will hold exactly the records that the node log has now. Does not block. */
+  default void memtableFrozen(byte[] prefix) {}
+
   /** Blocks until all committed batches would survive a power loss. */
   void flush();
 

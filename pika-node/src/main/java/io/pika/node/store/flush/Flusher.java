@@ -225,7 +225,7 @@ public final class Flusher {
     failedFlushes++;
     if (trouble == null) {
       LOG.error(
-          "Flushing to RocksDB failed; it is tried again every second. Unless the disk is full, restart the node",
+          "Flushing to the storage engine failed; it is tried again every second. Unless the disk is full, restart the node",
           e);
     }
     trouble = e.getMessage() == null ? e.toString() : e.getMessage();
@@ -380,6 +380,7 @@ public final class Flusher {
         }
         FlushRound.Part part = rotate(slot);
         if (part != null) {
+          engine.memtableFrozen(slot.prefix());
           parts.add(part);
           bytes += part.layer().toldBytes();
         }

@@ -166,11 +166,10 @@ public final class SlotRegistry implements AutoCloseable {
   /** Schedules the expirer for keys in the engine. Keys in memtables were scheduled when they were written. */
   public void findDue(int table, int slot) {
     byte[] prefix = Layout.prefix(table, slot);
-    try (EngineIterator index = engine.iterate(Layout.key(prefix, Layout.EXPIRY_FROM),
-        Layout.key(prefix, Layout.EXPIRY_TO))) {
-      index.seek(Layout.key(prefix, Layout.EXPIRY_FROM));
+    try (EngineIterator index = engine.iterate(prefix, Layout.EXPIRY_FROM, Layout.EXPIRY_TO)) {
+      index.seek(Layout.EXPIRY_FROM);
       if (index.valid()) {
-        due.offer(table, slot, Layout.dueOf(Layout.relative(index.key())));
+        due.offer(table, slot, Layout.dueOf(index.key()));
       }
     }
     if (engine.get(Layout.key(prefix, Layout.STRAYS_KEY)) != null) {

@@ -1,7 +1,9 @@
 package io.pika.node.store.engine;
 
+import io.pika.node.store.engine.EngineMaintenance.BlobCollection;
+
 /** The least that an engine may offer: no estimates and no compaction. */
-final class NoMaintenance implements EngineMaintenance {
+public final class NoMaintenance implements EngineMaintenance {
   @Override
   public long rangeErrorBytes() {
     return 0;

@@ -1,0 +1,63 @@
+package io.pika.node.store.remote;
+
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.TableReads;
+import io.pika.node.store.api.CacheMissException;
+import io.pika.node.store.api.StoreException;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the storage servers, counts the calls and turns their failures into {@link StoreException}s. Thread-safe. */
+final class MeteredReads {
+  final LongAdder hits = new LongAdder();
+  final LongAdder misses = new LongAdder();
+  final LongAdder requests = new LongAdder();
+  final LongAdder bytes = new LongAdder();
+  final LongAdder nanos = new LongAdder();
+  final LongAdder errors = new LongAdder();
+  private final TableReads reads;
+
+  private interface Call<T> {
+    T run() throws StorageException;
+  }
+
+  MeteredReads(TableReads reads) {
+    this.reads = reads;
+  }
+
+  List<TableReads.@Nullable Row> get(TableReads.At at, List<byte[]> keys, int enoughBytes) {
+    List<TableReads.@Nullable Row> rows = call(
+        () -> reads.get(at, keys, new TableReads.Limits(keys.size(), enoughBytes, Integer.MAX_VALUE)));
+    rows.forEach(this::count);
+    return rows;
+  }
+
+  TableReads.Page scan(TableReads.At at, TableReads.Range range, TableReads.Limits limits) {
+    TableReads.Page page = call(() -> reads.scan(at, range, limits));
+    page.rows().forEach(this::count);
+    return page;
+  }
+
+  CacheMissException miss() {
+    misses.increment();
+    return new CacheMissException();
+  }
+
+  private void count(TableReads.@Nullable Row row) {
+    bytes.add(row == null ? 0 : (long) row.key().length + row.value().length);
+  }
+
+  private <T> T call(Call<T> call) {
+    long started = System.nanoTime();
+    try {
+      return call.run();
+    } catch (StorageException error) {
+      errors.increment();
+      throw new StoreException(StoreException.Kind.REMOTE, String.valueOf(error.getMessage()), error);
+    } finally {
+      requests.increment();
+      nanos.add(System.nanoTime() - started);
+    }
+  }
+}

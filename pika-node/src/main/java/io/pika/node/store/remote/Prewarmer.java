@@ -1,0 +1,136 @@
+package io.pika.node.store.remote;
+
+import io.pika.node.storage.TableReads;
+import io.pika.node.store.api.SlotSummary;
+import io.pika.node.store.format.Layout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Fills the cache after a wake, one request at a time: first the hot set, then the whole table if it is small. Reads block. */
+public final class Prewarmer {
+  private static final long MAX_BYTES = 64 << 20;
+  private static final int KEYS_PER_REQUEST = 128;
+  private static final int BYTES_PER_REQUEST = 256 << 10;
+  private static final int SAMPLED_KEYS = 64;
+  /** Assumed for the elements of collections when the size of a table is estimated. */
+  private static final int ELEMENT_BYTES = 128;
+
+  private final RemoteTable table;
+  private final long budgetBytes;
+  private long loadedBytes;
+  private volatile boolean hotSetLoaded;
+  private volatile boolean stopped;
+
+  public Prewarmer(RemoteTable table) {
+    this.table = table;
+    this.budgetBytes = Math.min(MAX_BYTES, table.cache.capacityBytes() / 2);
+  }
+
+  /** Caches the start of each slot's expiry index, and whether it has orphaned keys, in one request per slot. */
+  public void loadExpiryIndexes() {
+    for (int slot : table.summaries.keySet()) {
+      scan(slot, Layout.STRAYS_KEY, Layout.DATA_TO,
+          new TableReads.Limits(SAMPLED_KEYS, Page.TARGET_BYTES, Page.SHORT_VALUE_BYTES));
+    }
+  }
+
+  /** Returns whether it read the whole table. */
+  public boolean run() {
+    if (!table.summaries.isEmpty()) {
+      loadHotSet();
+    }
+    hotSetLoaded = !stopped;
+    loadedBytes = 0;
+    return !stopped && looksSmall()
+        && table.summaries.keySet().stream()
+            .allMatch(slot -> loadRange(slot, Layout.DATA_FROM, Layout.DATA_TO));
+  }
+
+  private void loadHotSet() {
+    Map<Integer, List<byte[]>> keys = new TreeMap<>();
+    List<HotSet.Item> items = HotSet.decode(table.reads.hotSet(), table.slots.size());
+    items.stream().filter(HotSet.Item::isKey)
+        .forEach(item -> keys.computeIfAbsent(item.slot(), _ -> new ArrayList<>()).add(item.from()));
+    keys.forEach(this::loadKeys);
+    for (HotSet.Item item : items) {
+      if (!item.isKey() && loadRange(item.slot(), item.from(), item.to())) {
+        Page page = table.cache.covering(item.slot(), item.from());
+        if (page != null) {
+          page.hot = true;
+        }
+      }
+    }
+  }
+
+  private void loadKeys(int slot, List<byte[]> keys) {
+    int done = 0;
+    while (done < keys.size() && mayLoad()) {
+      try (RemoteSnapshot snapshot = table.slots.get(slot).snapshot()) {
+        for (byte[] value : snapshot.get(keys.subList(done, Math.min(keys.size(), done + KEYS_PER_REQUEST)),
+            BYTES_PER_REQUEST)) {
+          loadedBytes += value == null ? 0 : value.length;
+          done++;
+        }
+      }
+    }
+  }
+
+  private boolean loadRange(int slot, byte[] from, byte[] to) {
+    for (byte[] at = from; Layout.ORDER.compare(at, to) < 0;) {
+      if (!mayLoad()) {
+        return false;
+      }
+      Page page = scan(slot, at, to, new TableReads.Limits(Integer.MAX_VALUE,
+          Math.clamp(budgetBytes - loadedBytes, 1, BYTES_PER_REQUEST), table.cache.maxValueBytes()));
+      loadedBytes += Math.max(page.heapBytes(),
+          IntStream.range(0, page.rows()).mapToLong(page::valueLength).sum());
+      at = page.to;
+    }
+    return true;
+  }
+
+  /** Extrapolates from the first keys. A wrong guess wastes no more than the budget. */
+  private boolean looksSmall() {
+    long keys = table.summaries.values().stream().mapToLong(SlotSummary::keys).sum();
+    if (keys == 0 || keys * Layout.HEAD_BYTES > budgetBytes) {
+      return keys == 0;
+    }
+    int slot = table.summaries.entrySet().stream().filter(each -> each.getValue().keys() > 0).findFirst()
+        .orElseThrow().getKey();
+    try (RemoteSnapshot snapshot = table.slots.get(slot).snapshot()) {
+      // Past the cache, where these truncated values would replace hot ones.
+      TableReads.Page sample = table.storage.scan(new TableReads.At(slot, snapshot.offset()),
+          new TableReads.Range(Layout.META_FROM, Layout.META_TO, TableReads.Direction.FORWARD),
+          new TableReads.Limits(SAMPLED_KEYS, Page.TARGET_BYTES, Layout.HEAD_BYTES));
+      return keys
+          * sample.rows().stream().mapToLong(Prewarmer::estimatedBytes).average().orElse(0) <= budgetBytes;
+    }
+  }
+
+  private static long estimatedBytes(TableReads.Row key) {
+    long elements = Layout.isCollection(key.value()) ? Layout.sizeOf(key.value()) : 0;
+    return elements * ELEMENT_BYTES + Page.ROW_HEADER_BYTES + key.key().length + key.valueLength();
+  }
+
+  private Page scan(int slot, byte[] from, byte[] to, TableReads.Limits limits) {
+    try (RemoteSnapshot snapshot = table.slots.get(slot).snapshot()) {
+      return snapshot.scan(new TableReads.Range(from, to, TableReads.Direction.FORWARD), limits);
+    }
+  }
+
+  private boolean mayLoad() {
+    return !stopped && loadedBytes < budgetBytes && !Thread.currentThread().isInterrupted();
+  }
+
+  /** Stops loading and saves the hot set. An activation too short to load the previous one leaves that in place. */
+  public void saveHotSet() {
+    stopped = true;
+    List<Map.Entry<Page, Integer>> hot = table.cache.hotPages();
+    if (hotSetLoaded && !hot.isEmpty()) {
+      table.reads.saveHotSet(HotSet.encode(hot));
+    }
+  }
+}

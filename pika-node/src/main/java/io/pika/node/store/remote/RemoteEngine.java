@@ -1,0 +1,183 @@
+package io.pika.node.store.remote;
+
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.EngineMaintenance;
+import io.pika.node.store.engine.EngineSnapshot;
+import io.pika.node.store.engine.NoMaintenance;
+import io.pika.node.store.engine.RemoteReader;
+import io.pika.node.store.engine.StorageEngine;
+import io.pika.node.store.format.FullSyncState;
+import io.pika.node.store.format.Layout;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A storage engine that writes nothing: storage servers get the same effects from the WAL. It serves one attached table at a time.
+ *
+ * <p>Slot headers and the store's own keys are held in memory. An iterator without a slot prefix sees only those, which is enough to list
+ * tables and slots. Slot data can be written only by the flusher; see {@link RemoteBatch}.
+ */
+public final class RemoteEngine implements StorageEngine, RemoteReader {
+  private static final long ROUND_TRIP_NANOS = 500_000;
+  private static final int PREFIX_BYTES = Layout.prefix(0, 0).length;
+
+  final NavigableMap<byte[], byte[]> local = new ConcurrentSkipListMap<>(Layout.ORDER);
+  private final long cacheBytes;
+  private final EngineMaintenance maintenance = new NoMaintenance();
+  private volatile @Nullable RemoteTable attached;
+
+  public RemoteEngine(long cacheBytes) {
+    this.cacheBytes = cacheBytes;
+  }
+
+  public long cacheBytes() {
+    return cacheBytes;
+  }
+
+  public void attach(RemoteTable table) {
+    if (attached != null) {
+      throw new IllegalStateException("another table is attached");
+    }
+    table.summaries
+        .forEach((slot, summary) -> local.put(Layout.key(Layout.prefix(table.id, slot), Layout.HEADER_KEY),
+            Layout.encode(Layout.SlotHeader.of(summary, FullSyncState.NEVER))));
+    attached = table;
+  }
+
+  void drop(int table) {
+    if (serves(table)) {
+      close();
+    }
+    local.subMap(Layout.tableFrom(table), Layout.tableFrom(table + 1)).clear();
+  }
+
+  @Override
+  public boolean serves(int table) {
+    RemoteTable current = attached;
+    return current != null && current.id == table;
+  }
+
+  RemoteTable table(byte[] key) {
+    RemoteTable table = attached;
+    if (table == null || table.id != Layout.tableOf(key) || Layout.slotOf(key) >= table.slots.size()) {
+      throw new StoreException(StoreException.Kind.REMOTE, "the slot is not attached to this compute node");
+    }
+    return table;
+  }
+
+  RemoteSlot slot(byte[] key) {
+    return table(key).slots.get(Layout.slotOf(key));
+  }
+
+  static boolean isSlotData(byte[] key) {
+    return key.length > PREFIX_BYTES && key[PREFIX_BYTES] != Layout.HEADER_KEY[0]
+        && Layout.tableOf(key) != Layout.OWN_TABLE;
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    return isSlotData(key) ? fetch(List.of(key), 1).getFirst() : getCached(key);
+  }
+
+  @Override
+  public byte @Nullable [] getCached(byte[] key) {
+    if (isSlotData(key)) {
+      return slot(key).getCached(Layout.relative(key));
+    }
+    byte[] value = local.get(key);
+    return value == null ? null : value.clone();
+  }
+
+  @Override
+  public List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes) {
+    try (RemoteSnapshot snapshot = slot(keys.getFirst()).snapshot()) {
+      return snapshot.get(keys.stream().map(Layout::relative).toList(), enoughBytes);
+    }
+  }
+
+  @Override
+  public List<byte @Nullable []> getSome(List<byte[]> keys, byte[] buffer, int enoughBytes) {
+    List<byte @Nullable []> values = new ArrayList<>();
+    long bytes = 0;
+    while (values.size() < keys.size() && bytes < enoughBytes) {
+      byte[] first = keys.get(values.size());
+      List<byte[]> ofOneSlot = keys.subList(values.size(), keys.size()).stream()
+          .takeWhile(key -> Arrays.equals(key, 0, PREFIX_BYTES, first, 0, PREFIX_BYTES)).toList();
+      for (byte[] value : fetch(ofOneSlot, enoughBytes)) {
+        values.add(
+            value == null || value.length <= buffer.length ? value : Arrays.copyOf(value, buffer.length));
+        bytes += value == null ? 0 : value.length;
+      }
+    }
+    return values;
+  }
+
+  @Override
+  public EngineIterator iterate(byte[] prefix, byte[] from, byte[] to) {
+    if (prefix.length > 0) {
+      RemoteSnapshot snapshot = slot(prefix).snapshot();
+      return new PageIterator(snapshot, from, to, snapshot::close);
+    }
+    if (isSlotData(from)) {
+      throw new IllegalArgumentException("slot data must be iterated under the slot's prefix");
+    }
+    return Layout.ORDER.compare(from, to) < 0
+        ? new MapIterator(local.subMap(from, true, to, false))
+        : EngineIterator.EMPTY;
+  }
+
+  @Override
+  public EngineIterator iterateCached(byte[] prefix, byte[] from, byte[] to) {
+    return new PageIterator(slot(prefix), from, to, () -> {});
+  }
+
+  @Override
+  public EngineSnapshot snapshot(byte[] prefix) {
+    return slot(prefix).snapshot();
+  }
+
+  @Override
+  public long usualReadNanos() {
+    return ROUND_TRIP_NANOS;
+  }
+
+  @Override
+  public boolean mayStall() {
+    return true;
+  }
+
+  @Override
+  public void memtableFrozen(byte[] prefix) {
+    slot(prefix).freeze(table(prefix).wal.logged());
+  }
+
+  @Override
+  public EngineBatch newBatch(int expectedBytes) {
+    return new RemoteBatch(this);
+  }
+
+  @Override
+  public void flush() {
+    // Each batch has already waited for the WAL.
+  }
+
+  @Override
+  public EngineMaintenance maintenance() {
+    return maintenance;
+  }
+
+  @Override
+  public void close() {
+    RemoteTable table = attached;
+    attached = null;
+    if (table != null) {
+      table.close();
+    }
+  }
+}
