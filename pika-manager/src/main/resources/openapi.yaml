@@ -517,6 +517,87 @@ paths:
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/backups:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Back up a table
+      description: The job's `result.backup` is the id. Without an object store, backup routes return 409 `no_object_store`.
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/backup-policy:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    get:
+      summary: Get a table's backup policy and status
+      x-role: viewer
+      responses:
+        "200": {description: The policy, content: {application/json: {schema: {$ref: "#/components/schemas/BackupPolicy"}}}}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      summary: Set a table's backup schedule, retention and archiving
+      x-role: operator
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupPolicy"}}}}
+      responses:
+        "200": {description: The policy, content: {application/json: {schema: {$ref: "#/components/schemas/BackupPolicy"}}}}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      summary: Stop a table's backup schedule and archiving
+      x-role: operator
+      responses:
+        "200": {description: The policy, content: {application/json: {schema: {$ref: "#/components/schemas/BackupPolicy"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/backups:
+    get:
+      summary: List the backups in the object store
+      x-role: viewer
+      parameters: [{name: table, in: query, description: Table name, schema: {type: string}}, {$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}]
+      responses:
+        "200": {description: Newest first, content: {application/json: {schema: {type: object, properties: {backups: {type: array, items: {$ref: "#/components/schemas/Backup"}}, problems: {type: array, description: Unreadable catalog entries, items: {type: string}}, next: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/backups/{backup}:
+    parameters: [{$ref: "#/components/parameters/backup"}]
+    get:
+      summary: Get a backup
+      x-role: viewer
+      responses:
+        "200": {description: The backup, content: {application/json: {schema: {$ref: "#/components/schemas/Backup"}}}}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      summary: Delete a backup and its archive
+      description: Takes an id only. Returns 409 `backup_in_use` while a job uses the backup.
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/backups/{backup}/verify:
+    parameters: [{$ref: "#/components/parameters/backup"}]
+    post:
+      summary: Check every object of a backup
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/backups/{backup}/restore:
+    parameters: [{$ref: "#/components/parameters/backup"}]
+    post:
+      summary: Create a table from a backup
+      description: Omitted fields are as in the backup. A time that no archive covers returns 409 `outside_window`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [name]
+              properties:
+                name: {type: string}
+                at: {type: string, description: "ISO 8601, an age such as 10m, or now"}
+                serverless: {type: boolean}
+                replicas: {type: integer, minimum: 1, maximum: 7}
+                acks: {type: string, pattern: "^([0-9]|majority)$"}
+                password: {type: string, minLength: 1, maxLength: 512}
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tokens:
     get: {summary: List tokens without their secrets, x-role: admin, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}], responses: {"200": {description: "{tokens: [Token], next}"}, default: {$ref: "#/components/responses/Error"}}}
     post:
@@ -627,6 +708,7 @@ components:
     session: {type: apiKey, in: cookie, name: pika-CLUSTER, description: Set by POST /api/v1/session. Changes also need the X-Pika-Csrf header}
   parameters:
     table: {name: table, in: path, required: true, description: Name or id, schema: {type: string}}
+    backup: {name: backup, in: path, required: true, description: "Backup id, or a table's name for its newest backup", schema: {type: string}}
     wait: {name: wait, in: query, description: Seconds to wait for the job, schema: {type: integer, minimum: 0, maximum: 60, default: 0}}
     key: {name: Idempotency-Key, in: header, description: A retry with the same key returns the same job, schema: {type: string, maxLength: 128}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}}
@@ -652,6 +734,32 @@ components:
               - {$ref: "#/components/schemas/Table"}
               - {type: object, properties: {done: {type: boolean}, waiting: {type: string, description: What it waits for; empty when done}}}
   schemas:
+    Backup:
+      type: object
+      properties:
+        id: {type: string}
+        table: {type: string}
+        tableId: {type: integer}
+        clusterId: {type: string}
+        serverless: {type: boolean}
+        slots: {type: integer}
+        trigger: {type: string, enum: [manual, schedule, bgsave, archive]}
+        startedAt: {type: string, format: date-time}
+        finishedAt: {type: string, format: date-time, description: Time of the last slot's snapshot}
+        keys: {type: integer}
+        bytes: {type: integer}
+        archivedUntil: {type: string, format: date-time, description: Any time from finishedAt to this one can be restored}
+        archivedBytes: {type: integer}
+    BackupPolicy:
+      type: object
+      properties:
+        every: {type: string, description: "From 1s to 366d; omitted or never for no schedule"}
+        keep: {type: integer, minimum: 1, maximum: 1000, default: 7, description: Automatic backups per trigger}
+        archive: {type: boolean, default: false, description: Classic tables only}
+        lastBackupAt: {type: string, format: date-time, readOnly: true}
+        nextBackupAt: {type: string, format: date-time, readOnly: true}
+        archivedUntil: {type: string, format: date-time, readOnly: true}
+        error: {type: string, readOnly: true}
     SuspendAfter: {type: string, default: 5m, description: "Idle time before a serverless table is suspended: a duration such as 30s, 5m or 2h, or never"}
     Retention: {type: string, default: 24h, description: "How far back a serverless table can be branched: 0 to 365d"}
     Branch:

@@ -1,5 +1,7 @@
 package io.pika.manager;
 
+import io.pika.manager.backup.BackupJobs;
+import io.pika.manager.backup.BackupScheduler;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
 import io.pika.manager.control.Term;
@@ -8,6 +10,7 @@ import io.pika.manager.task.NodeChannels;
 import io.pika.manager.task.Task;
 import io.pika.manager.task.TaskRunner;
 import io.pika.manager.task.Workers;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -18,8 +21,10 @@ final class BackgroundWork implements AutoCloseable {
   private final List<Workers<?>> workers;
 
   BackgroundWork(Supplier<@Nullable Term> terms, NodeChannels channels) {
-    Map<JobKind, Task> tasks = new BranchTasks(channels).byKind();
+    Map<JobKind, Task> tasks = new EnumMap<>(new BranchTasks(channels).byKind());
+    tasks.putAll(BackupJobs.tasks());
     workers = List.of(new Workers<>("tasks", terms, new TaskRunner(channels, tasks)),
+        new Workers<>("backups", terms, new BackupScheduler(System::currentTimeMillis)),
         new Workers<>("descriptors", terms, new DescriptorPublisher(channels)));
     workers.forEach(Workers::start);
   }

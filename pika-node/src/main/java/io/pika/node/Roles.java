@@ -7,11 +7,13 @@ import io.pika.core.rpc.ComputeReport;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
+import io.pika.node.backup.BackupService;
 import io.pika.node.compute.Admission;
 import io.pika.node.compute.CommitQueue;
 import io.pika.node.compute.ComputeNode;
 import io.pika.node.compute.ComputeParts;
 import io.pika.node.compute.WarmUp;
+import io.pika.node.control.BackupOrders;
 import io.pika.node.control.ControlPlane;
 import io.pika.node.control.NodeIdentity;
 import io.pika.node.engine.Engine;
@@ -28,6 +30,7 @@ import io.pika.node.service.ServiceServer;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.RoleList;
 import io.pika.node.storage.client.ReadClient;
+import io.pika.node.storage.server.HistoryService;
 import io.pika.node.storage.server.StorageServer;
 import io.pika.node.store.Store;
 import io.pika.node.store.format.StoreDirectory;
@@ -50,7 +53,7 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Wires the serverless roles of the node process. A node with the data role alone starts nothing here. */
+/** Wires the serverless roles of the node process, and its backup service. */
 final class Roles implements AutoCloseable {
   private final Settings settings;
   private final NodeProfile profile;
@@ -81,7 +84,8 @@ final class Roles implements AutoCloseable {
     this.profile = new NodeProfile(settings.get(NodeSettings.NAME), roles,
         wal || storage ? freePort(settings, NodeSettings.SERVICE_PORT, host) : 0,
         wal ? freePort(settings, NodeSettings.RAFT_PORT, host) : 0);
-    this.objects = storage ? objectStore(settings) : null;
+    boolean backups = roles.contains(NodeRole.DATA) && !settings.get(NodeSettings.OBJECT_STORE).isBlank();
+    this.objects = storage || backups ? objectStore(settings) : null;
   }
 
   private static int freePort(Settings settings, Setting<Integer> setting, InetAddress host)
@@ -138,9 +142,31 @@ final class Roles implements AutoCloseable {
     metrics.add(node.server().gatewayMetrics());
     metrics.add(node.server().observerMetrics());
     metrics.add(node.server().exportMetrics());
-    if (!isCompute() && profile.servicePort() == 0) {
-      return;
+    if (isCompute() || profile.servicePort() != 0) {
+      startServerless(node);
     }
+    node.control()
+        .serveBackups(objects == null ? BackupOrders.NO_OBJECT_STORE : startBackups(node, objects)::poll);
+  }
+
+  private BackupService startBackups(Node node, ObjectStore store) {
+    HistoryService history = services.stream().filter(StorageServer.class::isInstance)
+        .map(role -> ((StorageServer) role).history()).findFirst().orElse(null);
+    BackupService.Data data = node.engine().executor()
+        .map(
+            executor -> new BackupService.Data(executor.store(), executor.leadership(), executor.followers()))
+        .orElse(null);
+    BackupService service = new BackupService(
+        new BackupService.Options(node.identity().clusterId(), node.topology(), store,
+            settings.get(NodeSettings.DIR).resolve("backup"), node.clock(), data, history));
+    if (history == null) {
+      closers.add(store::close);
+    }
+    closers.add(service::close);
+    return service;
+  }
+
+  private void startServerless(Node node) throws IOException, StartException, InterruptedException {
     ServiceChannels channels = new ServiceChannels(node.topology(), node.credentials());
     closers.add(channels::close);
     WalClient wal = new WalClient(node.topology(), channels);
@@ -187,7 +213,7 @@ final class Roles implements AutoCloseable {
           new InetSocketAddress(host, profile.raftPort()), node.topology(), node.credentials(),
           settings.get(NodeSettings.WAL_TABLE_LIMIT))));
     }
-    if (objects != null) {
+    if (objects != null && profile.roles().contains(NodeRole.STORAGE)) {
       add(StorageServer
           .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
               node.topology(), wal::group, objects, settings.get(NodeSettings.UPLOAD_INTERVAL),

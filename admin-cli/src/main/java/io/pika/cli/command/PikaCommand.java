@@ -54,6 +54,7 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new SlotCommands(surroundings));
     root.addSubcommand(new RebalanceCommand(surroundings));
     root.addSubcommand(new JobCommands(surroundings));
+    root.addSubcommand(new BackupCommands(surroundings));
     root.addSubcommand(new TokenCommands(surroundings));
     root.addSubcommand(new AccountCommands(surroundings));
     root.addSubcommand(new AuditCommand(surroundings));

@@ -10,7 +10,9 @@ public enum AttachmentKind {
   /** Scripts that the table's clients call by name. Everything fits into one change. */
   LIBRARY("library", 48, 256 << 10, 768 << 10),
   /** A setting that the table's clients changed with CONFIG SET. Needs feature level 2. */
-  SETTING("setting", 16, 256, 4 << 10);
+  SETTING("setting", 16, 256, 4 << 10),
+  /** The table's backup policy and status. Needs feature level 2. */
+  BACKUP("backup", 8, 2 << 10, 8 << 10);
 
   private final String word;
   private final int maxCount;

@@ -297,6 +297,12 @@ public final class NodeOrders implements Ballot {
     attendants.clear();
   }
 
+  /** Makes a running election ask the replicas of a table again. */
+  public synchronized void forgetAnswers(int table) {
+    attendants.values()
+        .forEach(attendant -> attendant.promises.keySet().removeIf(slot -> slot.table() == table));
+  }
+
   /** All elections are over. */
   synchronized void forgetAnswers() {
     attendants.values().forEach(attendant -> attendant.promises.clear());

@@ -36,6 +36,10 @@ final class JsonFields {
     return value.asString();
   }
 
+  boolean has(String name) {
+    return take(name) != null;
+  }
+
   int integer(String name, int otherwise) {
     JsonNode value = take(name);
     if (value == null) {

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.pika.manager.backup.TableBackups;
 import io.pika.manager.control.Term;
 import io.pika.manager.history.AlertBook;
 import io.pika.manager.plan.Alert;
@@ -43,6 +44,11 @@ final class ManagerMetrics {
     gauge("pika_slots_without_leader", "Replicated slots without a leader",
         term -> term.controller().failover().stuck().stream().mapToInt(each -> each.to() - each.from() + 1)
             .sum());
+    gauge("pika_backup_failing_tables", "Tables whose newest backup job or archive has an error",
+        term -> TableBackups.all(term).stream().filter(table -> !table.error().isEmpty()).count());
+    gauge("pika_backup_overdue_seconds", "Longest time for which a scheduled backup has been due",
+        term -> TableBackups.all(term).stream()
+            .mapToLong(table -> table.overdueMs(System.currentTimeMillis())).max().orElse(0) / 1000.0);
     for (Alert.Severity severity : Alert.Severity.values()) {
       Gauge
           .builder("pika_alerts",

@@ -104,6 +104,8 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new ServerlessApi().routes());
     all.addAll(new BranchesApi(passwords, channels, nowMs).routes());
     all.addAll(new RecoveryApi(channels).routes());
+    all.addAll(new BackupsApi(passwords, nowMs).routes());
+    all.addAll(new BackupPolicyApi(nowMs).routes());
     all.addAll(new UpgradeApi().routes());
     all.addAll(new UsersApi(passwords).routes());
     all.addAll(new FailoverApi().routes());

@@ -28,6 +28,7 @@ import io.pika.core.rpc.WakeTableReply;
 import io.pika.core.rpc.WakeTableRequest;
 import io.pika.core.rpc.WatchTopologyRequest;
 import io.pika.core.topology.ServerlessCodec;
+import io.pika.manager.backup.BackupNodes;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
 import io.pika.manager.plan.Observed;
@@ -213,6 +214,12 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       if (kind.isEmpty()) {
         return refusal("this manager does not know what a " + request.getKind() + " is");
       }
+      Optional<Refusal> noBackups = kind.get() == AttachmentKind.BACKUP
+          ? backupRefusal(term)
+          : Optional.empty();
+      if (noBackups.isPresent()) {
+        return refusal(noBackups.get().message() + "; " + noBackups.get().hint());
+      }
       Decision decision = await(term, new Request.Recorded(new Request.ChangeAttachments(request.getTable(),
           kind.get(), request.getExpectedVersion(), edits(request)), client(term, request.getNodeId())));
       return switch (decision) {
@@ -223,6 +230,15 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
         case Decision.Rejected rejected -> refused(term, request.getTable(), kind.get(), rejected.refusal());
       };
     });
+  }
+
+  private static Optional<Refusal> backupRefusal(Term term) {
+    try {
+      return BackupNodes.forRequest(term).refusal();
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      throw Status.UNAVAILABLE.withDescription("the manager is stopping").asRuntimeException();
+    }
   }
 
   @Override

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** The gRPC server that nodes call; every call on a virtual thread of its own. */
 public final class RpcServer implements AutoCloseable {
   private static final int WINDOW_BYTES = 4 << 20;
-  private static final int MAX_MESSAGE_BYTES = 1 << 20;
+  /** The largest message is a table descriptor from a backup. */
+  private static final int MAX_MESSAGE_BYTES = 8 << 20;
   private static final int MAX_METADATA_BYTES = 8 << 10;
   private static final int MAX_CALLS_A_CONNECTION = 64;
 

@@ -42,6 +42,9 @@ public final class AttachmentChanges {
     if (request.kind() == AttachmentKind.SETTING && state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return rejected(FeatureLevels.notFinalized("table settings"));
     }
+    if (request.kind() == AttachmentKind.BACKUP && state.config().featureLevel() < FeatureLevel.SERVERLESS) {
+      return rejected(FeatureLevels.notFinalized("backups"));
+    }
     Refusal senseless = senseless(request);
     if (senseless != null) {
       return rejected(senseless);

@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps every process of the cluster at or above its {@link FeatureLevel}. */
-final class FeatureLevels {
+public final class FeatureLevels {
   private FeatureLevels() {}
 
-  static Refusal notFinalized(String feature) {
+  public static Refusal notFinalized(String feature) {
     return Refusal.conflict("upgrade_not_finalized",
         feature + " need feature level " + FeatureLevel.SERVERLESS + "; this cluster is at level "
             + FeatureLevel.CLASSIC,

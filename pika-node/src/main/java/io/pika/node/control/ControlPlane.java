@@ -179,6 +179,10 @@ public final class ControlPlane implements AutoCloseable {
     orders.answering(questions);
   }
 
+  public void serveBackups(BackupOrders service) {
+    orders.serveBackups(service);
+  }
+
   /** What other leaders are told that ask this node to back them. */
   public PeerLeaseGrants backing() {
     return backing;

@@ -17,6 +17,7 @@ import io.pika.core.settings.HostPort;
 import io.pika.node.control.lease.PeerLeaseGrants;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,6 +42,7 @@ final class OrderLine implements AutoCloseable {
   private static final int MOST_ASIDE = 4;
   /** Who asked for more has given up by the time that they would be answered. */
   private static final int MOST_QUESTIONS = 16;
+  private static final int MAX_BACKUP_POLLS = 128;
 
   private final ManagerClient manager;
   private final Membership membership;
@@ -51,10 +53,14 @@ final class OrderLine implements AutoCloseable {
   private final ExecutorService handOvers = oneThread("hand-over", MOST_ASIDE);
   private final ExecutorService twinOrders = oneThread("twin-orders", MOST_ASIDE);
   private final ExecutorService asked = oneThread("question", MOST_QUESTIONS);
+  private final ExecutorService backupPolls = new ThreadPoolExecutor(0, MAX_BACKUP_POLLS, 10,
+      TimeUnit.SECONDS, new SynchronousQueue<>(), Thread.ofVirtual().name("backup-poll").factory(),
+      new ThreadPoolExecutor.DiscardPolicy());
   /** Null: nothing is served yet. */
   private volatile @Nullable HandOver handOver;
   private volatile @Nullable TwinMaker twins;
   private volatile @Nullable Questions questions;
+  private volatile @Nullable BackupOrders backups;
   private volatile Consumer<Ending> ending = how -> {};
   private volatile boolean stopped;
   private @Nullable Thread thread;
@@ -84,6 +90,10 @@ final class OrderLine implements AutoCloseable {
   /** From now on people can ask. */
   void answering(Questions answered) {
     questions = answered;
+  }
+
+  void serveBackups(BackupOrders service) {
+    backups = service;
   }
 
   /** Told when the process is to end; may be told again. */
@@ -139,6 +149,7 @@ final class OrderLine implements AutoCloseable {
         switch (order.getOrderCase()) {
           case END -> ending.accept(order.getEnd().getAgain() ? Ending.RESTARTED : Ending.REMOVED);
           case HAND_OVER -> handOvers.execute(() -> carryOut(line, order));
+          case BACKUP -> backupPolls.execute(() -> carryOut(line, order));
           case TWINS -> twinOrders.execute(() -> carryOut(line, order));
           case SLOW_LOG, HOT_KEYS, BIG_KEYS -> asked.execute(() -> carryOut(line, order));
           case POSITIONS, WITHDRAW, ORDER_NOT_SET ->
@@ -188,6 +199,12 @@ final class OrderLine implements AutoCloseable {
       case POSITIONS -> answer(order.getPositions(), answer);
       case WITHDRAW -> answer.setWithdraw(withdraw(order.getWithdraw())).build();
       case HAND_OVER -> answer(order.getHandOver(), answer);
+      case BACKUP -> {
+        BackupOrders service = backups;
+        yield service == null
+            ? answer.setRefusal("the node is still starting").build()
+            : answer.setBackup(service.poll(order.getBackup())).build();
+      }
       case TWINS -> answer(order.getTwins(), answer);
       case SLOW_LOG, HOT_KEYS, BIG_KEYS -> answerPeople(order, answer);
       case END, ORDER_NOT_SET -> answer.setRefusal("this version does not know such an order").build();
@@ -269,6 +286,7 @@ final class OrderLine implements AutoCloseable {
     stopped = true;
     handOvers.shutdownNow();
     asked.shutdownNow();
+    backupPolls.shutdownNow();
     twinOrders.shutdownNow();
     if (thread != null) {
       thread.interrupt();

@@ -113,7 +113,8 @@ final class Epochs implements ReplicaApplier.Fence {
     Map<Slot, Long> slots = new HashMap<>();
     for (Table table : topology.replicatedTables()) {
       for (SlotRange range : table.ranges()) {
-        if (isKept(table) && range.leader() == leader && isFollowed(range)) {
+        // While a table is created, a restore may be filling each replica on its own.
+        if (table.state() == TableState.READY && range.leader() == leader && isFollowed(range)) {
           for (int slot = range.from(); slot <= range.to(); slot++) {
             slots.put(new Slot(table.id(), slot), range.epoch());
           }

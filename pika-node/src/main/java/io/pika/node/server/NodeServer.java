@@ -65,6 +65,7 @@ import io.pika.node.server.handler.InfoSections;
 import io.pika.node.server.handler.KeyCountsByType;
 import io.pika.node.server.handler.LoginCommands;
 import io.pika.node.server.handler.PubSubCommands;
+import io.pika.node.server.handler.SaveCommands;
 import io.pika.node.server.handler.ScriptingCommands;
 import io.pika.node.server.handler.SlotHashCommand;
 import io.pika.node.server.handler.SlowLogCommands;
@@ -306,6 +307,7 @@ public final class NodeServer implements AutoCloseable {
     InfoReport info = new InfoSections(parts, statistics, connections, pubSub.subscriptions())
         .report(keyCounts, keyCountsByType);
     jobs.handlers().onNested(Command.INFO, info::inScript);
+    SaveCommands saves = new SaveCommands(parts.topology(), parts.attachments(), pools.users);
     Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec,
         scripting::inTransaction);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics, this::route,
@@ -331,6 +333,7 @@ public final class NodeServer implements AutoCloseable {
         .on(Command.ACL,
             new AclCommands(users, access, parts.attachments(), pools.users, accessLog, parts.random())::run)
         .on(Command.COMMAND, CommandCommands::run).on(Command.INFO, info::run)
+        .on(Command.BGSAVE, saves::bgsave).on(Command.LASTSAVE, saves::lastsave)
         .on(Command.SLOWLOG, new SlowLogCommands(slowLog)::run)
         .on(Command.SCRIPT, scripting::script).on(Command.FUNCTION, scripting::function);
     return new PubSubCommands(pubSub).bind(dispatcher);

@@ -147,11 +147,11 @@ public final class NodeSettings {
       .between("0", "1024gb").changeable();
 
   public static final Setting<String> OBJECT_STORE = Setting.string("object-store", "",
-      "Role storage: a directory or s3://bucket/prefix, the same for all storage servers. S3 credentials come from the standard AWS chain.");
+      "Role storage, and data for backups: a directory or s3://bucket/prefix, the same for all these nodes. S3 credentials come from the standard AWS chain.");
   public static final Setting<String> S3_ENDPOINT = Setting.string("s3-endpoint", "",
-      "Role storage: URL of an S3-compatible server, such as MinIO; empty: Amazon S3.");
+      "URL of an S3-compatible server, such as MinIO; empty: Amazon S3.");
   public static final Setting<String> S3_REGION = Setting.string("s3-region", "",
-      "Role storage: region of the bucket; empty: AWS_REGION or the AWS profile, else us-east-1.");
+      "Region of the bucket; empty: AWS_REGION or the AWS profile, else us-east-1.");
   public static final Setting<Duration> UPLOAD_INTERVAL = Setting.duration("upload-interval", "10s",
       "Role storage: how long committed records may wait before they are uploaded.").between("100ms", "1h");
   public static final Setting<Long> STORAGE_CACHE = Setting.bytes("storage-cache", "2gb",

@@ -44,7 +44,8 @@ public final class TopologyLeadership implements Leadership {
   @Override
   public long epoch(int table, int slot) {
     Table known = known(table, slot);
-    if (known == null) {
+    // Keeps background work, such as expiry, out of a table that is being restored.
+    if (known == null || known.state() == TableState.CREATING) {
       return 0;
     }
     SlotRange range = known.range(slot);

@@ -113,6 +113,10 @@ public final class SlotExecutor {
     return answers;
   }
 
+  public Followers followers() {
+    return followers;
+  }
+
   public Leadership leadership() {
     return leadership;
   }

@@ -115,17 +115,17 @@ public final class InfoSections {
     return String.format(Locale.ROOT, "%.2fM", bytes / (double) (1 << 20));
   }
 
-  /** Everything is written at once, so nothing is ever being saved. */
   private void persistence(int table, InfoSection lines) {
     FsyncMode fsync = parts.engine().store().map(store -> store.log().fsync()).orElse(FsyncMode.NO);
     LogStats log = parts.engine().stats().log();
-    lines.put("loading", 0).put("rdb_bgsave_in_progress", 0).put("aof_enabled", 1)
-        .put("async_loading", 0).put("rdb_changes_since_last_save", 0).put("rdb_last_bgsave_status", "ok")
+    lines.put("loading", 0).put("aof_enabled", 1)
+        .put("async_loading", 0).put("rdb_changes_since_last_save", 0)
         .put("aof_rewrite_in_progress", 0).put("aof_rewrite_scheduled", 0)
         .put("aof_last_bgrewrite_status", "ok")
         .put("aof_last_write_status", log.broken() ? "err" : "ok")
         .put("log_fsync", fsync.name().toLowerCase(Locale.ROOT))
         .put("log_bytes_not_synced", log.endPosition() - log.syncedPosition());
+    SaveCommands.addInfo(parts.topology(), table, lines);
   }
 
   private void stats(int table, InfoSection lines) {

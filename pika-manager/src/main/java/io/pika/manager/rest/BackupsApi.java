@@ -1,0 +1,239 @@
+package io.pika.manager.rest;
+
+import io.grpc.StatusRuntimeException;
+import io.pika.core.model.TableState;
+import io.pika.core.rpc.BackupProto.Backup;
+import io.pika.core.rpc.BackupProto.Backup.Trigger;
+import io.pika.core.rpc.TableDescriptor;
+import io.pika.manager.backup.Archiver;
+import io.pika.manager.backup.BackupCatalog;
+import io.pika.manager.backup.BackupJobs;
+import io.pika.manager.backup.BackupNodes;
+import io.pika.manager.backup.TableBackups;
+import io.pika.manager.state.JobRecord;
+import io.pika.manager.state.JobRecord.Origin;
+import io.pika.manager.state.Refusal;
+import io.pika.manager.state.Role;
+import io.pika.manager.state.TableRecord;
+import io.pika.manager.task.Descriptors;
+import io.pika.manager.task.NodeChannels;
+import io.pika.manager.task.TaskFailure;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Creates, lists, verifies, restores and deletes backups. */
+final class BackupsApi {
+  private static final String BACKUPS = "/api/v1/backups";
+  private static final String BACKUP = BACKUPS + "/{backup}";
+  private static final int PAGE_SIZE = 1000;
+
+  private final Passwords passwords;
+  private final LongSupplier nowMs;
+
+  BackupsApi(Passwords passwords, LongSupplier nowMs) {
+    this.passwords = passwords;
+    this.nowMs = nowMs;
+  }
+
+  List<Route> routes() {
+    return List.of(Route.post("/api/v1/tables/{table}/backups", Role.OPERATOR, checked(this::create)),
+        Route.get(BACKUPS, Role.VIEWER, checked(BackupsApi::list)),
+        Route.get(BACKUP, Role.VIEWER, checked(BackupsApi::show)),
+        Route.post(BACKUP + "/verify", Role.OPERATOR, checked(BackupsApi::verify)),
+        Route.post(BACKUP + "/restore", Role.OPERATOR, checked(this::restore)),
+        Route.delete(BACKUP, Role.OPERATOR, checked(BackupsApi::delete)));
+  }
+
+  /** Turns the errors of nodes into API errors. */
+  static Route.Handler checked(Route.Handler handler) {
+    return call -> {
+      try {
+        handler.handle(call);
+      } catch (TaskFailure e) {
+        throw unreadable(String.valueOf(e.getMessage()));
+      } catch (StatusRuntimeException e) {
+        throw new ApiError(503, "storage_unavailable", NodeChannels.describe(e),
+            "check the nodes and the object store");
+      }
+    };
+  }
+
+  private static ApiError unreadable(String message) {
+    return new ApiError(409, "backup_unreadable", message, "");
+  }
+
+  static ApiError notFound(String source) {
+    return new ApiError(404, "backup_not_found",
+        "there is no backup " + (BackupJobs.isBackupId(source) ? "" : "of a table ") + Call.printable(source),
+        "pika backup list shows the backups");
+  }
+
+  /** Refuses the call if the cluster can have no backups. */
+  static BackupCatalog requireCatalog(Call call) throws InterruptedException {
+    BackupNodes nodes = BackupNodes.forRequest(call.term());
+    Optional<Refusal> refusal = nodes.refusal();
+    if (refusal.isPresent()) {
+      throw ApiError.of(refusal.get());
+    }
+    return new BackupCatalog(nodes);
+  }
+
+  static TableRecord readyTable(Call call) {
+    TableRecord table = TablesApi.find(call);
+    if (table.state() != TableState.READY) {
+      throw new ApiError(409, "table_not_ready", "table " + table.name() + " is not ready", "see its job");
+    }
+    return table;
+  }
+
+  private void create(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    call.refuseFields();
+    Origin origin = Orders.origin(call, "back up " + call.path("table"));
+    if (!Orders.answerRepeated(call, origin)) {
+      TableRecord table = readyTable(call);
+      requireCatalog(call);
+      Orders.carryOut(call, BackupJobs.create(table, Trigger.MANUAL, origin, nowMs.getAsLong()));
+    }
+  }
+
+  private static void list(Call call) throws InterruptedException {
+    call.allowQuery("table", "limit", "after");
+    String table = call.query("table");
+    String after = call.query("after");
+    int limit = call.query("limit", PAGE_SIZE, 1, PAGE_SIZE);
+    BackupCatalog.Listing listing = listing(call);
+    List<Backup> rest = listing.backups().stream()
+        .filter(each -> table == null || each.getTableName().equals(table))
+        .filter(each -> after == null || cursor(each).compareTo(after) < 0).toList();
+    ObjectNode json = Call.object();
+    json.putArray("backups").addAll(rest.stream().limit(limit).map(BackupsApi::view).toList());
+    listing.problems().forEach(json.putArray("problems")::add);
+    call.answer(200, rest.size() > limit ? json.put("next", cursor(rest.get(limit - 1))) : json);
+  }
+
+  private static String cursor(Backup backup) {
+    return backup.getFinishedMs() + "-" + backup.getId();
+  }
+
+  /** Backups of a renamed table appear under its current name. */
+  private static BackupCatalog.Listing listing(Call call) throws InterruptedException {
+    BackupCatalog.Listing stored = requireCatalog(call).list();
+    return new BackupCatalog.Listing(stored.backups().stream()
+        .map(each -> liveTable(call, each).map(table -> each.toBuilder().setTableName(table.name()).build())
+            .orElse(each))
+        .toList(), stored.problems());
+  }
+
+  private static Optional<TableRecord> liveTable(Call call, Backup backup) {
+    return Optional.ofNullable(call.term().state().table(backup.getTable()))
+        .filter(table -> table.state() == TableState.READY
+            && backup.getClusterId().equals(call.term().state().cluster().clusterId()));
+  }
+
+  /** Newest first, and not empty. */
+  private static List<Backup> candidates(Call call) throws InterruptedException {
+    String source = call.path("backup");
+    BackupCatalog.Listing listing = listing(call);
+    for (String problem : listing.problems()) {
+      // An unreadable entry could be the newest backup of any table.
+      if (!BackupJobs.isBackupId(source) || problem.contains(source)) {
+        throw new ApiError(409, "backup_unreadable", problem,
+            "repair or delete that backup, or name another one by its id");
+      }
+    }
+    return RestorePoint.candidates(listing.backups(), source, call.term().state().cluster().clusterId());
+  }
+
+  private static void show(Call call) throws InterruptedException {
+    call.allowQuery();
+    call.answer(200, view(candidates(call).getFirst()));
+  }
+
+  private static ObjectNode view(Backup backup) {
+    ObjectNode json = Call.object().put("id", backup.getId()).put("table", backup.getTableName())
+        .put("tableId", backup.getTable())
+        .put("clusterId", backup.getClusterId()).put("serverless", backup.getServerless())
+        .put("slots", backup.getSlotCount())
+        .put("trigger", Views.word(backup.getTrigger())).put("startedAt", Views.time(backup.getStartedMs()))
+        .put("finishedAt", Views.time(backup.getFinishedMs())).put("keys", backup.getKeys())
+        .put("bytes", backup.getBytes())
+        .put("archivedBytes", backup.getArchive().getBytes());
+    return backup.getArchive().getUntilMs() == 0
+        ? json
+        : json.put("archivedUntil", Views.time(backup.getArchive().getUntilMs()));
+  }
+
+  private static void verify(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    call.refuseFields();
+    Origin origin = Orders.origin(call, "verify backup " + call.path("backup"));
+    if (!Orders.answerRepeated(call, origin)) {
+      Orders.carryOut(call, BackupJobs.verify(candidates(call).getFirst().getId(), origin));
+    }
+  }
+
+  private static void delete(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    call.refuseBody();
+    String id = call.path("backup");
+    Origin origin = Orders.origin(call, "delete backup " + id);
+    if (Orders.answerRepeated(call, origin)) {
+      return;
+    }
+    if (!BackupJobs.isBackupId(id)) {
+      throw ApiError.badRequest("invalid_parameter", Call.printable(id) + " is not a backup id",
+          "pika backup list shows the ids");
+    }
+    BackupCatalog.Listing listing = requireCatalog(call).list();
+    if (Stream.concat(listing.backups().stream().map(Backup::getId), listing.problems().stream())
+        .noneMatch(text -> text.contains(id))) {
+      throw notFound(id);
+    }
+    Optional<JobRecord> user = BackupJobs.using(call.term(), id);
+    if (user.isPresent()) {
+      throw new ApiError(409, "backup_in_use", "job " + user.get().id() + " uses backup " + id,
+          "wait for it, or cancel it");
+    }
+    Orders.carryOut(call, BackupJobs.delete(id, origin));
+  }
+
+  private void restore(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    RestoreOptions options = RestoreOptions.parse(call.body());
+    OptionalLong atMs = PointInTime.parse(options.at(), nowMs.getAsLong());
+    Origin origin = Orders.origin(call, "restore " + call.path("backup") + " " + options);
+    if (Orders.answerRepeated(call, origin)) {
+      return;
+    }
+    RestorePoint point = options.at() == null && BackupJobs.isBackupId(call.path("backup"))
+        ? new RestorePoint(candidates(call).getFirst(), 0)
+        : archivedPoint(call, atMs);
+    Backup backup = point.backup();
+    BackupCatalog.Described source = requireCatalog(call).find(backup.getId(), point.atMs())
+        .orElseThrow(() -> notFound(backup.getId()));
+    TableDescriptor.Builder table = Descriptors.parse(source.descriptor()).toBuilder()
+        .setSlots(backup.getSlotCount());
+    if (options.password() != null) {
+      table.setPasswordHash(passwords.hash(options.password()));
+    }
+    Orders.carryOut(call, BackupJobs.restore(backup, point.atMs(), options.creation(call.term(), table),
+        origin, nowMs.getAsLong()));
+  }
+
+  /** A time that the archive has not reached yet makes it catch up first. */
+  private static RestorePoint archivedPoint(Call call, OptionalLong atMs) throws InterruptedException {
+    List<Backup> candidates = candidates(call);
+    Optional<TableRecord> source = liveTable(call, candidates.getFirst());
+    if (source.isPresent()
+        && atMs.orElse(Long.MAX_VALUE) > BackupCatalog.windowEndMs(candidates.getFirst())) {
+      Archiver.catchUp(new TableBackups(call.term(), source.get().id()), BackupNodes.forRequest(call.term()));
+      candidates = candidates(call);
+    }
+    return atMs.isPresent() ? RestorePoint.at(candidates, atMs.getAsLong()) : RestorePoint.latest(candidates);
+  }
+}

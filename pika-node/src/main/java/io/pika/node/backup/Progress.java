@@ -1,0 +1,42 @@
+package io.pika.node.backup;
+
+import io.pika.core.rpc.BackupProto.BackupAnswer;
+import io.pika.node.storage.StorageException;
+import io.pika.node.store.format.Layout;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** How far an operation is. It also carries cancellation, because an interrupt would close the node log's files. Thread-safe. */
+final class Progress {
+  private final AtomicLong done = new AtomicLong();
+  private final AtomicLong total = new AtomicLong();
+  private volatile boolean cancelled;
+
+  void expect(long amount) {
+    total.addAndGet(amount);
+  }
+
+  void advance(long amount) throws StorageException {
+    checkNotCancelled();
+    done.addAndGet(amount);
+  }
+
+  /** Counts Redis keys, not the elements of collections. */
+  void copied(ByteBuffer slotRelativeKey) throws StorageException {
+    advance(slotRelativeKey.get(0) == Layout.META ? 1 : 0);
+  }
+
+  void checkNotCancelled() throws StorageException {
+    if (cancelled) {
+      throw StorageException.unavailable("the operation was cancelled");
+    }
+  }
+
+  void cancel() {
+    cancelled = true;
+  }
+
+  BackupAnswer addTo(BackupAnswer.Builder answer) {
+    return answer.setDone(done.get()).setTotal(Math.max(answer.getDone(), total.get())).build();
+  }
+}
