@@ -3,17 +3,20 @@ package io.pika.node.storage;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.node.objectstore.ObjectStore;
+import io.pika.node.storage.TableReads.At;
+import io.pika.node.storage.TableReads.Direction;
+import io.pika.node.storage.TableReads.Limits;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.DiskCache;
-import io.pika.node.storage.client.ReplyDecoder;
+import io.pika.node.storage.format.Checkpoints;
 import io.pika.node.storage.history.Manifests;
 import io.pika.node.storage.read.TableReader;
 import io.pika.node.storage.read.TailBudget;
 import io.pika.node.storage.table.FoldPolicy;
 import io.pika.node.storage.table.ManifestCache;
 import io.pika.node.storage.table.StoredTable;
-import io.pika.node.storage.table.TableLoader;
 import io.pika.node.storage.table.TableSeeder;
 import io.pika.node.storage.table.TableUploader;
 import java.io.IOException;
@@ -36,7 +39,7 @@ final class ManualServer {
   final TableUploader uploader;
   /** The start of the retention window; by default no history is kept. */
   long windowStartMs = Long.MAX_VALUE;
-  final TableLoader loader;
+
   private final ModelTable model;
   private final Deque<Runnable> folds = new ArrayDeque<>();
   private final Deque<Runnable> merges = new ArrayDeque<>();
@@ -48,7 +51,7 @@ final class ManualServer {
     table = new StoredTable(new StoredTable.Context(CLUSTER, blocks, new ManifestCache()),
         model.table(TableState.READY, Serverless.Phase.ACTIVE, 1, generation), model.wal());
     uploader = new TableUploader(table, new TableUploader.Executors(folds::add, merges::add));
-    loader = new TableLoader(table);
+
   }
 
   void runFold() {
@@ -103,7 +106,15 @@ final class ManualServer {
 
   void assertLoadsTheModel() throws StorageException {
     ModelTable.Loaded loaded = new ModelTable.Loaded();
-    loader.load(model.extent().end(), new ReplyDecoder(loaded)::accept);
+    long end = model.extent().end();
+    try (TableReader reader = newReader(new TailBudget(CACHE_BYTES))) {
+      for (SlotCheckpoint slot : reader.checkpoints(end)) {
+        CollectedRows
+            .scan(reader, new At(slot.getSlot(), end), CollectedRows.allKeys(Direction.FORWARD), Limits.NONE)
+            .forEach(row -> loaded.entry(slot.getSlot(), row.key(), row.value()));
+        loaded.end(slot.getSlot(), Checkpoints.decode(slot));
+      }
+    }
     model.assertEquals(loaded);
   }
 

@@ -16,7 +16,6 @@ import io.pika.node.history.History;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogRecord;
 import io.pika.node.storage.format.Checkpoints;
-import io.pika.node.store.api.SlotEntry;
 import io.pika.node.store.api.SlotSummary;
 import io.pika.node.wal.Wal;
 import java.nio.ByteBuffer;
@@ -46,17 +45,15 @@ final class ModelTable {
 
   private record Write(long timeMs, int slot, List<LogRecord.Effect> effects, SlotSummary after) {}
 
-  /** Records the calls of a load in their order. */
-  static final class Loaded implements TableSource.Sink {
+  /** A whole table as it was read: each slot's entries, then its summary. */
+  static final class Loaded {
     final List<List<Object>> items = new ArrayList<>();
 
-    @Override
-    public void entries(int slot, List<SlotEntry> entries) {
-      entries.forEach(entry -> items.add(List.of(slot, Bytes.of(entry.key()), Bytes.of(entry.value()))));
+    void entry(int slot, Bytes key, Bytes value) {
+      items.add(List.of(slot, key, value));
     }
 
-    @Override
-    public void end(int slot, SlotSummary summary) {
+    void end(int slot, SlotSummary summary) {
       items.add(List.of(slot, summary));
     }
   }

@@ -9,6 +9,7 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.pika.core.bytes.Bytes;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
@@ -16,30 +17,43 @@ import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.HeartbeatRequest;
-import io.pika.core.rpc.StorageProto.LoadReply;
-import io.pika.core.rpc.StorageProto.LoadRequest;
+import io.pika.core.rpc.ReadsProto.ReadReply;
+import io.pika.core.rpc.ReadsProto.ReadRequest;
+import io.pika.core.rpc.StorageReadsGrpc;
 import io.pika.core.rpc.StorageStatus;
-import io.pika.core.rpc.TableStorageGrpc;
+import io.pika.core.rpc.TableTiering;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
+import io.pika.node.log.LogRecord;
 import io.pika.node.service.Credentials;
 import io.pika.node.service.ServiceChannels;
 import io.pika.node.service.ServiceServer;
-import io.pika.node.storage.client.StorageClient;
+import io.pika.node.storage.TableReads.At;
+import io.pika.node.storage.TableReads.Direction;
+import io.pika.node.storage.TableReads.Limits;
+import io.pika.node.storage.TableReads.Page;
+import io.pika.node.storage.TableReads.Range;
+import io.pika.node.storage.TableReads.Row;
+import io.pika.node.storage.client.ReadClient;
 import io.pika.node.storage.server.StorageServer;
+import io.pika.node.store.api.SlotSummary;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The running role, with its client over gRPC. */
 class StorageServerTest {
   private static final Duration NEVER = Duration.ofDays(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Credentials CREDENTIALS = new Credentials("secret", null);
 
   @TempDir Path directory;
@@ -56,7 +71,7 @@ class StorageServerTest {
   private final ModelTable model = new ModelTable(1, wal);
   private final ModelTable other = new ModelTable(2, wal);
   private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
-  private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+  private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 
   @AfterEach
   void close() throws Exception {
@@ -93,13 +108,40 @@ class StorageServerTest {
     publish(table.table(TableState.READY, phase, 1, 1));
   }
 
+  private TableReads open(ModelTable table, Duration timeout) throws IOException {
+    ServiceChannels channels = new ServiceChannels(topology, CREDENTIALS);
+    resources.push(channels);
+    return new ReadClient(topology, channels, timeout).open(table.id, () -> table.extent().end());
+  }
+
   private ModelTable.Loaded load(ModelTable table) throws Exception {
-    try (ServiceChannels channels = new ServiceChannels(topology, CREDENTIALS)) {
+    try (TableReads reads = open(table, TIMEOUT)) {
       ModelTable.Loaded loaded = new ModelTable.Loaded();
-      new StorageClient(channels).load(requireNonNull(topology.table(table.id)), table.extent().end(),
-          loaded);
+      for (Map.Entry<Integer, SlotSummary> slot : reads.attach(table.fenced()).entrySet()) {
+        Range range = CollectedRows.allKeys(Direction.FORWARD);
+        Page page;
+        do {
+          page = reads.scan(new At(slot.getKey(), table.extent().end()), range,
+              new Limits(100, 1 << 20, Integer.MAX_VALUE));
+          for (Row row : page.rows()) {
+            loaded.entry(slot.getKey(), Bytes.of(row.key()), Bytes.of(row.value()));
+            range = CollectedRows.after(range, row.key());
+          }
+        } while (!page.complete());
+        loaded.end(slot.getKey(), slot.getValue());
+      }
       return loaded;
     }
+  }
+
+  private @Nullable Row get(TableReads reads, String key) throws StorageException {
+    return reads.get(new At(0, model.extent().end()), List.of(ModelTable.bytes(key)), Limits.NONE).getFirst();
+  }
+
+  private static double metric(StorageServer server, String name) {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    server.bindTo(registry);
+    return registry.get(name).meter().measure().iterator().next().getValue();
   }
 
   private static StorageStatus status(StorageServer server) {
@@ -151,7 +193,7 @@ class StorageServerTest {
     enter(model, Phase.ACTIVE);
     model.put("half the limit", (int) FakeWal.LIMIT_BYTES / 2);
     awaitUpload(model);
-    model.put("k".repeat(1 << 20), ServiceServer.MAX_MESSAGE_BYTES + 1);
+    model.put("k".repeat(ServiceServer.MAX_MESSAGE_BYTES + 1), ServiceServer.MAX_MESSAGE_BYTES + 1);
     await(() -> !store.list("t1/history/").isEmpty());
     model.put("tail", 1);
     publish(model.table(TableState.READY, Phase.ACTIVE, 2, 2));
@@ -188,7 +230,7 @@ class StorageServerTest {
   }
 
   @Test
-  void stuckTableDelaysNoOtherAndOnlyASilentServerTimesOut() throws Exception {
+  void stuckTableDelaysNoOther() throws Exception {
     store.before = (method, key) -> {
       if (key.startsWith("t1/")) {
         unblocked.join();
@@ -204,14 +246,9 @@ class StorageServerTest {
     awaitUpload(other);
     other.assertEquals(load(other));
 
-    serve(2, List.of(new TableStorageGrpc.TableStorageImplBase() {
-      @Override
-      public void load(LoadRequest request, StreamObserver<LoadReply> replies) {
-        unblocked.join();
-      }
-    }));
-    publish(other.table(TableState.READY, Phase.WAKING, 2, 2));
-    assertThatThrownBy(() -> load(other)).hasMessageContainingAll("node 2", "no answer");
+    try (TableReads impatient = open(model, Duration.ofMillis(300))) {
+      assertThatThrownBy(() -> get(impatient, "a")).hasMessageContaining("node 1 is unavailable");
+    }
     Thread.currentThread().interrupt();
     assertThatThrownBy(() -> load(other)).hasMessageContaining("interrupted");
     assertThat(Thread.interrupted()).isTrue();
@@ -248,5 +285,85 @@ class StorageServerTest {
     await(() -> status(server).getTablesCount() == 0);
     assertThat(store.list("t2/")).isEmpty();
     assertThat(store.list("t1/")).hasSize(2);
+  }
+
+  @Test
+  void readsFailOverFromASilentServer() throws Exception {
+    serve(1, List.of(new StorageReadsGrpc.StorageReadsImplBase() {
+      @Override
+      public StreamObserver<ReadRequest> read(StreamObserver<ReadReply> replies) {
+        unblocked.join();
+        return super.read(replies);
+      }
+    }));
+    start(2, NEVER);
+    enter(model, Phase.ACTIVE);
+    model.put("a", 1);
+    model.assertEquals(load(model));
+  }
+
+  @Test
+  void repliesKeepTheirLimitsAndAttachChecksTheDigests() throws Exception {
+    start(1, NEVER);
+    enter(model, Phase.ACTIVE);
+    List<String> names = List.of("a", "b", "c");
+    names.forEach(name -> model.put(name, 100));
+    names.forEach(name -> other.put(name, 100));
+    At end = new At(0, model.extent().end());
+    try (TableReads reads = open(model, TIMEOUT)) {
+      assertThat(get(reads, "absent")).isNull();
+      assertThat(reads.get(end, names.stream().map(ModelTable::bytes).toList(), new Limits(3, 100, 100)))
+          .hasSize(1);
+      Page page = reads.scan(end, CollectedRows.allKeys(Direction.REVERSE), new Limits(1, 1000, 7));
+      assertThat(page.complete()).isFalse();
+      assertThat(page.rows()).singleElement().satisfies(row -> {
+        assertThat(row.key()).isEqualTo(ModelTable.bytes("c"));
+        assertThat(row.value()).hasSize(7);
+        assertThat(row.valueLength()).isEqualTo(100);
+      });
+      assertThatThrownBy(() -> reads.attach(other.fenced())).hasMessageContaining("does not match the WAL");
+    }
+  }
+
+  @Test
+  void slotsSpreadOverServersAndASuspendFreesTheirTails() throws Exception {
+    List<StorageServer> servers = List.of(start(1, NEVER), start(2, NEVER));
+    enter(model, Phase.ACTIVE);
+    for (int slot = 0; slot < ModelTable.SLOTS; slot++) {
+      model.write(slot, new LogRecord.Put(ModelTable.bytes("a"), ModelTable.noise(slot, 10)));
+    }
+    model.assertEquals(load(model));
+    await(() -> servers.stream().allMatch(
+        server -> metric(server, "pika_storage_reads") > 0 && metric(server, "pika_storage_tail_bytes") > 0));
+    enter(model, Phase.SUSPENDED);
+    await(() -> servers.stream().allMatch(server -> metric(server, "pika_storage_tail_bytes") == 0));
+  }
+
+  @Test
+  void followerTakesOverWithTheHotBlocksAndTheHotSet() throws Exception {
+    IntStream.range(0, 1000).forEach(i -> model.put("key" + i, 1000));
+    new ManualServer(directory, store, model, 1).settle();
+    StorageServer owner = start(1, NEVER);
+    AutoCloseable ownersPort = resources.element();
+    StorageServer follower = start(2, NEVER);
+    enter(model, Phase.ACTIVE);
+    try (TableReads reads = open(model, TIMEOUT)) {
+      assertThat(reads.hotSet()).isEmpty();
+      await(() -> {
+        reads.saveHotSet(ModelTable.bytes("hot"));
+        return get(reads, "key5") != null && status(follower).getTiering().getCacheHits() > 0
+            && status(owner).getTiering().getCacheHits() > 0;
+      });
+      TableTiering usage = status(owner).getTiering().getTables(0);
+      assertThat(usage.getStoredBytes()).isBetween(1_000_000L, store.bytes());
+      assertThat(usage.getCachedBytes()).isBetween(1000L, usage.getStoredBytes() / 2);
+      assertThat(usage.getRequests()).isPositive();
+
+      store.before = FakeObjectStore::refuse;
+      ownersPort.close();
+      publish(model.table(TableState.READY, Phase.ACTIVE, 2, 2));
+      assertThat(requireNonNull(get(reads, "key5")).value()).hasSize(1000);
+      await(() -> Arrays.equals(reads.hotSet(), ModelTable.bytes("hot")));
+    }
   }
 }

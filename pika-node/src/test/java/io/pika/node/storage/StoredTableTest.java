@@ -3,12 +3,12 @@ package io.pika.node.storage;
 import static io.pika.node.storage.ModelTable.bytes;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.log.LogRecord;
 import io.pika.node.storage.cache.BlockStore;
-import io.pika.node.storage.client.ReplyDecoder;
 import io.pika.node.wal.Wal;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -102,7 +102,8 @@ class StoredTableTest {
     blocks.putManifest(key, real.toBuilder().setClusterId("other").build());
     assertRefusesAndChangesNothing(key, "cluster other");
     blocks.putManifest(key, real.toBuilder().setSlots(0, real.getSlots(0).toBuilder().setDigest(1)).build());
-    assertBroken(server(2)::assertLoadsTheModel, key, "digests");
+    model.put("starts a fold", 100_000);
+    assertBroken(server(2)::settle, ".manifest", "digests");
   }
 
   @ParameterizedTest
@@ -234,20 +235,19 @@ class StoredTableTest {
   }
 
   @Test
-  void runningLoadKeepsItsObjects() throws Exception {
-    ManualServer server = populate(1000);
-    for (int i = 0; i < 1000; i++) {
-      model.put("key" + i, 900);
-    }
+  void runningScanOutlivesTheCollectionOfItsManifest() throws Exception {
+    ManualServer owner = populate(1000);
     String pack = store.keysEndingIn(".pack").getFirst();
-    ModelTable.Loaded loaded = new ModelTable.Loaded();
-    ReplyDecoder decoder = new ReplyDecoder(loaded);
-    server.loader.load(model.extent().end(), reply -> {
-      server.settle();
-      decoder.accept(reply);
-    });
-    model.assertEquals(loaded);
-    server.settle();
+    for (int i = 1; i < 1000; i++) {
+      model.write(0, new LogRecord.Delete(bytes("key" + i)));
+    }
+    store.before = (method, key) -> {
+      if (key.equals(pack)) {
+        store.before = FakeObjectStore.Hook.NONE;
+        assertThatCode(owner::settle).doesNotThrowAnyException();
+      }
+    };
+    server(1).assertLoadsTheModel();
     assertThat(store.keysEndingIn(".pack")).doesNotContain(pack);
   }
 
@@ -258,25 +258,17 @@ class StoredTableTest {
             .mapToObj(i -> new LogRecord.Put(bytes("k" + i % 40_000), Arrays.copyOf(bytes("v" + i), 450)))
             .toArray(LogRecord.Effect[]::new));
     ManualServer server = server(1);
+    server.assertLoadsTheModel();
     server.settle();
     assertThat(store.bytes()).as("compressed size").isLessThan(model.extent().end() / 10);
     server.assertLoadsTheModel();
   }
 
   @Test
-  void walReadsAndRepliesMayEndAtAnyByte() throws Exception {
+  void walReadsMayEndAtAnyByte() throws Exception {
     wal.readBytes = 1;
     model.put("a", 300);
     model.put("b", 0);
-    ModelTable.Loaded loaded = new ModelTable.Loaded();
-    ReplyDecoder decoder = new ReplyDecoder(loaded);
-    server(1).loader.load(model.extent().end(), reply -> {
-      for (int at = 0; at < reply.getEntries().size(); at++) {
-        decoder.accept(
-            reply.toBuilder().clearEnd().setEntries(reply.getEntries().substring(at, at + 1)).build());
-      }
-      decoder.accept(reply.toBuilder().clearEntries().build());
-    });
-    model.assertEquals(loaded);
+    server(1).assertLoadsTheModel();
   }
 }
