@@ -27,12 +27,14 @@ import org.jspecify.annotations.Nullable;
 final class ReadCall extends ClientCall.Listener<ReadReply> {
   private static final int PREFETCHED_REPLIES = 4;
   private static final int REQUEST_BYTES = 256 << 10;
+  /** How long a server may extend a read by reporting that it works on it. */
+  private static final Duration MAX_WORK = Duration.ofMinutes(1);
 
   /**
    * Both restart with each part of the data, because a value has any size.
    *
    * @param silence without any message
-   * @param stall with nothing but keep-alives
+   * @param stall with nothing but keep-alives of a read that waits
    */
   record Timeouts(Duration silence, Duration stall) {}
 
@@ -123,7 +125,8 @@ final class ReadCall extends ClientCall.Listener<ReadReply> {
   }
 
   private ReadReply nextData() throws InterruptedException {
-    long deadline = System.nanoTime() + timeouts.stall().toNanos();
+    long started = System.nanoTime();
+    long deadline = started + timeouts.stall().toNanos();
     while (true) {
       Status status = closed;
       ReadReply reply = replies.poll();
@@ -131,6 +134,9 @@ final class ReadCall extends ClientCall.Listener<ReadReply> {
         call.request(1);
         if (reply.hasEnd() || !reply.getRows().isEmpty()) {
           return reply;
+        }
+        if (reply.getWorking() && System.nanoTime() - started < MAX_WORK.toNanos()) {
+          deadline = System.nanoTime() + timeouts.stall().toNanos();
         }
       } else if (status != null) {
         throw status.isOk() ? truncated() : status.asRuntimeException();

@@ -130,6 +130,7 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     }
 
     private void run() {
+      stream.bindToCurrentThread();
       try {
         if (stream.isOpen()) {
           serve(header, fields(keys.content()), new RowEncoder(header, stream));

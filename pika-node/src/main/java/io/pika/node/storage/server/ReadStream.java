@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.pika.core.rpc.ReadsProto.ReadReply;
 import io.pika.node.storage.StorageException;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -11,10 +12,15 @@ import java.util.concurrent.TimeUnit;
 final class ReadStream {
   private static final long STALL_TIMEOUT_SECONDS = 10;
   private static final int BUFFERED_BYTES = 512 << 10;
+  /** A thread that waits uses less CPU time between two keep-alives. */
+  private static final long WORKING_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final ServerCallStreamObserver<ReadReply> call;
   private final Semaphore changed = new Semaphore(0);
   private volatile boolean open = true;
+  /** 0 while the read is queued. */
+  private volatile long threadId;
+  private long cpuNanos = Long.MAX_VALUE;
 
   /** Must be called before the RPC handler returns. */
   ReadStream(ServerCallStreamObserver<ReadReply> call) {
@@ -29,8 +35,17 @@ final class ReadStream {
 
   boolean isOpen() { return open; }
 
+  void bindToCurrentThread() {
+    threadId = Thread.currentThread().threadId();
+  }
+
+  /** From one thread. CPU time shows progress in every step of a read: download, checksum, decompression and sorting. */
   void keepAlive() {
-    boolean _ = trySend(ReadReply.getDefaultInstance());
+    long before = cpuNanos;
+    if (threadId != 0) {
+      cpuNanos = ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);
+    }
+    boolean _ = trySend(ReadReply.newBuilder().setWorking(cpuNanos - WORKING_NANOS >= before).build());
   }
 
   /** A failure ends the call, so the client never gets a reply with a gap. */
