@@ -2,7 +2,7 @@ package io.pika.node.storage;
 
 import java.io.UncheckedIOException;
 
-/** A table could not be loaded or uploaded. The message names the cause and may be shown to clients. */
+/** A table could not be read or uploaded. The message names the cause and may be shown to clients. */
 public final class StorageException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -185,21 +185,24 @@ class DurabilityIT {
       for (Path object : objects(prefix + "data")) {
         byte[] bytes = Files.readAllBytes(object);
         originals.put(object, bytes.clone());
-        bytes[bytes.length / 2] ^= 1;
+        // A read verifies only the blocks that it needs.
+        for (int at = 0; at < bytes.length; at += 8) {
+          bytes[at] ^= 1;
+        }
         Files.write(object, bytes);
       }
       cluster.startAll();
 
-      assertThat(Replies.awaitError("is damaged", client, "GET", "key")).contains(prefix);
+      assertThat(Replies.awaitError("is damaged", client, "GET", "uploaded:0:string")).contains(prefix);
       for (Path object : originals.keySet()) {
         Files.delete(object);
       }
-      assertThat(Replies.awaitError("is missing", client, "GET", "key")).contains(prefix);
+      assertThat(Replies.awaitError("is missing", client, "GET", "uploaded:0:string")).contains(prefix);
 
       for (Map.Entry<Path, byte[]> original : originals.entrySet()) {
         Files.write(original.getKey(), original.getValue());
       }
-      Replies.awaitSuccess(client, "GET", "key");
+      Replies.awaitSuccess(client, "GET", "uploaded:0:string");
       sample.assertIntact(client);
 
       cluster.dropTable("damaged");

@@ -1,3 +1,3 @@
-/** How a compute node loads its table from a storage server. */
+/** How a compute node reads its table from the storage servers. */
 @org.jspecify.annotations.NullMarked
 package io.pika.node.storage.client;

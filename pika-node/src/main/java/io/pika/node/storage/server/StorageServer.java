@@ -28,7 +28,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
- * The storage role: moves the committed log of its tables into the object store, and gives compute nodes their tables' contents. It keeps
+ * The storage role: moves the committed log of its tables into the object store, and serves the reads of compute nodes. It keeps
  * nothing durable, so any other storage server can take over.
  */
 public final class StorageServer implements Role {
@@ -54,7 +54,6 @@ public final class StorageServer implements Role {
   private final StoreProbe probe;
   private final ExecutorService probing = Pools.create("storage-probe", 1, 1);
   private final TableScheduler tables;
-  private final LoadService loads;
   private final ExecutorService prefetch = Pools.elastic("storage-prefetch", PREFETCH_THREADS);
   private final ReadService reads;
   private final TieringReport tiering;
@@ -72,7 +71,6 @@ public final class StorageServer implements Role {
         new ManifestCache());
     tables = new TableScheduler(options, context, probe);
     history = new HistoryService(options, context, tables);
-    loads = new LoadService(tables);
     reads = new ReadService(options, context, tables);
     tiering = new TieringReport(options, context);
   }
@@ -88,7 +86,7 @@ public final class StorageServer implements Role {
 
   @Override
   public List<BindableService> services() {
-    return List.of(loads, reads, history);
+    return List.of(reads, history);
   }
 
   public HistoryService history() {
@@ -136,7 +134,6 @@ public final class StorageServer implements Role {
   @Override
   public void bindTo(MeterRegistry registry) {
     objects.bindTo(registry);
-    loads.bindTo(registry);
     reads.bindTo(registry);
     Gauge.builder("pika_object_store_up", () -> probe.passedOnce() && probe.error().isEmpty() ? 1 : 0)
         .description("1 if the last probe of the object store succeeded").register(registry);
@@ -161,7 +158,6 @@ public final class StorageServer implements Role {
   @Override
   public void close() {
     Pools.stop(probing);
-    loads.close();
     reads.close();
     Pools.stop(prefetch);
     tables.close();

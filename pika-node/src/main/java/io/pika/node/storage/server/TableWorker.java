@@ -9,7 +9,6 @@ import io.pika.core.rpc.TableUpload;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.table.FoldPolicy;
 import io.pika.node.storage.table.StoredTable;
-import io.pika.node.storage.table.TableLoader;
 import io.pika.node.storage.table.TableUploader;
 import io.pika.node.wal.Wal;
 import java.time.Duration;
@@ -50,7 +49,7 @@ final class TableWorker {
   private boolean failed;
   private boolean inspected;
   private String error = "";
-  private volatile String loadError = "";
+  private volatile String readError = "";
   private volatile boolean dropped;
 
   TableWorker(int id, StoredTable stored, TableUploader.Executors executors, Duration uploadInterval) {
@@ -66,25 +65,15 @@ final class TableWorker {
 
   boolean isDropped() { return dropped; }
 
-  void load(long walOffset, TableLoader.Replies replies) throws StorageException {
-    try {
-      new TableLoader(stored).load(walOffset, replies);
-      readSucceeded();
-    } catch (StorageException e) {
-      readFailed(e);
-      throw e;
-    }
-  }
-
   void readSucceeded() {
-    loadError = "";
+    readError = "";
   }
 
   /** Damage stays in the table's status until a read succeeds. */
   void readFailed(StorageException failure) {
-    if (failure.kind() == StorageException.Kind.BROKEN && !loadError.equals(failure.getMessage())) {
-      loadError = String.valueOf(failure.getMessage());
-      LOG.error("Cannot read table {}: {}", id, loadError);
+    if (failure.kind() == StorageException.Kind.BROKEN && !readError.equals(failure.getMessage())) {
+      readError = String.valueOf(failure.getMessage());
+      LOG.error("Cannot read table {}: {}", id, readError);
     }
   }
 
@@ -140,7 +129,7 @@ final class TableWorker {
 
   synchronized TableUpload status() {
     return TableUpload.newBuilder().setTable(id).setLagBytes(lagBytes()).setLagMs(lag().toMillis())
-        .setError(error.isEmpty() ? loadError : error).build();
+        .setError(error.isEmpty() ? readError : error).build();
   }
 
   /** Whether a job has run, which picks up what a previous server or process left unfinished. */

@@ -1,3 +1,3 @@
-/** The storage role: schedules the work for its tables, serves loads and reports its state. */
+/** The storage role: schedules the work for its tables, serves reads and reports its state. */
 @org.jspecify.annotations.NullMarked
 package io.pika.node.storage.server;

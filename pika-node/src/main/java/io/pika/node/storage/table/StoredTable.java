@@ -54,8 +54,6 @@ public final class StoredTable {
   final Manifests history;
   /** Open snapshots. History expires only while there are none. */
   final AtomicInteger snapshots = new AtomicInteger();
-  /** Loads that still need the WAL. It is trimmed only when there are none. */
-  final AtomicInteger walReaders = new AtomicInteger();
   private final AtomicLong pin = new AtomicLong(-1);
   private volatile long suspendedEpoch = -1;
   private final String clusterId;

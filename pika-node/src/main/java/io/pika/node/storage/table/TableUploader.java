@@ -54,7 +54,7 @@ public final class TableUploader {
               names -> uploadDeltas(source, extent.end(), names)));
     }
     long uploaded = publisher.current().getWalEnd();
-    if (uploaded == extent.start() || table.walReaders.get() > 0) {
+    if (uploaded == extent.start()) {
       return extent.start();
     }
     table.log.trim(uploaded);

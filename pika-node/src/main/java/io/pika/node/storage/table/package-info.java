@@ -1,3 +1,3 @@
-/** One table in the object store: uploading, folding, loading and deleting it. Nothing here has a timer or starts a thread. */
+/** One table in the object store: uploading, folding and deleting it. Nothing here has a timer or starts a thread. */
 @org.jspecify.annotations.NullMarked
 package io.pika.node.storage.table;
