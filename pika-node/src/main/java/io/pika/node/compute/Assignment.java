@@ -198,7 +198,9 @@ final class Assignment {
     parts.executor().recheckWaiting();
   }
 
-  private boolean hasOpenRequests() { return parts.store().snapshots().count() > 0 || parts.executor().isFetching(); }
+  private boolean hasOpenRequests() {
+    return parts.store().snapshots().count() > 0 || parts.executor().isFetching();
+  }
 
   /** Waits for a topology change or the timeout, then does what is due in every phase. */
   private void pause(Duration timeout) throws EndedException, InterruptedException {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Fills the cache after a wake, one request at a time: first the hot set, then the whole table if it is small. Reads block. */
+/** Fills the cache after a wake, one request at a time: the whole table if it is small, otherwise the hot set. Reads block. */
 public final class Prewarmer {
   private static final long MAX_BYTES = 64 << 20;
   private static final int KEYS_PER_REQUEST = 128;
@@ -39,14 +39,15 @@ public final class Prewarmer {
 
   /** Returns whether it read the whole table. */
   public boolean run() {
-    if (!table.summaries.isEmpty()) {
-      loadHotSet();
-    }
-    hotSetLoaded = !stopped;
-    loadedBytes = 0;
-    return !stopped && looksSmall()
+    boolean whole = looksSmall()
         && table.summaries.keySet().stream()
             .allMatch(slot -> loadRange(slot, Layout.DATA_FROM, Layout.DATA_TO));
+    loadedBytes = 0;
+    if (!whole && mayLoad()) {
+      loadHotSet();
+    }
+    hotSetLoaded = !whole && !stopped;
+    return whole;
   }
 
   private void loadHotSet() {
@@ -125,7 +126,7 @@ public final class Prewarmer {
     return !stopped && loadedBytes < budgetBytes && !Thread.currentThread().isInterrupted();
   }
 
-  /** Stops loading and saves the hot set. An activation too short to load the previous one leaves that in place. */
+  /** Stops loading and saves the hot set. A small table needs none, and an activation too short to load the previous one keeps that. */
   public void saveHotSet() {
     stopped = true;
     List<Map.Entry<Page, Integer>> hot = table.cache.hotPages();

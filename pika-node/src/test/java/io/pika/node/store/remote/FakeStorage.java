@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A WAL and a storage server in memory. It keeps every version, and refuses offsets that a real server could not serve. */
 public final class FakeStorage implements TableReads, TableReads.Source {
-  private final Map<Integer, NavigableMap<byte[], TreeMap<Long, Optional<byte[]>>>> slots = new HashMap<>();
+  private final Map<Integer, NavigableMap<byte[], NavigableMap<Long, Optional<byte[]>>>> slots = new HashMap<>();
   private final SortedMap<Integer, SlotSummary> summaries = new TreeMap<>();
   private final TreeSet<Long> boundaries = new TreeSet<>(Set.of(0L));
   private byte[] hotSet = {};
@@ -58,7 +58,7 @@ public final class FakeStorage implements TableReads, TableReads.Source {
     return boundaries.last();
   }
 
-  private static void apply(NavigableMap<byte[], TreeMap<Long, Optional<byte[]>>> keys,
+  private static void apply(NavigableMap<byte[], NavigableMap<Long, Optional<byte[]>>> keys,
       LogRecord.Effect effect, long offset) {
     switch (effect) {
       case LogRecord.Put put ->
@@ -71,7 +71,7 @@ public final class FakeStorage implements TableReads, TableReads.Source {
     }
   }
 
-  private NavigableMap<byte[], TreeMap<Long, Optional<byte[]>>> keys(int slot) {
+  private NavigableMap<byte[], NavigableMap<Long, Optional<byte[]>>> keys(int slot) {
     return slots.computeIfAbsent(slot, _ -> new TreeMap<>(Layout.ORDER));
   }
 

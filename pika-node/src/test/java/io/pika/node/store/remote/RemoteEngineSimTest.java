@@ -47,7 +47,7 @@ class RemoteEngineSimTest {
     random.setSeed(seed);
     for (int wake = 0; wake < 4; wake++) {
       try (Activation node = new Activation(directory, storage,
-          (64 << 10) << 2 * Math.floorMod(seed + wake, 4))) {
+          (64 << 10) << (2 * Math.floorMod(seed + wake, 4)))) {
         for (int step = 0; step < 500; step++) {
           step(node, random.nextInt(Activation.SLOTS));
           node.table.advancePin();
