@@ -5,19 +5,20 @@ import io.pika.cli.api.ManagerApi;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Screen;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -46,24 +47,13 @@ final class BackupCommands implements Runnable {
   @SuppressWarnings("NullAway.Init") // picocli
   private CommandSpec spec;
 
-  /** Like {@link WaitOptions}, for jobs whose time grows with the table. */
-  static final class LongWait {
-    @Option(names = "--no-wait", description = "Print the job ID and return without waiting for the job.") boolean noWait;
-
-    @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "86400", description = "Maximum time to wait. The job continues after a timeout. Default: ${DEFAULT-VALUE}.") int timeoutSeconds;
-
-    int finish(ManagerApi api, Screen screen, JsonNode accepted, Function<JsonNode, String> describeResult)
-        throws ApiException, InterruptedException {
-      if (noWait) {
-        screen.done(accepted, "job " + accepted.path("id").asString(""));
-        return ExitCode.OK;
-      }
-      JsonNode job = new JobWait(api, screen).await(accepted, Duration.ofSeconds(timeoutSeconds));
-      if (!Jobs.state(job).equals("done")) {
-        throw new ApiException(ApiException.Kind.FAILED, Jobs.title(job) + " was " + Jobs.state(job));
-      }
-      screen.done(job, describeResult.apply(job.path("result")));
-      return ExitCode.OK;
+  /** These jobs take longer with the table's size, so the commands wait for a day by default. */
+  static final class LongTimeout implements IDefaultValueProvider {
+    @Override
+    public @Nullable String defaultValue(ArgSpec argument) {
+      return argument instanceof OptionSpec option && option.longestName().equals("--timeout")
+          ? "86400"
+          : null;
     }
   }
 
@@ -103,15 +93,16 @@ final class BackupCommands implements Runnable {
     spec.commandLine().usage(spec.commandLine().getOut());
   }
 
-  @Command(name = "create", mixinStandardHelpOptions = true, description = "Back up a table while it serves clients. The backup stays until you delete it.")
-  int create(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin LongWait wait,
+  @Command(name = "create", defaultValueProvider = LongTimeout.class, mixinStandardHelpOptions = true, description = "Back up a table while it serves clients. The backup stays until you delete it.")
+  int create(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "TABLE", description = "Table name or ID.") String table) throws Exception {
     ManagerApi api = manager.api(surroundings);
-    return wait.finish(api, output.screen(surroundings),
+    wait.finish(api, output.screen(surroundings),
         api.order("POST", "/tables/" + ManagerApi.part(table) + "/backups", null),
-        result -> title(result) + " of table " + table + " is complete: " + result.path("keys").asString()
+        job -> title(job) + " of table " + table + " is complete: " + job.at("/result/keys").asString()
             + " keys, "
-            + Cells.bytes(result.path("bytes").asLong(0)));
+            + Cells.bytes(job.at("/result/bytes").asLong(0)));
+    return ExitCode.OK;
   }
 
   @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List the backups in the object store, newest first.")
@@ -146,19 +137,21 @@ final class BackupCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "verify", mixinStandardHelpOptions = true, description = "Download a backup and its archive, and check every checksum.")
-  int verify(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin LongWait wait,
+  @Command(name = "verify", defaultValueProvider = LongTimeout.class, mixinStandardHelpOptions = true, description = "Download a backup and its archive, and check every checksum.")
+  int verify(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "BACKUP", description = SOURCE) String backup) throws Exception {
     ManagerApi api = manager.api(surroundings);
-    return wait.finish(api, output.screen(surroundings), api.order("POST", path(backup) + "/verify", null),
-        result -> title(result) + " is intact");
+    wait.finish(api, output.screen(surroundings), api.order("POST", path(backup) + "/verify", null),
+        job -> title(job) + " is intact");
+    return ExitCode.OK;
   }
 
-  @Command(name = "restore", mixinStandardHelpOptions = true, description = {"Create a table from a backup.",
+  @Command(name = "restore", defaultValueProvider = LongTimeout.class, mixinStandardHelpOptions = true, description = {
+      "Create a table from a backup.",
       "It gets the backup's kind, settings and password unless options change them, and serves only when it is complete."}, footer = {
           "", "Examples:", "  ./pika backup restore shop shop-copy",
           "  ./pika backup restore shop shop-earlier --at 10m --serverless"})
-  int restore(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin LongWait wait,
+  int restore(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Mixin Target target, @Mixin PasswordOptions password,
       @Parameters(index = "0", paramLabel = "BACKUP", description = SOURCE) String backup,
       @Parameters(index = "1", paramLabel = "NEW", description = "Name of the new table.") String name)
@@ -170,18 +163,20 @@ final class BackupCommands implements Runnable {
     body.put("name", name);
     password.read(surroundings).ifPresent(secret -> body.put("password", secret));
     ManagerApi api = manager.api(surroundings);
-    return wait.finish(api, output.screen(surroundings), api.order("POST", path(backup) + "/restore", body),
-        result -> "table " + name + " is restored from " + title(result) + ": "
-            + result.path("keys").asString() + " keys as of " + result.path("at").asString());
+    wait.finish(api, output.screen(surroundings), api.order("POST", path(backup) + "/restore", body),
+        job -> "table " + name + " is restored from " + title(job) + ": "
+            + job.at("/result/keys").asString() + " keys as of " + job.at("/result/at").asString());
+    return ExitCode.OK;
   }
 
-  @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a backup and its archive. Tables restored from it are not affected.")
-  int delete(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin LongWait wait,
+  @Command(name = "delete", defaultValueProvider = LongTimeout.class, mixinStandardHelpOptions = true, description = "Delete a backup and its archive. Tables restored from it are not affected.")
+  int delete(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "ID", description = "Backup ID, from backup list.") String id)
       throws Exception {
     ManagerApi api = manager.api(surroundings);
-    return wait.finish(api, output.screen(surroundings), api.order("DELETE", path(id), null),
-        result -> title(result) + " is deleted");
+    wait.finish(api, output.screen(surroundings), api.order("DELETE", path(id), null),
+        job -> title(job) + " is deleted");
+    return ExitCode.OK;
   }
 
   @Command(name = "schedule", mixinStandardHelpOptions = true, description = "Show or change a table's backup schedule, retention and archiving.", footer = {
@@ -215,7 +210,7 @@ final class BackupCommands implements Runnable {
     return "/backups/" + ManagerApi.part(backup);
   }
 
-  private static String title(JsonNode result) {
-    return "backup " + result.path("backup").asString();
+  private static String title(JsonNode job) {
+    return "backup " + job.at("/result/backup").asString();
   }
 }
