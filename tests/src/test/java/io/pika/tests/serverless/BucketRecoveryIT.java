@@ -116,6 +116,8 @@ class BucketRecoveryIT {
         assertThat(client.call("DEL", "new").text()).startsWith("NOPERM");
       }
       cluster.suspendAndTrim(table);
+      await("the storage server reports the size of " + table,
+          () -> cluster.view(table).at("/tiering/coldBytes").asLong(0) > 0);
     }
     try (RespConnection client = connect(cluster, "empty", "empty-secret")) {
       assertThat(client.call("DBSIZE").number()).isZero();
