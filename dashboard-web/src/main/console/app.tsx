@@ -5,6 +5,7 @@ import { session } from './api/manager';
 import { heardAtMs, line, type Line } from './live/live';
 import { useStore } from './live/store';
 import { AccessPage } from './pages/access';
+import { BackupsPage } from './pages/backups';
 import { JobPage, JobsPage } from './pages/jobs';
 import { KeysPage } from './pages/keys';
 import { LoginPage } from './pages/login';
@@ -32,6 +33,7 @@ const PLACES: { path: string; icon: IconName; title: Key }[] = [
   { path: 'nodes', icon: 'nodes', title: 'nodes' },
   { path: 'tables', icon: 'tables', title: 'tables' },
   { path: 'serverless', icon: 'serverless', title: 'serverless' },
+  { path: 'backups', icon: 'backups', title: 'backups' },
   { path: 'jobs', icon: 'jobs', title: 'jobs' },
   { path: 'timeline', icon: 'timeline', title: 'timeline' },
   { path: 'keys', icon: 'keys', title: 'keys' },
@@ -89,6 +91,7 @@ function pageOf(first: string, rest: string[]): ComponentChildren {
     case 'nodes': return name ? <NodePage key={name} id={Number(name)} /> : <NodesPage />;
     case 'tables': return !name ? <TablesPage /> : name === 'new' && !view ? <NewTablePage /> : <TablePage key={name} name={name} view={view ?? 'slots'} />;
     case 'serverless': return name === 'new' ? <NewTablePage initialKind="serverless" /> : <ServerlessPage />;
+    case 'backups': return <BackupsPage />;
     case 'jobs': return name ? <JobPage key={name} id={Number(name)} /> : <JobsPage />;
     case 'timeline': return <TimelinePage />;
     case 'keys': return <KeysPage />;

@@ -1,5 +1,6 @@
 /** Every route that the console uses, and the only place that knows their paths. */
 import { path, request, type Query } from './request';
+import type { Backup, BackupPolicy, BackupStatus, Branch, NewBranch, Recovery, Restore, Timeline } from './restore';
 import type { ServerlessStatus, Upgrade } from './serverless';
 import type {
   Account, Activation, Alert, AuditEntry, BigKey, Cluster, Failover, History, HotKey, Job, JobStatus, MoveOrder, NewTable, Node, Occurrence, Placement, Plan, Role, Seen, Session,
@@ -73,6 +74,28 @@ export const serverless = {
   suspend: (table: string) => post<Activation>(`/tables${path(table)}/suspend`, undefined, WAIT),
   wake: (table: string) => post<Activation>(`/tables${path(table)}/wake`, undefined, WAIT),
   setSuspendAfter: (table: string, suspendAfter: string, seen?: Seen) => put<Table>(`/tables${path(table)}/suspend-after`, { suspendAfter }, seen),
+};
+
+export const branches = {
+  timeline: (table: string) => get<Timeline>(`/tables${path(table)}/timeline`),
+  family: (table: string) => get<{ tables: Branch[] }>(`/tables${path(table)}/branches`).then((answer) => answer.tables),
+  create: (table: string, branch: NewBranch) => post<Job>(`/tables${path(table)}/branches`, branch),
+  setRetention: (table: string, retention: string, seen?: Seen) => put<Table>(`/tables${path(table)}/retention`, { retention }, seen),
+};
+
+export const backups = {
+  all: (table?: string) => get<{ backups: Backup[]; problems: string[] }>('/backups', { table }),
+  create: (table: string) => post<Job>(`/tables${path(table)}/backups`),
+  verify: (backup: string) => post<Job>(`/backups${path(backup)}/verify`),
+  restore: (backup: string, target: Restore) => post<Job>(`/backups${path(backup)}/restore`, target),
+  remove: (backup: string) => remove<Job>(`/backups${path(backup)}`),
+  policy: (table: string) => get<BackupStatus>(`/tables${path(table)}/backup-policy`),
+  setPolicy: (table: string, policy: BackupPolicy) => put<BackupStatus>(`/tables${path(table)}/backup-policy`, policy),
+};
+
+export const recovery = {
+  find: () => get<Recovery>('/recovery'),
+  start: (choice: { tables?: string[]; as?: string }) => post<Recovery>('/recovery', choice),
 };
 
 export const upgrade = {

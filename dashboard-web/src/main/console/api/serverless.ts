@@ -9,6 +9,18 @@ export interface UploadLag {
   uploadLagMs: number;
 }
 
+export interface Tiering {
+  hotBytes: number;
+  coldBytes: number;
+  cacheHitRate?: number;
+  requestCount: number;
+  /** The remaining fields are reported for servers, not for tables. */
+  cacheCapacityBytes?: number;
+  requests?: Record<'get' | 'put' | 'list' | 'delete', number>;
+  uploadedBytes?: number;
+  downloadedBytes?: number;
+}
+
 export interface ServerlessTable extends UploadLag {
   state: Phase;
   epoch: number;
@@ -22,6 +34,8 @@ export interface ServerlessTable extends UploadLag {
   retainedWalBytes: number;
   uploadError: string;
   url?: string;
+  retention?: string;
+  tiering?: Tiering;
 }
 
 export interface Pool extends Record<ComputeState, number> {
@@ -49,6 +63,7 @@ export interface Server {
 
 export interface StorageServer extends Server, UploadLag {
   objectStore: string;
+  tiering?: Tiering;
   error: string;
   tables: number;
 }
@@ -65,6 +80,7 @@ export interface ServerlessStatus {
   walGroups: WalGroup[];
   storage: StorageServer[];
   gateways: Gateway[];
+  tiering?: Tiering;
 }
 
 export interface Upgrade {

@@ -1,4 +1,5 @@
 /** What the manager answers, as its OpenAPI document has it. What newer managers add is optional here. */
+import type { Lineage } from './restore';
 import type { NodeRole, ServerlessTable } from './serverless';
 
 export type Role = 'viewer' | 'operator' | 'admin';
@@ -90,6 +91,7 @@ export interface Table {
   keys?: number;
   bytes?: number;
   serverless?: ServerlessTable;
+  lineage?: Lineage;
 }
 
 /** The response to a suspend or wake. */
@@ -106,6 +108,7 @@ export interface NewTable {
   acks?: string;
   serverless?: boolean;
   suspendAfter?: string;
+  retention?: string;
   crossSlot: Table['crossSlot'];
 }
 
@@ -148,6 +151,7 @@ export interface Job {
   controls?: ('pause' | 'resume' | 'cancel')[];
   slots?: { done: number; total: number };
   bytes?: { done: number; total: number; perSecond: number };
+  work?: { done: number; total: number; unit: string };
   etaSeconds?: number;
 }
 

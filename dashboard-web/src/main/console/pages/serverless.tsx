@@ -8,6 +8,7 @@ import { Answer, Badge, Button, Card, For, Page, Quiet } from '../ui/parts';
 import { go, Link, to } from '../ui/route';
 import { Rows } from '../ui/rows';
 import { ErrorNotice, lagText, NodeLink } from '../ui/serverless';
+import { TieringCard } from '../ui/tiering';
 import { UpgradeCard } from '../ui/upgrade';
 import { say, t } from '../words/words';
 
@@ -59,6 +60,7 @@ function Services({ status }: { status: ServerlessStatus }) {
   return (
     <>
       <dl class="numbers totals">{totals.map(([title, value]) => <div key={title}><dt>{title}</dt><dd>{value}</dd></div>)}</dl>
+      {status.tiering && <TieringCard tiering={status.tiering} />}
       <div class="columns even"><PoolCard pool={pool} /><GatewaysCard gateways={gateways} /></div>
       <WalCard groups={walGroups} />
       <StorageCard servers={storage} />
@@ -123,6 +125,7 @@ function StorageCard({ servers }: { servers: StorageServer[] }) {
           { title: t('state'), cell: stateCell },
           { title: t('storage.objectStore'), width: 'minmax(0, 3fr)', wide: true, cell: ({ objectStore }) => <code title={objectStore}>{objectStore}</code> },
           { title: t('tables'), width: '5rem', right: true, wide: true, cell: (server) => say.whole(server.tables) },
+          { title: t('tiering.cached'), width: '5rem', right: true, wide: true, cell: (server) => say.bytes(server.tiering?.hotBytes) },
           { title: t('upload.lag'), width: '8rem', right: true, cell: (server) => (server.state === 'alive' ? lagText(server) : '–') },
         ]} />
       )}

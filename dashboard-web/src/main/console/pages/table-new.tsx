@@ -2,12 +2,14 @@
 import { useState } from 'preact/hooks';
 import { tables as api } from '../api/manager';
 import type { NewTable, Table } from '../api/types';
+import { DEFAULT_RETENTION } from '../derive/restore';
 import { DEFAULT_SUSPEND_AFTER, hasRole, isSuspendAfter, MAX_SERVERLESS_SLOTS } from '../derive/serverless';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { useOrder } from '../ui/orders';
 import { Button, Card, Page, Select, Switch, Text, Trouble } from '../ui/parts';
 import { PlacementPreview } from '../ui/placement';
+import { RetentionField } from '../ui/restore';
 import { go, to } from '../ui/route';
 import { SuspendAfterField } from '../ui/serverless';
 import { say, t } from '../words/words';
@@ -24,12 +26,13 @@ export function NewTablePage({ initialKind = 'classic' }: { initialKind?: Kind }
   const [password, setPassword] = useState('');
   const [kind, setKind] = useState(initialKind);
   const [suspendAfter, setSuspendAfter] = useState(DEFAULT_SUSPEND_AFTER);
+  const [retention, setRetention] = useState(DEFAULT_RETENTION);
   const [slots, setSlots] = useState(DEFAULT_SLOTS[initialKind]);
   const [replicas, setReplicas] = useState('1');
   const [acks, setAcks] = useState('0');
   const [crossSlot, setCrossSlot] = useState<Table['crossSlot']>('refuse');
   const serverless = kind === 'serverless';
-  const ofKind = serverless ? { serverless, suspendAfter } : { replicas: Number(replicas), acks };
+  const ofKind = serverless ? { serverless, suspendAfter, retention } : { replicas: Number(replicas), acks };
   const table: NewTable = { name, slots: Number(slots), ...ofKind, crossSlot, ...(password ? { password } : {}) };
   const [create, state] = useOrder(() => api.create(table), () => go(to.table(name)));
   const wrong = name !== '' && !NAME.test(name);
@@ -49,7 +52,7 @@ export function NewTablePage({ initialKind = 'classic' }: { initialKind?: Kind }
             <Select label={t('slots')} value={slots} onChange={setSlots} hint={serverless ? t('serverless.slotsHint') : t('table.slotsHint')}
               choices={SLOTS.filter((count) => !serverless || count <= MAX_SERVERLESS_SLOTS).map((count) => ({ value: String(count), text: say.whole(count) }))} />
             {serverless
-              ? <SuspendAfterField value={suspendAfter} onInput={setSuspendAfter} />
+              ? <><SuspendAfterField value={suspendAfter} onInput={setSuspendAfter} /><RetentionField value={retention} onInput={setRetention} /></>
               : <ReplicationFields replicas={replicas} acks={acks} most={nodes.length} onReplicas={setReplicas} onAcks={setAcks} />}
             {!(serverless && slots === '1') && <CrossSlot value={crossSlot} onChange={setCrossSlot} />}
             <Trouble error={state.error} />

@@ -4,10 +4,14 @@ import { serverless as api } from '../api/manager';
 import type { ServerlessTable } from '../api/serverless';
 import type { Activation, Table } from '../api/types';
 import { isSuspendAfter } from '../derive/serverless';
+import { picture } from '../live/live';
+import { useStore } from '../live/store';
+import { isUnderWay, JobLine } from '../ui/job-line';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, For, Trouble } from '../ui/parts';
 import { Link } from '../ui/route';
 import { ErrorNotice, lagText, NodeLink, SuspendAfterField } from '../ui/serverless';
+import { TieringCard } from '../ui/tiering';
 import { say, t } from '../words/words';
 
 interface Props {
@@ -16,6 +20,7 @@ interface Props {
 }
 
 export function ServerlessOverview({ table, serverless }: Props) {
+  const running = useStore(picture).jobs.filter((job) => job.tableId === table.id && isUnderWay(job));
   return (
     <>
       <ErrorNotice subject={t('serverless.wakeError')} error={serverless.error} />
@@ -26,10 +31,12 @@ export function ServerlessOverview({ table, serverless }: Props) {
         <div><dt>{t('operations')}</dt><dd>{say.short(table.operationsPerSecond)}</dd></div>
         <div><dt>{t('keyCount')}</dt><dd>{say.short(table.keys)}</dd></div>
       </dl>
+      {running.length > 0 && <Card>{running.map((job) => <JobLine key={job.id} job={job} />)}</Card>}
       {serverless.url && <Connection url={serverless.url} hint={table.password ? t('connection.hint') : t('table.openHint')} />}
       <div class="columns even">
         <Compute table={table} serverless={serverless} />
         <Storage serverless={serverless} />
+        {serverless.tiering && <TieringCard tiering={serverless.tiering} />}
       </div>
     </>
   );

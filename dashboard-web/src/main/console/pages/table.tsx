@@ -13,17 +13,21 @@ import { isUnderWay, JobLine } from '../ui/job-line';
 import { BigKeys, HotKeysOf } from '../ui/key-lists';
 import { Answer, Button, Card, For, may, Page, Select, Text } from '../ui/parts';
 import { Planned } from '../ui/plan';
+import { LineageNote } from '../ui/restore';
 import { Link, to } from '../ui/route';
 import { SlotList, Slots } from '../ui/slots';
 import { who } from '../ui/who';
 import { say, t, type Key } from '../words/words';
+import { TableBackups } from './table-backups';
+import { TableBranches } from './table-branches';
 import { ServerlessOverview } from './table-serverless';
 import { TableSettings } from './table-settings';
 import { TableUsers } from './table-users';
 import { acksText, TableBadge } from './tables';
 
 const VIEWS: { view: string; title: Key }[] = [
-  { view: 'slots', title: 'slots' }, { view: 'load', title: 'load' }, { view: 'users', title: 'users' }, { view: 'settings', title: 'settings' },
+  { view: 'slots', title: 'slots' }, { view: 'load', title: 'load' }, { view: 'branches', title: 'branches' }, { view: 'backups', title: 'backups' },
+  { view: 'users', title: 'users' }, { view: 'settings', title: 'settings' },
 ];
 
 const LOOK_MS = 4000;
@@ -34,8 +38,9 @@ export function TablePage({ name, view }: { name: string; view: string }) {
   const table = asked.value && { ...asked.value, ...known };
   return (
     <Page title={name} beside={table && <TableBadge table={table} />} actions={<GrafanaLink table={name} />}>
+      {table?.lineage && <LineageNote lineage={table.lineage} />}
       <nav class="tabs" aria-label={t('table.views')}>
-        {VIEWS.map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t(table?.serverless && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
+        {VIEWS.filter((each) => each.view !== 'branches' || table?.serverless).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t(table?.serverless && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
       </nav>
       {!table ? <Answer asked={asked}>{() => null}</Answer> : viewOf(table, view)}
     </Page>
@@ -45,6 +50,8 @@ export function TablePage({ name, view }: { name: string; view: string }) {
 function viewOf(table: Table, view: string) {
   switch (view) {
     case 'load': return <><Histories about={{ table: table.name }} kinds={['operations', 'latency']} /><Card title={t('hotKeys')}><HotKeysOf table={table.name} /></Card><Card title={t('bigKeys')}><BigKeys table={table.name} /></Card></>;
+    case 'branches': return <TableBranches table={table} />;
+    case 'backups': return <TableBackups table={table} />;
     case 'users': return <TableUsers table={table.name} />;
     case 'settings': return <TableSettings table={table} />;
     default: return table.serverless ? <ServerlessOverview table={table} serverless={table.serverless} /> : <SlotsView table={table} />;

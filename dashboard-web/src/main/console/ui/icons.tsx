@@ -5,6 +5,7 @@ const PATHS = {
   nodes: 'M4 5h16v5H4zM4 14h16v5H4zM8 7.5h.01M8 16.5h.01',
   tables: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
   serverless: 'M13 3L5 13.500h6L10 21l9-11h-6z',
+  backups: 'M3 4h18v5H3zM5 9v11h14V9M10 13h4',
   copy: 'M9 9h11v11H9zM15 5V4H4v11h1',
   jobs: 'M4 6h10M4 12h16M4 18h7M18 4l3 2-3 2',
   timeline: 'M12 7v5l3 2M21 12a9 9 0 1 1-3-6.7M21 3v4h-4',

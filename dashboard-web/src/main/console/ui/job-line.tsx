@@ -14,8 +14,9 @@ export function isUnderWay(job: Job): boolean {
   return job.status === 'running' || job.status === 'paused' || job.status === 'cancelling';
 }
 
-/** By bytes where there are any, then by slots, else by steps. */
+/** By reported work, bytes or slots where there are any, else by steps. */
 export function partDone(job: Job): number {
+  if (job.work && job.work.total > 0) return job.work.done / job.work.total;
   if (job.bytes && job.bytes.total > 0) return job.bytes.done / job.bytes.total;
   if (job.slots && job.slots.total > 0) return job.slots.done / job.slots.total;
   const [done = 0, all = 1] = job.progress.split('/').map(Number);
@@ -35,6 +36,7 @@ export function JobLine({ job }: { job: Job }) {
 export function Progress({ job }: { job: Job }) {
   const words = [say.percent(partDone(job))];
   if (job.status !== 'running') words.push(t(`jobs.${job.status}`));
+  if (job.work && job.work.total > 0) words.push([job.work.done, job.work.total].map(job.work.unit === 'bytes' ? say.bytes : say.whole).join(' / '));
   if (job.slots) words.push(t('job.slots', { done: job.slots.done, total: job.slots.total }));
   if (job.bytes && job.status === 'running') words.push(t('job.speed', { bytes: say.bytes(job.bytes.perSecond) }));
   if (job.etaSeconds !== undefined && job.status === 'running') words.push(t('job.left', { time: say.duration(job.etaSeconds) }));

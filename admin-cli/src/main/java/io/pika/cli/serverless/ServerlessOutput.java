@@ -93,7 +93,7 @@ public final class ServerlessOutput {
     if (status.has("tiering")) {
       screen.say("data:   " + tiering(status.path("tiering")));
       screen.say(
-          "object store requests: " + counts(status.at("/tiering/requests"), "get", "put", "list", "delete"));
+          "        requests: " + counts(status.at("/tiering/requests"), "get", "put", "list", "delete"));
     }
   }
 

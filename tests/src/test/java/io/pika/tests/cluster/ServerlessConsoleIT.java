@@ -34,6 +34,8 @@ final class ServerlessConsoleIT {
       wakeAndWrite(page, cluster);
       suspend(page, cluster);
       changeIdleTime(page, cluster);
+      branch(page, cluster);
+      backUpAndRestore(page, cluster);
       finalizeUpgrade(page);
       chromium.assertNoComplaints();
     }
@@ -87,6 +89,44 @@ final class ServerlessConsoleIT {
     assertThat(cluster.processes().table("shop").at("/serverless/suspendAfter").asString())
         .isEqualTo("never");
     assertThat(cluster.state("shop")).isEqualTo("suspended");
+  }
+
+  private static void branch(Page page, ServerlessCluster cluster) throws IOException {
+    page.navigate("/tables/shop/branches");
+    page.getByRole(AriaRole.SLIDER).press("Home");
+    assertThat(page.getByLabel("Point in time")).not().isEmpty();
+    page.getByLabel("Point in time").fill("30d");
+    page.getByLabel("Name of the new table").fill("copy");
+    button(page, "Create branch").click();
+    assertThat(page.locator(".trouble")).containsText("window");
+    page.getByRole(AriaRole.SLIDER).press("Home");
+    page.getByRole(AriaRole.SLIDER).press("End");
+    button(page, "Create branch").click();
+    assertThat(page.locator(".notice")).containsText("Done");
+    assertThat(page.locator(".branch-tree li li")).containsText("copy");
+    assertGreeting(cluster, "copy");
+
+    page.getByLabel("Retention").fill("2h");
+    button(page, "Save").click();
+    assertThat(page.getByText("Retention saved")).isVisible();
+    assertThat(cluster.view("shop").get("retention").asString()).isEqualTo("2h");
+  }
+
+  private static void backUpAndRestore(Page page, ServerlessCluster cluster) throws IOException {
+    page.navigate("/tables/shop/backups");
+    button(page, "Back up now").click();
+    button(page, "Restore").click();
+    page.locator("dialog select").selectOption("classic");
+    page.locator("dialog [type=submit]").click();
+    assertThat(state(page)).hasText("Done");
+    assertGreeting(cluster, "shop-restored");
+  }
+
+  private static void assertGreeting(ServerlessCluster cluster, String table) throws IOException {
+    try (RespConnection client = TestCluster.connect(cluster.gateway(), table, PASSWORD)) {
+      client.timeout(ServerlessCluster.TIMEOUT);
+      assertThat(client.call("GET", "greeting").text()).isEqualTo("hello");
+    }
   }
 
   /** A new cluster has the top level, so the page is shown a pending upgrade until it confirms. */

@@ -1,0 +1,73 @@
+/** Types for branches, backups and recovery. The OpenAPI document describes the fields. */
+
+export interface Lineage {
+  kind: 'branch' | 'recovery' | 'backup';
+  source: string;
+  sourceDropped?: boolean;
+  at?: string;
+}
+
+export interface Timeline {
+  earliest: string;
+  latest: string;
+  storedBytes: number;
+  points: { at: string; writtenBytes: number }[];
+  branches: { id: number; name: string; at?: string }[];
+}
+
+export interface Branch {
+  id: number;
+  name: string;
+  parentId?: number;
+  at?: string;
+  dropped: boolean;
+}
+
+export interface NewBranch {
+  name: string;
+  at?: string;
+  password?: string;
+}
+
+export interface Restore extends NewBranch {
+  serverless: boolean;
+}
+
+export interface Backup {
+  id: string;
+  table: string;
+  serverless: boolean;
+  trigger: 'manual' | 'schedule' | 'bgsave' | 'archive';
+  finishedAt: string;
+  keys: number;
+  bytes: number;
+  archivedUntil?: string;
+}
+
+export interface BackupPolicy {
+  every?: string;
+  keep: number;
+  archive: boolean;
+}
+
+export interface BackupStatus extends BackupPolicy {
+  nextBackupAt?: string;
+  archivedUntil?: string;
+  error?: string;
+}
+
+export interface StoredTable {
+  name: string;
+  prefix: string;
+  keys?: number;
+  bytes?: number;
+  reaches?: string;
+  status: 'recoverable' | 'recovered' | 'superseded' | 'name-taken' | 'damaged';
+  table?: string;
+  error?: string;
+}
+
+export interface Recovery {
+  objectStore: string;
+  tables: StoredTable[];
+}
