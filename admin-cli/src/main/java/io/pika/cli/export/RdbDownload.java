@@ -35,6 +35,7 @@ public final class RdbDownload {
 
   private final RedisConnection connection;
   private final Consumer<Totals> progress;
+  private boolean closed;
   private long keys;
   private long libraries;
   private long hashesWithFieldTtls;
@@ -90,8 +91,11 @@ public final class RdbDownload {
       }
       return rdb.offset();
     } catch (RdbDamage damage) {
+      String cause = closed
+          ? "the node closed the connection before the end of the file"
+          : damage.getMessage();
       in.readNBytes(MAX_ERROR_BYTES);
-      throw new IOException(trailingError(file).orElse("export failed: " + damage.getMessage()), damage);
+      throw new IOException(trailingError(file).orElse("export failed: " + cause), damage);
     }
   }
 
@@ -115,6 +119,7 @@ public final class RdbDownload {
       @Override
       public int read(byte[] buffer, int offset, int length) throws IOException {
         int count = connection.in().read(buffer, offset, length);
+        closed = count < 0;
         if (count > 0) {
           copy.write(buffer, offset, count);
           progress.accept(totals(file.position()));

@@ -14,12 +14,15 @@ public final class RdbWriter {
   private static final int COMPRESS_FROM_BYTES = 21;
 
   private static final int CHUNK_BYTES = 128 << 10;
+  private static final Consumer<byte[]> DISCARD = _ -> {};
 
   private final GrowingBytes out;
   private final long bytesMax;
   private final @Nullable Consumer<byte[]> sink;
   private int version = RdbVersion.WRITTEN;
   private byte @Nullable [] pendingKey;
+  /** Some output went to {@link #DISCARD}, so the rest need not be encoded. */
+  private boolean discarded;
 
   /** @param bytesMax more than this is refused with {@link TooLongException} */
   public RdbWriter(long bytesMax) {
@@ -39,6 +42,7 @@ public final class RdbWriter {
 
   /** Passes the buffered bytes of a streaming writer to its sink. */
   public void flush() {
+    discarded = DISCARD.equals(sink);
     if (sink != null && out.size() > 0) {
       sink.accept(out.take());
     }
@@ -59,10 +63,9 @@ public final class RdbWriter {
    * @param parts writes the parts and returns their number; a streaming writer calls it twice if they exceed one chunk
    */
   void putCounted(ToLongFunction<RdbWriter> parts) {
-    boolean[] overflowed = {false};
-    RdbWriter first = sink == null ? new RdbWriter(bytesMax) : streaming(_ -> overflowed[0] = true);
+    RdbWriter first = sink == null ? new RdbWriter(bytesMax) : streaming(DISCARD);
     putLength(parts.applyAsLong(first));
-    if (overflowed[0]) {
+    if (first.discarded) {
       var _ = parts.applyAsLong(this);
     } else {
       putAll(first.bytes());
@@ -123,7 +126,7 @@ public final class RdbWriter {
   }
 
   void putString(byte[] value) {
-    if (!putNumber(value) && !putCompressed(value)) {
+    if (!discarded && !putNumber(value) && !putCompressed(value)) {
       putLength(value.length);
       putAll(value);
     }
