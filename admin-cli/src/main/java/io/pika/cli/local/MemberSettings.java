@@ -25,9 +25,9 @@ final class MemberSettings {
             manager);
       case Member.Compute(_) -> Map.of("manager", manager);
     });
-    if (member instanceof Member.Numbered node && !(node instanceof Member.Gateway)) {
+    if (member instanceof Member.Node || member instanceof Member.StorageNode) {
       settings.putAll(
-          Map.of("service-port", ports.service(node.number()), "object-store", cluster.store().location(dir),
+          Map.of("object-store", cluster.store().location(dir),
               "s3-endpoint", cluster.store().s3Endpoint()));
     }
     EtcdSetup etcd = cluster.etcd();
@@ -48,7 +48,8 @@ final class MemberSettings {
       case Member.Manager _ -> Map.of("provisioner", "local", "provisioner-dir", dir.root(),
           "provisioner-command-file", dir.computeCommand(), "pool-size", setup.pool());
       case Member.StorageNode(int number) ->
-        Map.of("roles", "data,wal,storage", "raft-port", ports.raft(number));
+        Map.of("roles", "data,wal,storage", "service-port", ports.service(number), "raft-port",
+            ports.raft(number));
       case Member.Gateway() -> Map.of("roles", "gateway");
       case Member.Node _,Member.Compute _ -> Map.of();
     };

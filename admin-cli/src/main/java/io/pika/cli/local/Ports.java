@@ -95,8 +95,6 @@ public record Ports(int base) {
     if (member instanceof Member.StorageNode(int number)) {
       ports.put("WAL and storage", service(number));
       ports.put("raft", raft(number));
-    } else if (member instanceof Member.Node(int number)) {
-      ports.put("backups", service(number));
     }
     return ports;
   }
