@@ -4,7 +4,7 @@ import { exactTime, writeHistogram } from '../main/console/derive/restore';
 
 const time = (seconds: number) => new Date(seconds * 1000).toISOString();
 const timeline = (from: number, to: number, writes: number[]): Timeline => ({
-  earliest: time(from), latest: time(to), storedBytes: 0, branches: [], points: writes.map((at) => ({ at: time(at), writtenBytes: 10 })),
+  earliest: time(from), latest: time(to), branches: [], points: writes.map((at) => ({ at: time(at), writtenBytes: 10 })),
 });
 
 it('counts writes at both ends of the window, but none before it', () => {

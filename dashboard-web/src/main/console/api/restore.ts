@@ -10,7 +10,6 @@ export interface Lineage {
 export interface Timeline {
   earliest: string;
   latest: string;
-  storedBytes: number;
   points: { at: string; writtenBytes: number }[];
   branches: { id: number; name: string; at?: string }[];
 }

@@ -27,10 +27,9 @@ export function TableBranches({ table }: { table: Table }) {
     setName('');
     timeline.again();
   });
-  const stored = timeline.value && <small>{t('restore.stored', { bytes: say.bytes(timeline.value.storedBytes) })}</small>;
   return (
     <>
-      <Card title={t('restore.window')} aside={stored} class="stack">
+      <Card title={t('restore.window')} class="stack">
         <p class="prose">{t('branch.about')}</p>
         <Answer asked={timeline}>{(value) => <WindowChart timeline={value} at={at} onChoose={setAt} />}</Answer>
         <For role="operator">
@@ -65,7 +64,7 @@ function WindowChart({ timeline, at, onChoose }: { timeline: Timeline; at: strin
   const highest = Math.max(1, ...bins);
   // A small write can be the one to undo, so every bar has a minimum height.
   const bars = bins.map((bytes, x) => (bytes === 0 ? '' : `M${x + 0.1} 1v-${Math.max(0.06, bytes / highest)}h0.8V1z`)).join('');
-  const marks = timeline.branches.map((branch) => (branch.at ? `M${positionIn(timeline, branch.at) * BINS} 0V1` : '')).join('');
+  const marks = timeline.branches.map((branch) => (branch.at ? `M${positionIn(timeline, branch.at) * BINS} 0h0.15V1h-0.15z` : '')).join('');
   const choose = (seconds: number) => onChoose(seconds >= last ? '' : new Date(seconds * 1000).toISOString().replace('.000', ''));
   return (
     <div class="restore-window">

@@ -29,16 +29,17 @@ export function BackupList({ table }: { table?: string }) {
       </span>
     </For>
   );
+  // A job's subject is a table or a backup. A deleted backup leaves the list, and its job with it.
+  const isShown = (subject?: string) => !table || subject === table || (asked.value?.backups ?? []).some(({ id }) => id === subject);
   const button = table && <For role="operator"><Button kind="main" icon="plus" busy={creation.busy} onClick={() => void create(table)}>{t('backup.now')}</Button></For>;
   return (
     <Card title={table ? t('backups') : t('backup.all')} aside={button} class="stack">
       <Trouble error={creation.error ?? verification.error} />
-      <RelatedJobs matches={(job) => job.kind.endsWith('-backup') && (!table || !job.table || job.table === table)} onEnded={asked.again} />
+      <RelatedJobs matches={(job) => job.kind.endsWith('-backup') && isShown(job.table ?? job.tables)} onEnded={asked.again} />
       {asked.value?.problems.map((problem) => <p key={problem} class="notice error" role="alert">{problem}</p>)}
       <Answer asked={asked} empty={({ backups }) => backups.length === 0 && (table ? t('backup.none') : t('backup.noneAtAll'))}>{({ backups }) => (
         <Rows label={t('backups')} items={backups} keyOf={(backup) => backup.id} columns={[
-          ...(table ? [] : [{ title: t('table'), cell: (backup: Backup) => backup.table }]),
-          { title: t('when'), cell: (backup) => say.clock(backup.finishedAt) },
+          { title: t('table'), cell: (backup) => <span class="two-lines">{backup.table}<small>{say.clock(backup.finishedAt)}</small></span> },
           { title: 'ID', width: 'minmax(0, 1.6fr)', wide: true, cell: (backup) => <code>{backup.id}</code> },
           { title: t('type'), width: '5.5rem', wide: true, cell: (backup) => t(`trigger.${backup.trigger}`) },
           { title: t('keyCount'), width: '4rem', right: true, wide: true, cell: (backup) => say.short(backup.keys) },
