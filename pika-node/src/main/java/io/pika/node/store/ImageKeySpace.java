@@ -13,26 +13,29 @@ import io.pika.node.store.format.Layout;
 import io.pika.node.store.slot.ElementWalks;
 import io.pika.node.store.slot.OrphanedKeys;
 import io.pika.node.store.slot.SlotCursor;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link SlotImage} as a key space with only the reads that DUMP needs. Reads block, and take no slot lock. For one thread. */
 public final class ImageKeySpace implements KeySpace {
-  /** A lookup also reads the rows after its key, because field expiry times are looked up in order. */
-  private static final int LOOKUP_ROWS = 32;
-  private static final int LOOKUP_BYTES = 64 << 10;
+  /** Bounds the keys that are sorted together. */
+  private static final int BATCH_BYTES = 4 << 20;
+  private static final int ENTRY_OVERHEAD_BYTES = 128;
 
   private final SlotImage image;
   private final int slot;
   private final long nowMs;
   private final Runnable beforePage;
-  /** Every row from the first key up to the last one, exclusive; null for a key that is absent. */
-  private final NavigableMap<byte[], byte @Nullable []> window = new TreeMap<>(Layout.ORDER);
+  /** Two windows, because a walk over fields alternates with lookups of their expiry times. */
+  private final ImageWindow walks;
+  private final ImageWindow lookups;
   private Map.@Nullable Entry<byte[], Entry> current;
 
   /**
@@ -46,25 +49,44 @@ public final class ImageKeySpace implements KeySpace {
     this.slot = slot;
     this.nowMs = nowMs;
     this.beforePage = beforePage;
+    this.walks = new ImageWindow(image);
+    this.lookups = new ImageWindow(image);
   }
 
-  /** Visits the keys that a client would see, in byte order. */
+  /** Visits the keys that a client would see, in no particular order. */
   public void forEach(BiConsumer<byte[], Entry> visitor) {
     if (image.summary().keys() == 0) {
       return;
     }
-    byte[] marker = lookUp(Layout.STRAYS_KEY, Layout.after(Layout.STRAYS_KEY));
+    byte[] marker = lookUp(Layout.STRAYS_KEY);
     OrphanedKeys orphans = marker == null ? null : OrphanedKeys.decode(marker);
+    List<Map.Entry<byte[], Entry>> batch = new ArrayList<>();
+    long bytes = 0;
     try (ImageWalk rows = rows(Layout.META_FROM, Layout.META_TO, KeyRange.Order.UP)) {
       while (rows.next()) {
         byte[] key = Layout.userKey(rows.key());
         if (!Layout.expired(rows.value(), nowMs) && (orphans == null || orphans.isOwn(slot, key))) {
-          Entry entry = Layout.entry(rows.value());
-          current = Map.entry(key, entry);
-          visitor.accept(key, entry);
+          batch.add(Map.entry(key, Layout.entry(rows.value())));
+          bytes += key.length + rows.value().length + ENTRY_OVERHEAD_BYTES;
+        }
+        if (bytes >= BATCH_BYTES) {
+          drain(batch, visitor);
+          bytes = 0;
         }
       }
     }
+    drain(batch, visitor);
+  }
+
+  /** Elements are stored by collection id, so this order lets one read serve several small collections. */
+  private void drain(List<Map.Entry<byte[], Entry>> batch, BiConsumer<byte[], Entry> visitor) {
+    batch.sort(Comparator
+        .comparingLong(each -> each.getValue().type() == Entry.STRING ? 0 : each.getValue().head().id()));
+    for (Map.Entry<byte[], Entry> each : batch) {
+      current = each;
+      visitor.accept(each.getKey(), each.getValue());
+    }
+    batch.clear();
   }
 
   /** Finds only the key that is being visited. */
@@ -80,24 +102,8 @@ public final class ImageKeySpace implements KeySpace {
     return new ImageWalk(image, new SlotCursor.Bounds(from, to), order, beforePage);
   }
 
-  private byte @Nullable [] lookUp(byte[] key, byte[] end) {
-    if (window.floorKey(key) == null || window.higherKey(key) == null) {
-      window.clear();
-      window.put(key, null);
-      image.withCursor(key, end, cursor -> {
-        cursor.seek(key);
-        long bytes = 0;
-        while (window.size() < LOOKUP_ROWS && bytes < LOOKUP_BYTES) {
-          if (!cursor.next()) {
-            window.put(end, null);
-            return;
-          }
-          window.put(cursor.key(), cursor.value());
-          bytes += cursor.key().length + cursor.value().length;
-        }
-      });
-    }
-    return window.get(key);
+  private byte @Nullable [] lookUp(byte[] key) {
+    return Objects.requireNonNull(lookups.read(key, Layout.after(key))).get(key);
   }
 
   @Override
@@ -216,17 +222,19 @@ public final class ImageKeySpace implements KeySpace {
 
     @Override
     public byte @Nullable [] get(byte[] name) {
-      return lookUp(Layout.element(collection, name), Layout.elementsTo(collection));
+      return lookUp(Layout.element(collection, name));
     }
 
     @Override
     public ElementWalk walk(byte[] from, byte @Nullable [] to) {
-      return rows(Layout.element(collection, from), ElementWalks.bound(collection, to), KeyRange.Order.UP);
+      return rows(Layout.element(collection, from), ElementWalks.bound(collection, to), KeyRange.Order.UP)
+          .through(walks);
     }
 
     @Override
     public ElementWalk walkBack(byte[] from, byte @Nullable [] to) {
-      return rows(Layout.element(collection, from), ElementWalks.bound(collection, to), KeyRange.Order.DOWN);
+      return rows(Layout.element(collection, from), ElementWalks.bound(collection, to), KeyRange.Order.DOWN)
+          .through(walks);
     }
 
     @Override

@@ -8,11 +8,12 @@ import io.pika.node.store.slot.SlotCursor;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.function.BooleanSupplier;
 
 /** Reads a range of a {@link SlotImage} page by page. No iterator stays open between pages, so the reader may pause for any time. */
 final class ImageWalk implements ElementWalk {
-  private static final int FIRST_PAGE_ROWS = 32;
+  private static final int FIRST_PAGE_ROWS = 256;
   private static final int MAX_PAGE_ROWS = 4096;
   private static final int PAGE_BYTES = 1 << 20;
 
@@ -33,6 +34,17 @@ final class ImageWalk implements ElementWalk {
     this.to = bounds.to();
     this.order = order;
     this.beforePage = beforePage;
+  }
+
+  /** Takes the whole range from a window, if it fits. */
+  ImageWalk through(ImageWindow window) {
+    NavigableMap<byte[], byte[]> rows = Layout.ORDER.compare(from, to) < 0 ? window.read(from, to) : null;
+    if (rows != null) {
+      (order == KeyRange.Order.UP ? rows : rows.reversed())
+          .forEach((key, value) -> page.add(Map.entry(key, value)));
+      exhausted = true;
+    }
+    return this;
   }
 
   @Override

@@ -98,6 +98,8 @@ final class ExportIT {
       client.call("FUNCTION", "LOAD",
           "#!lua name=lib\nredis.register_function('name', function() return '" + table + "' end)");
     }
+    send(table, IntStream.range(0, 30).mapToObj(i -> "HSET small:" + i + " a " + i + " b 2 c 3")
+        .toArray(String[]::new));
     // These do not compress, so they exceed a chunk and are written in two passes.
     for (int i = 0; i < 3; i++) {
       send(table, "RPUSH wide:list " + noise(i, 200_000), "XADD wide:stream * f " + noise(i, 200_000));
