@@ -11,9 +11,9 @@ import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotState;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes some of a slot's expired and orphaned keys, as one command of a batch. */
@@ -97,7 +97,7 @@ final class ExpiryPass {
     long field = Layout.expiryField(entry, 0);
     long atMs = ExpiryField.expireAtMs(field);
     boolean goes = entry != null && Layout.expired(entry, view.nowMs());
-    if (!goes || Layout.dueOf(listing) != atMs && Layout.dueOf(listing) != ExpiryField.listedAtMs(field)) {
+    if (!goes || (Layout.dueOf(listing) != atMs && Layout.dueOf(listing) != ExpiryField.listedAtMs(field))) {
       batch.delete(slot, listing);
     }
     if (entry != null && goes) {
@@ -117,7 +117,7 @@ final class ExpiryPass {
 
   /** Some of them. Nobody sees, counts or hears of them. Whether none is left. */
   private boolean deleteStrays(OrphanedKeys strays) {
-    Map<byte[], byte[]> found = new LinkedHashMap<>();
+    Map<byte[], byte[]> found = new TreeMap<>(Layout.ORDER);
     byte[] from = strays.from();
     boolean ended = false;
     try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
