@@ -9,6 +9,7 @@ import io.pika.testkit.tls.TestCertificate;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,12 @@ class SeparateRolesIT {
       Replies.awaitSuccess(client, "SET", "after", "v");
       uploaded.assertIntact(client);
       logged.assertIntact(client);
+
+      cluster.awaitJob(cluster.api().post("/tables/shop/branches", Map.of("name", "copy")));
+      cluster.awaitIdleCompute();
+      try (RespConnection branch = cluster.connect("copy")) {
+        logged.assertIntact(branch);
+      }
     }
   }
 }

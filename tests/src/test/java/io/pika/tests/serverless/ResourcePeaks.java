@@ -1,0 +1,92 @@
+package io.pika.tests.serverless;
+
+import io.pika.testkit.process.Member;
+import io.pika.testkit.process.TestCluster;
+import io.pika.tests.bench.server.ProcessFigures;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Samples the resident memory and the directory size of every node, and keeps the highest values. */
+final class ResourcePeaks implements AutoCloseable {
+  private final Map<String, Long> memoryMb = new ConcurrentHashMap<>();
+  private final Map<String, Long> diskMb = new ConcurrentHashMap<>();
+  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+  private final Future<?> sampling;
+
+  ResourcePeaks(TestCluster cluster) {
+    sampling = timer.scheduleWithFixedDelay(() -> cluster.nodes().forEach(this::sample), 0, 500,
+        TimeUnit.MILLISECONDS);
+  }
+
+  long memoryMb(Member node) {
+    return peak(memoryMb, node);
+  }
+
+  long diskMb(Member node) {
+    return peak(diskMb, node);
+  }
+
+  private long peak(Map<String, Long> peaks, Member node) {
+    if (sampling.isDone()) {
+      throw new IllegalStateException("sampling has failed", sampling.exceptionNow());
+    }
+    return Objects.requireNonNull(peaks.get(node.name()), node.name());
+  }
+
+  private void sample(Member node) {
+    try {
+      long pid = node.process().pid();
+      memoryMb.merge(node.name(), ProcessFigures.of(List.of(pid)).rssBytes() >> 20, Math::max);
+      Map<Object, Long> sizes = new HashMap<>();
+      addFiles(node.dir().toFile(), sizes);
+      // Temporary files may be deleted while they are open.
+      for (File descriptor : children(new File("/proc/" + pid + "/fd"))) {
+        if (Files.readSymbolicLink(descriptor.toPath()).startsWith(node.dir())) {
+          addFiles(descriptor, sizes);
+        }
+      }
+      diskMb.merge(node.name(), sizes.values().stream().mapToLong(size -> size).sum() >> 20, Math::max);
+    } catch (IOException | IllegalStateException gone) {
+      // The process or a file went away during this sample.
+    }
+  }
+
+  /** By inode, so that hard links count once. */
+  private static void addFiles(File file, Map<Object, Long> sizes) {
+    try {
+      BasicFileAttributes attributes = Files.readAttributes(file.toPath(), BasicFileAttributes.class);
+      sizes.put(attributes.fileKey(), attributes.size());
+      if (attributes.isDirectory()) {
+        children(file).forEach(child -> addFiles(child, sizes));
+      }
+    } catch (IOException deleted) {
+      // It takes no space any more.
+    }
+  }
+
+  private static List<File> children(File directory) {
+    return List.of(Objects.requireNonNullElse(directory.listFiles(), new File[0]));
+  }
+
+  @Override
+  public String toString() {
+    return "peak memory in MB " + new TreeMap<>(memoryMb) + ", peak disk in MB " + new TreeMap<>(diskMb);
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+  }
+}
