@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Values of every type, in groups of 1 MiB that follow from their number. The groups are scattered over the key space. An eighth of the
- * bytes form one list, so that a single key can exceed the caches. Values are random Base64, which is stored without compression.
+ * bytes form one list, so that a single key can exceed the caches. Values are random Base64.
  *
  * @param megabytes the number of groups
  */

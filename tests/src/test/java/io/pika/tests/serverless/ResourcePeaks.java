@@ -6,6 +6,7 @@ import io.pika.tests.bench.server.ProcessFigures;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +52,8 @@ final class ResourcePeaks implements AutoCloseable {
       memoryMb.merge(node.name(), ProcessFigures.of(List.of(pid)).rssBytes() >> 20, Math::max);
       Map<Object, Long> sizes = new HashMap<>();
       addFiles(node.dir().toFile(), sizes);
-      // Temporary files may be deleted while they are open.
+      // Temporary files are unlinked, and then kept open or mapped.
+      addMappings(pid, node.dir(), sizes);
       for (File descriptor : children(new File("/proc/" + pid + "/fd"))) {
         if (Files.readSymbolicLink(descriptor.toPath()).startsWith(node.dir())) {
           addFiles(descriptor, sizes);
@@ -60,6 +62,15 @@ final class ResourcePeaks implements AutoCloseable {
       diskMb.merge(node.name(), sizes.values().stream().mapToLong(size -> size).sum() >> 20, Math::max);
     } catch (IOException | IllegalStateException gone) {
       // The process or a file went away during this sample.
+    }
+  }
+
+  private static void addMappings(long pid, Path directory, Map<Object, Long> sizes) throws IOException {
+    for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/maps"))) {
+      if (line.contains(directory + "/") && line.endsWith("(deleted)")) {
+        String[] range = line.split("[- ]", 3);
+        sizes.put(line, Long.parseUnsignedLong(range[1], 16) - Long.parseUnsignedLong(range[0], 16));
+      }
     }
   }
 
