@@ -78,8 +78,9 @@ class TinyCachesIT {
         Target judge = new RespTarget("127.0.0.1", redis.port());
         EvictingTarget tested = new EvictingTarget(cluster, "compared")) {
       Grammar commands = Grammars.allTypes(words, Payloads.of(judge));
+      // WAIT counts WAL servers, and this Redis has no replicas. Its value is asserted below.
       Grammar transactions = TransactionGrammar.around(words,
-          Grammars.strings(words).and(Grammars.keys(words, Payloads.of(judge))));
+          Grammars.strings(words).and(Grammars.keys(words, Payloads.of(judge)))).without("WAIT");
       Differential differential = new Differential(judge, tested, Compatibility.OVER_SLOTS);
       Random seeds = new Random(SEED);
       double fetches = 0;
@@ -94,6 +95,9 @@ class TinyCachesIT {
         fetches += metric("compared", "pika_compute_fetches_total");
       }
       assertThat(fetches).isGreaterThan(400);
+    }
+    try (RespConnection client = cluster.connect("compared")) {
+      assertThat(client.call("WAIT", "0", "1").number()).isEqualTo(2);
     }
   }
 
