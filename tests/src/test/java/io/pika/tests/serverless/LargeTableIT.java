@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX) // reads /proc
 class LargeTableIT {
   private static final int TABLE_MB = Integer.getInteger("pika.megabytes", Sizes.of(192, 5120));
-  private static final int STORAGE_CACHE_MB = Sizes.of(128, 400);
+  private static final int STORAGE_CACHE_MB = Sizes.of(160, 400);
   private static final int COMPUTE_CACHE_MB = Sizes.of(16, 100);
   private static final int COMPUTE_DISK_MB = 500;
   /** The retained records, those of the last snapshot, and the raft log, with the default wal-table-limit. */

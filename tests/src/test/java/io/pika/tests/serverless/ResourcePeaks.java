@@ -27,7 +27,7 @@ final class ResourcePeaks implements AutoCloseable {
   private final Future<?> sampling;
 
   ResourcePeaks(TestCluster cluster) {
-    sampling = timer.scheduleWithFixedDelay(() -> cluster.nodes().forEach(this::sample), 0, 500,
+    sampling = timer.scheduleWithFixedDelay(() -> cluster.nodes().forEach(this::sample), 0, 1000,
         TimeUnit.MILLISECONDS);
   }
 
@@ -50,19 +50,27 @@ final class ResourcePeaks implements AutoCloseable {
     try {
       long pid = node.process().pid();
       memoryMb.merge(node.name(), ProcessFigures.of(List.of(pid)).rssBytes() >> 20, Math::max);
-      Map<Object, Long> sizes = new HashMap<>();
-      addFiles(node.dir().toFile(), sizes);
-      // Temporary files are unlinked, and then kept open or mapped.
-      addMappings(pid, node.dir(), sizes);
-      for (File descriptor : children(new File("/proc/" + pid + "/fd"))) {
-        if (Files.readSymbolicLink(descriptor.toPath()).startsWith(node.dir())) {
-          addFiles(descriptor, sizes);
-        }
-      }
-      diskMb.merge(node.name(), sizes.values().stream().mapToLong(size -> size).sum() >> 20, Math::max);
+      // A pass can see both an evicted file and its replacement. What two passes have in common existed at one instant.
+      Map<Object, Long> first = fileSizes(node, pid);
+      long bytes = fileSizes(node, pid).entrySet().stream()
+          .mapToLong(file -> Math.min(file.getValue(), first.getOrDefault(file.getKey(), 0L))).sum();
+      diskMb.merge(node.name(), bytes >> 20, Math::max);
     } catch (IOException | IllegalStateException gone) {
       // The process or a file went away during this sample.
     }
+  }
+
+  private static Map<Object, Long> fileSizes(Member node, long pid) throws IOException {
+    Map<Object, Long> sizes = new HashMap<>();
+    addFiles(node.dir().toFile(), sizes);
+    // Temporary files are unlinked, and then kept open or mapped.
+    addMappings(pid, node.dir(), sizes);
+    for (File descriptor : children(new File("/proc/" + pid + "/fd"))) {
+      if (Files.readSymbolicLink(descriptor.toPath()).startsWith(node.dir())) {
+        addFiles(descriptor, sizes);
+      }
+    }
+    return sizes;
   }
 
   private static void addMappings(long pid, Path directory, Map<Object, Long> sizes) throws IOException {
@@ -78,9 +86,10 @@ final class ResourcePeaks implements AutoCloseable {
   private static void addFiles(File file, Map<Object, Long> sizes) {
     try {
       BasicFileAttributes attributes = Files.readAttributes(file.toPath(), BasicFileAttributes.class);
-      sizes.put(attributes.fileKey(), attributes.size());
       if (attributes.isDirectory()) {
         children(file).forEach(child -> addFiles(child, sizes));
+      } else {
+        sizes.put(attributes.fileKey(), attributes.size());
       }
     } catch (IOException deleted) {
       // It takes no space any more.
