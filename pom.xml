@@ -71,7 +71,9 @@
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.62.0</playwright.version>
-    <protobuf.version>3.25.8</protobuf.version>
+    <!-- Tink needs runtime 4, which also runs the code that protoc 3.25 generates for gRPC, jetcd and us. -->
+    <protobuf.version>4.33.6</protobuf.version>
+    <protoc.version>3.25.8</protoc.version>
     <tink.version>1.24.0</tink.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
