@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * Shares one cluster among the tests of a class and drops their tables after each. After a failure it saves the logs under
  * {@code target/serverless-logs} and gives the next test a new cluster.
  */
-final class ClusterPerClass implements AfterEachCallback, AfterAllCallback {
+public final class ClusterPerClass implements AfterEachCallback, AfterAllCallback {
   private final Supplier<ServerlessCluster> prepare;
   private @Nullable ServerlessCluster cluster;
 
@@ -50,7 +50,7 @@ final class ClusterPerClass implements AfterEachCallback, AfterAllCallback {
     }
   }
 
-  static void saveLogs(TestCluster processes, String test) throws IOException {
+  public static void saveLogs(TestCluster processes, String test) throws IOException {
     System.out.println(test + " failed; the last lines of each log:\n" + processes.logs());
     copyLogs(processes, test);
   }
