@@ -598,6 +598,54 @@ paths:
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tenants:
+    get:
+      summary: List tenants by name, without the default tenant
+      x-role: viewer
+      parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}, {name: prefix, in: query, schema: {type: string}}]
+      responses: {"200": {description: "{tenants: [Tenant], next}"}, default: {$ref: "#/components/responses/Error"}}
+    post:
+      summary: Create a tenant
+      x-role: operator
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [name], properties: {name: {type: string, description: A lowercase DNS label}, password: {type: string}, limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}}}}}}
+      responses: {"201": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tenants/{tenant}:
+    parameters: [{$ref: "#/components/parameters/tenant"}]
+    get:
+      summary: Get a tenant
+      x-role: viewer
+      responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
+    put:
+      summary: Change a tenant's limits or allow list
+      description: What is omitted stays as it is. A tenant can change only its allow list.
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/match"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}}}}}}
+      responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
+    delete:
+      summary: Delete a tenant with its backups, tokens and accounts
+      description: May be repeated while the deletion runs.
+      x-role: admin
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/match"}, {name: force, in: query, description: Also drop its tables, schema: {type: boolean, default: false}}]
+      responses: {"200": {description: Deleted}, "202": {description: Still being deleted}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tenants/{tenant}/password:
+    parameters: [{$ref: "#/components/parameters/tenant"}, {$ref: "#/components/parameters/match"}]
+    put:
+      summary: Set the password with which Redis clients log in as the tenant
+      x-role: operator
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [password], properties: {password: {type: string}}}}}}
+      responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
+    delete:
+      summary: Remove the password, which disables logins as the tenant
+      x-role: operator
+      responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/limits:
+    parameters: [{$ref: "#/components/parameters/table"}, {$ref: "#/components/parameters/match"}]
+    put:
+      summary: Change a table's limits
+      x-role: operator
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Limits"}}}}
+      responses: {"200": {description: The table, content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tokens:
     get: {summary: List tokens without their secrets, x-role: admin, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/after"}], responses: {"200": {description: "{tokens: [Token], next}"}, default: {$ref: "#/components/responses/Error"}}}
     post:
@@ -707,7 +755,8 @@ components:
     token: {type: http, scheme: bearer}
     session: {type: apiKey, in: cookie, name: pika-CLUSTER, description: Set by POST /api/v1/session. Changes also need the X-Pika-Csrf header}
   parameters:
-    table: {name: table, in: path, required: true, description: Name or id, schema: {type: string}}
+    tenant: {name: tenant, in: path, required: true, schema: {type: string}}
+    table: {name: table, in: path, required: true, description: "Name, tenant/name or id", schema: {type: string}}
     backup: {name: backup, in: path, required: true, description: "Backup id, or a table's name for its newest backup", schema: {type: string}}
     wait: {name: wait, in: query, description: Seconds to wait for the job, schema: {type: integer, minimum: 0, maximum: 60, default: 0}}
     key: {name: Idempotency-Key, in: header, description: A retry with the same key returns the same job, schema: {type: string, maxLength: 128}}
@@ -718,6 +767,7 @@ components:
     dryRun: {name: dry-run, in: query, description: Return the plan without executing it, schema: {type: boolean, default: false}}
   responses:
     Account: {description: The account; its ETag is for If-Match, content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}}
+    Tenant: {description: The tenant; its ETag is for If-Match, content: {application/json: {schema: {$ref: "#/components/schemas/Tenant"}}}}
     Session: {description: The session, content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}}
     Plan: {description: "With dry-run the plan: {moves: [{table, from, to, source, target, part, leader, bytes}], slots, bytes, nodes: [{node, slotsBefore, slotsAfter, replicasChange}]}; otherwise the finished job", content: {application/json: {schema: {type: object}}}}
     Job: {description: The job, content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}}
@@ -734,6 +784,35 @@ components:
               - {$ref: "#/components/schemas/Table"}
               - {type: object, properties: {done: {type: boolean}, waiting: {type: string, description: What it waits for; empty when done}}}
   schemas:
+    Tenant:
+      type: object
+      properties:
+        id: {type: integer, description: Shown to operators only}
+        name: {type: string}
+        state: {type: string, enum: [active, deleting]}
+        password: {type: boolean}
+        tables: {type: integer}
+        limits: {$ref: "#/components/schemas/TenantLimits"}
+        allowList: {$ref: "#/components/schemas/AllowList"}
+        createdAt: {type: string, format: date-time}
+        etag: {type: string}
+    AllowList: {type: array, maxItems: 64, items: {type: string, example: 192.0.2.0/24}, description: The networks that Redis clients may connect from; empty allows all}
+    Limits:
+      type: object
+      description: 0 means no limit. In a request, an omitted limit stays as it is.
+      properties:
+        requestUnitsPerSecond: {type: integer, minimum: 0}
+        burstRequestUnits: {type: integer, minimum: 0, description: 0 is one second of the rate}
+        connections: {type: integer, minimum: 0}
+        storedBytes: {type: integer, minimum: 0}
+    TenantLimits:
+      allOf:
+        - {$ref: "#/components/schemas/Limits"}
+        - type: object
+          properties:
+            tables: {type: integer, minimum: 0, description: A new tenant gets 100}
+            monthlyRequestUnits: {type: integer, minimum: 0}
+            spendLimitCents: {type: integer, minimum: 0}
     Backup:
       type: object
       properties:
@@ -796,6 +875,9 @@ components:
     StoredTable:
       type: object
       properties:
+        tenant: {type: string}
+        database: {type: integer, description: The number that SELECT takes within the tenant}
+        limits: {$ref: "#/components/schemas/Limits"}
         name: {type: string}
         prefix: {type: string}
         clusterId: {type: string}

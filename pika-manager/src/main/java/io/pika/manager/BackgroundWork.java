@@ -10,6 +10,7 @@ import io.pika.manager.task.NodeChannels;
 import io.pika.manager.task.Task;
 import io.pika.manager.task.TaskRunner;
 import io.pika.manager.task.Workers;
+import io.pika.manager.tenant.TenantMaintenance;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class BackgroundWork implements AutoCloseable {
     tasks.putAll(BackupJobs.tasks());
     workers = List.of(new Workers<>("tasks", terms, new TaskRunner(channels, tasks)),
         new Workers<>("backups", terms, new BackupScheduler(System::currentTimeMillis)),
+        new Workers<>("tenants", terms, new TenantMaintenance()),
         new Workers<>("descriptors", terms, new DescriptorPublisher(channels)));
     workers.forEach(Workers::start);
   }

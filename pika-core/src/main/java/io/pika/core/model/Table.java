@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A table as nodes know it: what it takes to admit a client and to find the leader of a key.
  *
- * @param id also the index that SELECT takes; table 0 is {@code default}
+ * @param id in the default tenant also the index that SELECT takes; table 0 is {@code default}
+ * @param name qualified, see {@link TenantNames}
  * @param slots 1 to {@value #MAX_SLOTS}: a power of two, but while they are being doubled, one after the other
  * @param blocked clients are refused, data stays
  * @param passwordHash see {@link io.pika.core.model.PasswordHash}; empty: no password
@@ -17,8 +18,16 @@ import org.jspecify.annotations.Nullable;
  * @param serverless null for a classic table
  */
 public record Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
-    CrossSlot crossSlot, Acks acks, List<SlotRange> ranges, int coming, @Nullable Serverless serverless) {
+    CrossSlot crossSlot, Acks acks, List<SlotRange> ranges, int coming, @Nullable Serverless serverless,
+    Tenancy tenancy) {
   public static final int MAX_SLOTS = 16384;
+
+  /** A table of the default tenant without limits. */
+  public Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
+      CrossSlot crossSlot, Acks acks, List<SlotRange> ranges, int coming, @Nullable Serverless serverless) {
+    this(id, name, slots, state, blocked, passwordHash, crossSlot, acks, ranges, coming, serverless,
+        Tenancy.DEFAULT);
+  }
 
   /** A classic table. */
   public Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
@@ -85,7 +94,32 @@ public record Table(int id, String name, int slots, TableState state, boolean bl
 
   public boolean isServerless() { return serverless != null; }
 
-  public boolean isOpen() { return passwordHash.isEmpty(); }
+  /** Whether it needs no password. A tenant's table without its own password needs the tenant's. */
+  public boolean isOpen() {
+    return passwordHash.isEmpty() && tenant() == Tenant.DEFAULT_ID;
+  }
+
+  public int tenant() {
+    return tenancy.tenant();
+  }
+
+  /** The number that SELECT takes within the tenant. */
+  public int database() {
+    return tenancy.databaseOf(id);
+  }
+
+  public Limits limits() {
+    return tenancy.limits();
+  }
+
+  public String localName() {
+    return TenantNames.localOf(name);
+  }
+
+  public Table with(Tenancy changed) {
+    return new Table(id, name, slots, state, blocked, passwordHash, crossSlot, acks, ranges, coming,
+        serverless, changed);
+  }
 
   /** The slot that a later one takes half of the keys of when it is added; not of slot 0. */
   public static int origin(int slot) {

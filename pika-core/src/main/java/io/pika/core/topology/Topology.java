@@ -6,8 +6,10 @@ import io.pika.core.model.AttachmentSet;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,6 +41,7 @@ public final class Topology {
   private final CopyOnWriteArrayList<Listener> listeners = new CopyOnWriteArrayList<>();
   /** Ids of replicated tables whose replies wait for followers. For the thread that applies. */
   private final Set<Integer> withAcks = new HashSet<>();
+  private final TenantIndex tenants = new TenantIndex();
   private volatile boolean hasAcks;
   private volatile long version;
   private volatile ClusterConfig config = ClusterConfig.CLASSIC;
@@ -65,6 +68,33 @@ public final class Topology {
 
   public @Nullable Table table(String name) {
     return tablesByName.get(name);
+  }
+
+  public @Nullable Tenant tenant(int id) {
+    return id == Tenant.DEFAULT_ID ? Tenant.DEFAULT : tenants.tenant(id);
+  }
+
+  public @Nullable Tenant tenant(String name) {
+    return name.equals(Tenant.DEFAULT.name()) ? Tenant.DEFAULT : tenants.tenant(name);
+  }
+
+  /** Without the default tenant. */
+  public Collection<Tenant> tenants() {
+    return tenants.all();
+  }
+
+  /** The table that {@code SELECT number} means for a tenant. Only the default tenant's tables are found while they are being dropped. */
+  public @Nullable Table database(int tenant, int number) {
+    Table table = tenant == Tenant.DEFAULT_ID ? table(number) : tenants.database(tenant, number);
+    return table != null && table.tenant() == tenant ? table : null;
+  }
+
+  /** The tables that {@link #database} finds, by number. For the default tenant this scans all tables. */
+  public List<Table> tablesOf(int tenant) {
+    return tenant == Tenant.DEFAULT_ID
+        ? tables.values().stream().filter(table -> table.tenant() == tenant)
+            .sorted(Comparator.comparingInt(Table::id)).toList()
+        : tenants.tablesOf(tenant);
   }
 
   public @Nullable NodeInfo node(int id) {
@@ -121,6 +151,7 @@ public final class Topology {
     change.removedNodes().forEach(nodes::remove);
     config = Objects.requireNonNullElse(change.config(), change.snapshot() ? ClusterConfig.CLASSIC : config);
     change.removedTables().forEach(this::remove);
+    tenants.apply(change);
     // Before the tables: a table that a client finds has its users.
     if (!change.snapshot()) {
       change.attachments().forEach(this::attach);
@@ -161,6 +192,7 @@ public final class Topology {
     }
     atHand.set(table.id() & AT_HAND - 1, table);
     Table previous = tables.put(table.id(), table);
+    tenants.replaceTable(previous, table);
     if (table.isReplicated()) {
       replicated.put(table.id(), table);
     } else {
@@ -181,6 +213,7 @@ public final class Topology {
     withAcks.remove(id);
     atHand.compareAndSet(id & AT_HAND - 1, tables.get(id), null);
     Table table = tables.remove(id);
+    tenants.replaceTable(table, null);
     if (table != null) {
       tablesByName.remove(table.name(), table);
     }

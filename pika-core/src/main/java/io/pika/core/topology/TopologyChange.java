@@ -3,6 +3,7 @@ package io.pika.core.topology;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,13 +18,23 @@ import org.jspecify.annotations.Nullable;
 public record TopologyChange(long version, long era, boolean snapshot, List<NodeInfo> nodes,
     List<Table> tables,
     List<Integer> removedNodes, List<Integer> removedTables, List<AttachmentsChange> attachments,
-    @Nullable ClusterConfig config) {
+    @Nullable ClusterConfig config, List<Tenant> tenants, List<Integer> removedTenants) {
   public TopologyChange {
     nodes = List.copyOf(nodes);
     tables = List.copyOf(tables);
     removedNodes = List.copyOf(removedNodes);
     removedTables = List.copyOf(removedTables);
     attachments = List.copyOf(attachments);
+    tenants = List.copyOf(tenants);
+    removedTenants = List.copyOf(removedTenants);
+  }
+
+  /** A change without tenants. */
+  public TopologyChange(long version, long era, boolean snapshot, List<NodeInfo> nodes, List<Table> tables,
+      List<Integer> removedNodes, List<Integer> removedTables, List<AttachmentsChange> attachments,
+      @Nullable ClusterConfig config) {
+    this(version, era, snapshot, nodes, tables, removedNodes, removedTables, attachments, config, List.of(),
+        List.of());
   }
 
   /** A change without a cluster configuration. */
@@ -36,5 +47,10 @@ public record TopologyChange(long version, long era, boolean snapshot, List<Node
   public TopologyChange(long version, boolean snapshot, List<NodeInfo> nodes, List<Table> tables,
       List<Integer> removedNodes, List<Integer> removedTables) {
     this(version, 0, snapshot, nodes, tables, removedNodes, removedTables, List.of());
+  }
+
+  public TopologyChange withTenants(List<Tenant> changed, List<Integer> removed) {
+    return new TopologyChange(version, era, snapshot, nodes, tables, removedNodes, removedTables, attachments,
+        config, changed, removed);
   }
 }

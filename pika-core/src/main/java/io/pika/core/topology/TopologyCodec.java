@@ -11,6 +11,7 @@ import io.pika.core.model.NodeProfile;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenancy;
 import io.pika.core.rpc.AttachmentEntry;
 import io.pika.core.rpc.AttachmentsEntry;
 import io.pika.core.rpc.NodeEntry;
@@ -30,6 +31,8 @@ public final class TopologyCodec {
     change.nodes().forEach(node -> update.addNodes(encode(node)));
     change.tables().forEach(table -> update.addTables(encode(table)));
     change.attachments().forEach(set -> update.addAttachments(encode(set)));
+    change.tenants().forEach(tenant -> update.addTenants(TenantCodec.encode(tenant)));
+    update.addAllRemovedTenants(change.removedTenants());
     if (change.config() != null) {
       update.setConfig(ServerlessCodec.encode(change.config()));
     }
@@ -42,7 +45,8 @@ public final class TopologyCodec {
         update.getTablesList().stream().map(TopologyCodec::decode).toList(), update.getRemovedNodesList(),
         update.getRemovedTablesList(),
         update.getAttachmentsList().stream().flatMap(set -> decode(set).stream()).toList(),
-        update.hasConfig() ? ServerlessCodec.decode(update.getConfig()) : null);
+        update.hasConfig() ? ServerlessCodec.decode(update.getConfig()) : null,
+        update.getTenantsList().stream().map(TenantCodec::decode).toList(), update.getRemovedTenantsList());
   }
 
   private static AttachmentsEntry encode(AttachmentsChange change) {
@@ -93,6 +97,9 @@ public final class TopologyCodec {
         .setAcks(table.acks().followers()).setAcksMajority(table.acks().majority())
         .setComing(table.coming());
     table.ranges().forEach(range -> entry.addRanges(encode(range)));
+    if (!table.tenancy().equals(Tenancy.DEFAULT)) {
+      entry.setTenancy(TenantCodec.encode(table.tenancy()));
+    }
     if (table.serverless() != null) {
       entry.setServerless(ServerlessCodec.encode(table.serverless()));
     }
@@ -105,7 +112,8 @@ public final class TopologyCodec {
         entry.getServesCrossSlot() ? CrossSlot.SERVE : CrossSlot.REFUSE,
         new Acks(entry.getAcksMajority() ? 0 : entry.getAcks(), entry.getAcksMajority()),
         entry.getRangesList().stream().map(TopologyCodec::decode).toList(), entry.getComing(),
-        entry.hasServerless() ? ServerlessCodec.decode(entry.getServerless()) : null);
+        entry.hasServerless() ? ServerlessCodec.decode(entry.getServerless()) : null,
+        entry.hasTenancy() ? TenantCodec.decode(entry.getTenancy()) : Tenancy.DEFAULT);
   }
 
   private static SlotRangeEntry encode(SlotRange range) {

@@ -1,11 +1,13 @@
 package io.pika.manager.backup;
 
 import com.google.protobuf.ByteString;
+import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.BackupProto.Backup;
 import io.pika.core.rpc.BackupProto.BackupAnswer;
 import io.pika.core.rpc.BackupProto.BackupOrder;
 import io.pika.core.rpc.BackupProto.Describe;
 import io.pika.core.rpc.BackupProto.ListPage;
+import io.pika.manager.state.TenantRecord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +15,14 @@ import java.util.Optional;
 /** Reads the catalog through any node. The manager keeps no copy, since other clusters may change it. */
 public record BackupCatalog(BackupNodes nodes) {
   /** The backups are sorted newest first. The problems name entries that cannot be read. */
-  public record Listing(List<Backup> backups, List<String> problems) {}
+  public record Listing(List<Backup> backups, List<String> problems) {
+    /** Leaves out earlier tenants of the same name, other clusters, and unreadable entries, whose owner is unknown. */
+    public Listing ownedBy(TenantRecord tenant, String clusterId) {
+      return new Listing(backups.stream().filter(backup -> backup.getClusterId().equals(clusterId)
+          && TenantNames.tenantOf(backup.getTableName()).equals(tenant.name())
+          && backup.getTable() >= tenant.sequences().firstTable()).toList(), List.of());
+    }
+  }
 
   /** A backup, and its table's settings, users and functions at one time. */
   public record Described(Backup backup, ByteString descriptor) {}

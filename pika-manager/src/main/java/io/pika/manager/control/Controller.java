@@ -395,6 +395,9 @@ public final class Controller {
         }
         case Change.TablePut put -> {
         }
+        case Change.TenantPut put -> {
+        }
+        case Change.TenantGone gone -> LOG.info("tenant {} was deleted", gone.id());
         case Change.TableGone gone -> nodes.reports().activities().forgetTable(gone.id());
         case Change.AttachmentPut put -> {
         }

@@ -6,14 +6,17 @@ import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.rpc.AttachmentsEntry;
 import io.pika.core.rpc.TableEntry;
+import io.pika.core.rpc.TenantEntry;
 import io.pika.core.rpc.TopologyUpdate;
 import io.pika.core.topology.ServerlessCodec;
+import io.pika.core.topology.TenantCodec;
 import io.pika.core.topology.TopologyCodec;
 import io.pika.manager.state.AttachmentKey;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TenantRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -41,6 +44,7 @@ public final class TopologyFeed {
   private final TreeMap<Integer, TableRecord> tables = new TreeMap<>();
   private final TreeMap<Integer, NodeInfo> nodes = new TreeMap<>();
   private final TreeMap<AttachmentKey, Attachment> attachments = new TreeMap<>();
+  private final TreeMap<Integer, TenantRecord> tenants = new TreeMap<>();
   private final ArrayDeque<Kept> ring = new ArrayDeque<>();
   private ClusterConfig config;
   private long ringBytes;
@@ -71,6 +75,7 @@ public final class TopologyFeed {
         .forEach(table -> tables.put(table.id(), table));
     state.nodes().forEach(node -> nodes.put(node.id(), node.info()));
     attachments.putAll(state.attachments());
+    state.tenants().values().forEach(tenant -> tenants.put(tenant.id(), tenant));
     config = state.config();
     version = state.counters().topologyVersion();
     era = state.cluster().eras().of(version);
@@ -85,8 +90,9 @@ public final class TopologyFeed {
     }
   }
 
-  /** A table and its attachments at one topology version. */
-  public record TableSnapshot(long version, TableRecord table, Map<AttachmentKey, Attachment> attachments) {}
+  /** A table, its attachments and its tenant at one topology version. */
+  public record TableSnapshot(long version, TableRecord table, Map<AttachmentKey, Attachment> attachments,
+      TenantRecord tenant) {}
 
   /** Unlike a read of the state, this never sees half of a transaction. Empty unless the table is placed. */
   public Optional<TableSnapshot> table(int id) {
@@ -98,7 +104,8 @@ public final class TopologyFeed {
             .takeWhile(each -> each.getKey().table() == id && each.getKey().kind() == kind)
             .forEach(each -> own.put(each.getKey(), each.getValue()));
       }
-      return Optional.ofNullable(tables.get(id)).map(table -> new TableSnapshot(version, table, own));
+      return Optional.ofNullable(tables.get(id)).map(table -> new TableSnapshot(version, table, own,
+          tenants.getOrDefault(table.tenant(), TenantRecord.DEFAULT)));
     } finally {
       lock.unlock();
     }
@@ -164,6 +171,7 @@ public final class TopologyFeed {
         nodes.remove(gone.id());
         update.addRemovedNodes(gone.id());
       }
+      case Change.OfTenant about -> applyTenant(about, update);
       case Change.ConfigPut put -> {
         config = put.config();
         update.setConfig(ServerlessCodec.encode(config));
@@ -182,6 +190,18 @@ public final class TopologyFeed {
       }
       case Change.CountersPut put -> {
       }
+    }
+  }
+
+  private void applyTenant(Change.OfTenant change, TopologyUpdate.Builder update) {
+    if (change instanceof Change.TenantPut(TenantRecord tenant)) {
+      TenantRecord before = tenants.put(tenant.id(), tenant);
+      if (before == null || !before.tenant().equals(tenant.tenant())) {
+        update.addTenants(TenantCodec.encode(tenant.tenant()));
+      }
+    } else {
+      tenants.remove(change.id());
+      update.addRemovedTenants(change.id());
     }
   }
 
@@ -232,7 +252,7 @@ public final class TopologyFeed {
   private Next.Snapshot snapshot() {
     return new Next.Snapshot(
         new Chunks(version, era, config, List.copyOf(nodes.values()), List.copyOf(tables.values()),
-            new TreeMap<>(attachments)),
+            new TreeMap<>(attachments), List.copyOf(tenants.values())),
         version);
   }
 
@@ -260,12 +280,14 @@ public final class TopologyFeed {
     private final List<TableRecord> tables;
     private final NavigableMap<AttachmentKey, Attachment> attachments;
     private final ArrayDeque<AttachmentsEntry> attached = new ArrayDeque<>();
+    private final Iterator<TenantRecord> tenants;
     private int next;
     private boolean begun;
     private boolean ended;
 
     Chunks(long version, long era, ClusterConfig config, List<NodeInfo> nodes, List<TableRecord> tables,
-        NavigableMap<AttachmentKey, Attachment> attachments) {
+        NavigableMap<AttachmentKey, Attachment> attachments, List<TenantRecord> tenants) {
+      this.tenants = tenants.iterator();
       this.attachments = attachments;
       this.version = version;
       this.era = era;
@@ -288,6 +310,11 @@ public final class TopologyFeed {
         begun = true;
       }
       int bytes = 0;
+      while (bytes < CHUNK_BYTES && tenants.hasNext()) {
+        TenantEntry entry = TenantCodec.encode(tenants.next().tenant());
+        bytes += entry.getSerializedSize();
+        update.addTenants(entry);
+      }
       while (bytes < CHUNK_BYTES && (!attached.isEmpty() || next < tables.size())) {
         if (!attached.isEmpty()) {
           AttachmentsEntry piece = attached.remove();
@@ -301,7 +328,7 @@ public final class TopologyFeed {
         update.addTables(entry);
         table.attached().forEach((kind, since) -> addPieces(table.id(), kind, since));
       }
-      ended = attached.isEmpty() && next == tables.size();
+      ended = !tenants.hasNext() && attached.isEmpty() && next == tables.size();
       if (ended && !config.equals(ClusterConfig.CLASSIC)) {
         update.setConfig(ServerlessCodec.encode(config));
       }

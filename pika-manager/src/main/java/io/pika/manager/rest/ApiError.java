@@ -22,6 +22,11 @@ final class ApiError extends RuntimeException {
     return new ApiError(400, code, message, hint);
   }
 
+  static ApiError operatorsOnly() {
+    return new ApiError(403, "forbidden", "only the cluster's operators may do this",
+        "this token or account belongs to a tenant");
+  }
+
   static ApiError of(Refusal refusal) {
     int status = switch (refusal.kind()) {
       case INVALID -> 400;

@@ -1,5 +1,7 @@
 package io.pika.manager.rest;
 
+import io.pika.core.model.Tenant;
+import io.pika.core.model.TenantNames;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.LoginRecord;
 import io.pika.manager.state.Request;
@@ -13,16 +15,17 @@ import org.jspecify.annotations.Nullable;
  * @param token 0: an account
  * @param login null: the token came with the request itself
  * @param address where it comes from
+ * @param tenant the id of the tenant that the caller is confined to; that of the default tenant for operators
  */
-record Caller(String name, Role role, int token, @Nullable LoginRecord login, String address) {
+record Caller(String name, Role role, int token, @Nullable LoginRecord login, String address, int tenant) {
   /** Of a route that is open to all. */
   static Caller nobody(String address) {
-    return new Caller("", Role.VIEWER, 0, null, address);
+    return new Caller("", Role.VIEWER, 0, null, address, Tenant.DEFAULT_ID);
   }
 
   /** As the audit log names them. */
   Request.Author author() {
-    return new Request.Author(token == 0 ? name : "token " + name, address);
+    return new Request.Author(token == 0 ? name : "token " + name, address, tenant);
   }
 
   /** Whether nobody has logged them out or revoked their token since; for answers that go on for long. */
@@ -35,5 +38,27 @@ record Caller(String name, Role role, int token, @Nullable LoginRecord login, St
   /** Different for all that there are, whatever they are called. */
   String key() {
     return token == 0 ? "account " + name : Integer.toString(token);
+  }
+
+  boolean isTenant() { return tenant != Tenant.DEFAULT_ID; }
+
+  boolean maySee(int owner) {
+    return !isTenant() || tenant == owner;
+  }
+
+  String tenantName() {
+    return TenantNames.tenantOf(name);
+  }
+
+  /** Tenants see local names, operators qualified ones. */
+  String visibleName(String qualifiedName) {
+    return isTenant() ? TenantNames.localOf(qualifiedName) : qualifiedName;
+  }
+
+  /** The qualified form of a name that the caller sent. A tenant always gets its own prefix, so a foreign name matches nothing. */
+  String qualify(String given) {
+    String prefix = tenantName() + "/";
+    return TenantNames.qualify(tenantName(),
+        given.startsWith(prefix) ? given.substring(prefix.length()) : given);
   }
 }

@@ -2,10 +2,12 @@ package io.pika.manager.rest;
 
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
+import io.pika.core.model.TenantNames;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.AccountRecord;
 import io.pika.manager.state.LoginRecord;
 import io.pika.manager.state.Request;
+import io.pika.manager.state.TenantRecord;
 import io.pika.manager.state.TokenRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +57,10 @@ final class Callers {
     if (known == null) {
       throw unknown();
     }
-    ofToken(known, null, Entrance.address(context), nowMs);
+    requireUnexpired(known, nowMs);
+    if (TenantNames.isQualified(known.name())) {
+      throw ApiError.operatorsOnly();
+    }
   }
 
   private static ApiError unknown() {
@@ -67,14 +72,28 @@ final class Callers {
     if (known == null) {
       throw unknown();
     }
-    return ofToken(known, login, address, nowMs);
+    return ofToken(known, term, login, address, nowMs);
   }
 
-  private static Caller ofToken(TokenRecord token, @Nullable LoginRecord login, String address, long nowMs) {
+  private static void requireUnexpired(TokenRecord token, long nowMs) {
     if (token.isExpired(nowMs)) {
       throw new ApiError(401, "token_expired", "the token has expired", "ask an administrator for a new one");
     }
-    return new Caller(token.name(), token.role(), token.id(), login, address);
+  }
+
+  private static Caller ofToken(TokenRecord token, Term term, @Nullable LoginRecord login, String address,
+      long nowMs) {
+    requireUnexpired(token, nowMs);
+    return new Caller(token.name(), token.role(), token.id(), login, address, tenantOf(term, token.name()));
+  }
+
+  /** The prefix of a token's or account's name confines it to that tenant. */
+  private static int tenantOf(Term term, String qualifiedName) {
+    TenantRecord tenant = term.state().tenant(TenantNames.tenantOf(qualifiedName));
+    if (tenant == null || tenant.deleting()) {
+      throw new ApiError(401, "tenant_deleted", "the tenant was deleted", "");
+    }
+    return tenant.id();
   }
 
   private static Caller ofLogin(Context context, Term term, String secret, long nowMs) {
@@ -100,13 +119,13 @@ final class Callers {
       if (token == null) {
         throw over();
       }
-      return ofToken(token, login, address, nowMs);
+      return ofToken(token, term, login, address, nowMs);
     }
     AccountRecord account = term.state().access().account(login.account());
     if (account == null) {
       throw over();
     }
-    return new Caller(account.name(), account.role(), 0, login, address);
+    return new Caller(account.name(), account.role(), 0, login, address, tenantOf(term, account.name()));
   }
 
   private static ApiError over() {

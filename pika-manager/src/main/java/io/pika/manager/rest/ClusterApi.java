@@ -39,7 +39,8 @@ final class ClusterApi {
         .put("managerStartedAt", Instant.ofEpochMilli(self.startedAtMs()).toString())
         .put("createdAt", Instant.ofEpochMilli(state.cluster().createdAtMs()).toString())
         .put("softwareVersion", version).put("topologyVersion", state.counters().topologyVersion())
-        .put("tables", state.tables().size()).put("runningJobs", state.runningJobs().size())
+        .put("tables", state.tables().size()).put("tenants", state.tenants().size())
+        .put("runningJobs", state.runningJobs().size())
         .put("featureLevel", state.config().featureLevel());
     if (!grafana.isEmpty()) {
       json.put("grafanaUrl", grafana);

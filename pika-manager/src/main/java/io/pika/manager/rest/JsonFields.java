@@ -51,6 +51,25 @@ final class JsonFields {
     return value.asInt();
   }
 
+  /** A required whole number from 0 to {@code max}. */
+  long nonNegative(String name, long max) {
+    JsonNode value = take(name);
+    if (value == null || !value.isIntegralNumber() || !value.canConvertToLong() || value.asLong() < 0
+        || value.asLong() > max) {
+      throw wrongType(name, "a whole number from 0 to " + max);
+    }
+    return value.asLong();
+  }
+
+  /** A missing object has no fields. */
+  JsonFields object(String name) {
+    JsonNode value = take(name);
+    if (value != null && !value.isObject()) {
+      throw wrongType(name, "an object");
+    }
+    return new JsonFields(value == null ? Call.object() : value);
+  }
+
   boolean flag(String name, boolean otherwise) {
     JsonNode value = take(name);
     if (value == null) {

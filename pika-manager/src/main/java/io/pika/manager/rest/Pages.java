@@ -31,7 +31,8 @@ final class Pages {
         each -> Integer.toString(id.apply(each)), view);
   }
 
-  private static <T> void answer(Call call, String list, List<T> rest, Function<T, String> key,
+  /** The first page of {@code rest}. */
+  static <T> void answer(Call call, String list, List<T> rest, Function<T, String> key,
       Function<T, ObjectNode> view) {
     int limit = call.query("limit", MOST, 1, MOST);
     ObjectNode json = Call.object();

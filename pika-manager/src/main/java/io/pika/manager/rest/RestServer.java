@@ -101,6 +101,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new KeysApi().routes());
     Passwords passwords = new Passwords(random, options.hashesAtATime(), options.hashIterations());
     all.addAll(new TablesApi(passwords).routes());
+    all.addAll(new TenantsApi(passwords).routes());
     all.addAll(new ServerlessApi().routes());
     all.addAll(new BranchesApi(passwords, channels, nowMs).routes());
     all.addAll(new RecoveryApi(channels).routes());
@@ -168,6 +169,9 @@ public final class RestServer implements AutoCloseable {
       Caller caller = role == null
           ? Caller.nobody(Entrance.address(context))
           : Callers.of(context, term, nowMs.getAsLong());
+      if (caller.isTenant() && route.audience() == Route.Audience.OPERATORS) {
+        throw ApiError.operatorsOnly();
+      }
       if (role != null && !caller.role().includes(role)) {
         LOG.warn("{} from {} may not {} {}", caller.author().by(), caller.address(), route.method(),
             route.path());
@@ -239,8 +243,8 @@ public final class RestServer implements AutoCloseable {
     Term term = terms.get();
     if (term == null) {
       Callers.checkToken(context, standby, nowMs.getAsLong());
-    } else {
-      Callers.of(context, term, nowMs.getAsLong());
+    } else if (Callers.of(context, term, nowMs.getAsLong()).isTenant()) {
+      throw ApiError.operatorsOnly();
     }
     context.contentType("text/plain; version=0.0.4; charset=utf-8")
         .result(term == null ? metrics.textOfStandby(standby.leader()) : metrics.text());

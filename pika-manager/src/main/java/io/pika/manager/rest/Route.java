@@ -9,7 +9,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param role the least that the caller needs for it; null: anybody may, such as who is about to log in
  */
-record Route(HandlerType method, String path, @Nullable Role role, Handler handler) {
+record Route(HandlerType method, String path, @Nullable Role role, Handler handler, Audience audience) {
+  /** Whose tokens and accounts may call a route. */
+  enum Audience {
+    OPERATORS, OPERATORS_AND_TENANTS
+  }
+
+  Route(HandlerType method, String path, @Nullable Role role, Handler handler) {
+    this(method, path, role, handler, Audience.OPERATORS);
+  }
+
+  /** Opens the route to tenants. Its handler must confine itself to {@link Caller#tenant}; TenantIsolationTest checks that. */
+  Route forTenants() {
+    return new Route(method, path, role, handler, Audience.OPERATORS_AND_TENANTS);
+  }
+
   /** What runs once the token is checked. */
   interface Handler {
     void handle(Call call) throws InterruptedException;

@@ -18,6 +18,7 @@ import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
 import io.pika.manager.state.ServerlessTables;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TenantTables;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -320,7 +321,24 @@ final class TablesApi {
   }
 
   static TableRecord find(Call call) {
-    return find(call.term(), call.path("table"));
+    return find(call, call.path("table"));
+  }
+
+  /** For a tenant, digits are a database number, and a foreign table gets the same answer as a missing one. */
+  static TableRecord find(Call call, String nameOrId) {
+    Caller caller = call.caller();
+    if (!caller.isTenant()) {
+      return find(call.term(), caller.qualify(nameOrId));
+    }
+    String name = caller.qualify(nameOrId);
+    return TenantTables.live(call.term().state(), caller.tenant()).stream()
+        .filter(table -> table.name().equals(name) || Integer.toString(table.database()).equals(nameOrId))
+        .findFirst()
+        .orElseThrow(() -> notFound(nameOrId));
+  }
+
+  static ApiError notFound(String nameOrId) {
+    return new ApiError(404, "table_not_found", "there is no table " + Call.printable(nameOrId), "");
   }
 
   /** For operations on replicas or slot placement. */
@@ -338,7 +356,7 @@ final class TablesApi {
         ? term.state().table(Integer.parseInt(nameOrId))
         : term.state().table(nameOrId);
     if (table == null) {
-      throw new ApiError(404, "table_not_found", "there is no table " + Call.printable(nameOrId), "");
+      throw notFound(nameOrId);
     }
     return table;
   }

@@ -5,6 +5,7 @@ import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
+import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.manager.control.Activities;
 import io.pika.manager.control.Activity;
@@ -41,6 +42,8 @@ final class Views {
         .put("acks", acks(table.replication().acks()))
         .put("password", !table.passwordHash().isEmpty()).put("createdAt", time(table.createdAtMs()))
         .put("version", table.changedVersion()).put("etag", Call.etag(table.settingsVersion()));
+    json.put("tenant", TenantNames.tenantOf(table.name())).put("database", table.database());
+    table.limits().tableLimitsByName().forEach(json.putObject("limits")::put);
     Map<Integer, Integer> led = new TreeMap<>();
     table.ranges().forEach(range -> led.merge(range.leader(), range.slots(), Integer::sum));
     led.remove(SlotRange.NO_LEADER);

@@ -15,6 +15,8 @@ import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.rpc.ComputeReportReply;
+import io.pika.core.rpc.CreateDatabaseReply;
+import io.pika.core.rpc.CreateDatabaseRequest;
 import io.pika.core.rpc.HeartbeatReply;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.NodeDirectoryGrpc;
@@ -267,6 +269,31 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
         throw refused(rejected.refusal());
       }
       return ComputeReportReply.getDefaultInstance();
+    });
+  }
+
+  @Override
+  public void createDatabase(CreateDatabaseRequest request, StreamObserver<CreateDatabaseReply> out) {
+    answer(out, () -> {
+      Term term = term();
+      refuseWhoKnowsMore(term, request.getClusterId(), request.getNodeId(), request.getSeen());
+      check(term, request.getClusterId(), request.getNodeId(), "");
+      Request.Backends backends = term.serverless().backends();
+      Request create = new Request.CreateDatabase(request.getTenant(), request.getDatabase(), backends);
+      return switch (await(term, new Request.Recorded(create, client(term, request.getNodeId())))) {
+        case Decision.Accepted accepted ->
+          CreateDatabaseReply.newBuilder().setTable((int) accepted.answer()).setVersion(term.feed().version())
+              .build();
+        case Decision.Rejected(Refusal refusal) -> {
+          // Which servers are missing is not the tenant's concern.
+          if (refusal.kind() == Refusal.Kind.UNAVAILABLE
+              || backends.equals(new Request.Backends.Missing(refusal))) {
+            throw Status.UNAVAILABLE.withDescription("the database cannot be created now")
+                .asRuntimeException();
+          }
+          yield CreateDatabaseReply.newBuilder().setRefusal(refusal.message()).build();
+        }
+      };
     });
   }
 

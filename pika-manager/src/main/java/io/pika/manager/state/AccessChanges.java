@@ -1,5 +1,6 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.TenantNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,7 +33,7 @@ final class AccessChanges {
   }
 
   private static Decision put(StateView state, Request.PutAccount put, long nowMs) {
-    if (!Names.isName(put.name())) {
+    if (!Names.isQualifiedName(put.name())) {
       return rejected(Refusal.invalid("invalid_name", "an account cannot be called so", Names.RULE));
     }
     AccountRecord before = state.access().account(put.name());
@@ -45,7 +46,12 @@ final class AccessChanges {
     if (hash.isEmpty()) {
       return rejected(Refusal.invalid("password_missing", "a new account needs a password", ""));
     }
-    if (before == null && state.access().accounts().size() >= MAX_ACCOUNTS) {
+    int accounts = before == null ? state.access().accountsOf(TenantNames.tenantOf(put.name())).size() : 0;
+    Refusal ofTenant = Tenants.credentialRefusal(state, put.name(), "accounts", accounts);
+    if (ofTenant != null) {
+      return rejected(ofTenant);
+    }
+    if (accounts >= MAX_ACCOUNTS) {
       return rejected(new Refusal(Refusal.Kind.UNAVAILABLE, "too_many_accounts",
           "there are " + MAX_ACCOUNTS + " accounts already", "delete those that nobody uses"));
     }

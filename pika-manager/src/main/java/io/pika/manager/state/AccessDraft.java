@@ -1,5 +1,6 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.TenantNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,9 @@ final class AccessDraft implements AccessView {
   }
 
   @Override
-  public List<AccountRecord> accounts() {
-    return merged(base.accounts(), accounts, AccountRecord::name);
+  public List<AccountRecord> accountsOf(String tenant) {
+    return merged(base.accountsOf(tenant), accounts, AccountRecord::name).stream()
+        .filter(account -> TenantNames.tenantOf(account.name()).equals(tenant)).toList();
   }
 
   @Override

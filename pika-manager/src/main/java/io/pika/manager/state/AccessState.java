@@ -1,5 +1,7 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.Tenant;
+import io.pika.core.model.TenantNames;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +33,13 @@ public final class AccessState implements AccessView {
   }
 
   @Override
+  public List<AccountRecord> accountsOf(String tenant) {
+    return tenant.equals(Tenant.DEFAULT.name())
+        ? accounts.values().stream().filter(account -> !TenantNames.isQualified(account.name())).toList()
+        : List.copyOf(TenantNames.within(tenant, accounts).values());
+  }
+
+  /** By name. */
   public List<AccountRecord> accounts() {
     return List.copyOf(accounts.values());
   }

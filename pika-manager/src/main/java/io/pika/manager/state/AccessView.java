@@ -8,8 +8,8 @@ public interface AccessView {
   @Nullable
   AccountRecord account(String name);
 
-  /** By name. */
-  List<AccountRecord> accounts();
+  /** Those of the default tenant are the operators'. */
+  List<AccountRecord> accountsOf(String tenant);
 
   @Nullable
   LoginRecord login(String id);

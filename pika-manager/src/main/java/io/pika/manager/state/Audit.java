@@ -17,6 +17,10 @@ final class Audit {
   private Audit() {}
 
   static Decision decide(StateView state, Request.Recorded recorded, long nowMs) {
+    // A slow request must not reach a new tenant that has taken the name of the author's.
+    if (state.tenant(recorded.author().tenant()) == null) {
+      return new Decision.Rejected(Tenants.GONE);
+    }
     Request request = recorded.request();
     Decision decision = Decider.decide(state, request, nowMs);
     if (!(decision instanceof Decision.Accepted accepted)

@@ -3,6 +3,7 @@ package io.pika.manager.state;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.Limits;
 import io.pika.core.model.StoredUser;
 import java.time.Instant;
 import java.util.List;
@@ -55,6 +56,9 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
         TokenRecord token = state.token(gone.id());
         yield token == null ? NONE : difference("token " + token.name(), facts(token), new TreeMap<>());
       }
+      case Change.TenantPut put ->
+        difference("tenant " + put.tenant().name(), facts(state.tenant(put.id())), facts(put.tenant()));
+      case Change.TenantGone gone -> NONE;
       case Change.OfAccess about -> of(state, about);
       case Change.JobGone gone -> NONE;
       case Change.ClusterPut put -> NONE;
@@ -110,6 +114,7 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
           ? "majority"
           : Integer.toString(table.replication().acks().followers()));
       facts.put(PASSWORD, table.passwordHash());
+      putLimits(facts, table.limits());
       if (table.isServerless()) {
         facts.put("serverless", word(table.asServerless().phase()));
         facts.put("suspendAfterMs", Long.toString(table.asServerless().suspendAfterMs()));
@@ -120,6 +125,17 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
         facts.put("source", lineage.sourceName()
             + (lineage.atMs() == 0 ? "" : " at " + Instant.ofEpochMilli(lineage.atMs())));
       }
+    }
+    return facts;
+  }
+
+  private static SortedMap<String, String> facts(@Nullable TenantRecord tenant) {
+    SortedMap<String, String> facts = new TreeMap<>();
+    if (tenant != null) {
+      facts.put("state", tenant.deleting() ? "deleting" : "active");
+      facts.put(PASSWORD, tenant.tenant().passwordHash());
+      facts.put("allowList", tenant.tenant().allowList().toString());
+      putLimits(facts, tenant.limits());
     }
     return facts;
   }
@@ -153,6 +169,11 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       facts.put(PASSWORD, account.passwordHash());
     }
     return facts;
+  }
+
+  private static void putLimits(Map<String, String> facts, Limits limits) {
+    limits.byName().entrySet().stream().filter(limit -> limit.getValue() != 0)
+        .forEach(limit -> facts.put(limit.getKey(), limit.getValue().toString()));
   }
 
   /** By its name, because one change may be of several. */

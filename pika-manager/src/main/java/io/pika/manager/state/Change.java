@@ -9,6 +9,20 @@ public sealed interface Change {
 
   record TableGone(int id) implements Change {}
 
+  /** Never at feature level 1, whose managers refuse the key. */
+  sealed interface OfTenant extends Change {
+    int id();
+  }
+
+  record TenantPut(TenantRecord tenant) implements OfTenant {
+    @Override
+    public int id() {
+      return tenant.id();
+    }
+  }
+
+  record TenantGone(int id) implements OfTenant {}
+
   record AttachmentPut(AttachmentKey key, Attachment attachment) implements Change {}
 
   record AttachmentGone(AttachmentKey key) implements Change {}

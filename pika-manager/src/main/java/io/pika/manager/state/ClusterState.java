@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -48,6 +49,7 @@ public final class ClusterState implements StateView {
   /** Most tables are placed alike: equal placements are kept once. Used by the evolving thread only. */
   private final Map<List<SlotRange>, List<SlotRange>> placements = new HashMap<>();
   private final AccessState access = new AccessState();
+  private final TenantState tenants = new TenantState();
   private final ServerlessIndex serverless = new ServerlessIndex();
   private volatile ClusterConfig config = ClusterConfig.CLASSIC;
   private volatile ClusterRecord cluster = ClusterRecord.NONE;
@@ -76,14 +78,17 @@ public final class ClusterState implements StateView {
       case Change.JobGone gone -> removeJob(gone.id());
       case Change.TokenPut put -> {
         tokens.put(put.token().id(), put.token());
+        tenants.addToken(put.token());
         tokensByHash.put(put.token().sha256(), put.token());
       }
       case Change.TokenGone gone -> {
         TokenRecord token = tokens.remove(gone.id());
         if (token != null) {
           tokensByHash.remove(token.sha256());
+          tenants.removeToken(token);
         }
       }
+      case Change.OfTenant about -> tenants.evolve(about);
       case Change.OfAccess about -> access.evolve(about);
       case Change.ClusterPut put -> cluster = put.cluster();
       case Change.ConfigPut put -> config = put.config();
@@ -104,6 +109,7 @@ public final class ClusterState implements StateView {
         changed.serverless(), changed.details());
     TableRecord before = tables.put(table.id(), table);
     serverless.update(before, table);
+    tenants.addTable(table);
     if (table.state() != TableState.DROPPING) {
       tablesByName.put(table.name(), table);
     }
@@ -126,6 +132,7 @@ public final class ClusterState implements StateView {
     TableRecord before = tables.remove(id);
     serverless.update(before, null);
     if (before != null) {
+      tenants.removeTable(before);
       tablesByName.remove(before.name(), before);
       count(before.dataRanges(), -1);
     }
@@ -318,6 +325,35 @@ public final class ClusterState implements StateView {
   }
 
   @Override
+  public @Nullable TenantRecord tenant(int id) {
+    return tenants.tenant(id);
+  }
+
+  @Override
+  public @Nullable TenantRecord tenant(String name) {
+    return tenants.tenant(name);
+  }
+
+  /** By name, without the default tenant. */
+  public NavigableMap<String, TenantRecord> tenants() {
+    return tenants.byName();
+  }
+
+  /** The ids of the tenants that need a {@link Request.AdvanceTenant}, ascending. */
+  public Set<Integer> unfinishedTenants() {
+    return tenants.unfinished();
+  }
+
+  @Override
+  public List<TableRecord> tablesOf(int tenant) {
+    return tenants.tableIds(tenant).map(tables::get).filter(Objects::nonNull).toList();
+  }
+
+  @Override
+  public List<TokenRecord> tokensOf(String tenant) {
+    return tenants.tokens(tenant);
+  }
+
   public List<TokenRecord> tokens() {
     return List.copyOf(tokens.values());
   }

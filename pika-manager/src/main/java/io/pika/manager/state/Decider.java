@@ -7,6 +7,9 @@ import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenancy;
+import io.pika.core.model.Tenant;
+import io.pika.core.model.TenantNames;
 import io.pika.core.model.WalGroup;
 import io.pika.manager.state.JobRecord.Origin;
 import java.util.ArrayList;
@@ -52,6 +55,7 @@ public final class Decider {
       case Request.Recorded recorded -> Audit.decide(state, recorded, nowMs);
       case Request.Note note -> new Decision.Accepted(List.of(), 0);
       case Request.Barrier _ -> new Decision.Accepted(List.of(), 0);
+      case Request.OfTenant about -> Tenants.decide(state, about, nowMs);
       case Request.OfAccess about -> AccessChanges.decide(state, about, nowMs);
       case Request.ChangeAttachments change -> AttachmentChanges.decide(state, change);
     };
@@ -69,9 +73,12 @@ public final class Decider {
               "use a new key for each new request"));
     }
     return switch (order) {
-      case Request.CreateTable create -> create(state, create, nowMs);
-      case Request.CreateServerlessTable create -> ServerlessTables.create(state, create, nowMs);
-      case Request.RestoreTable restore -> TaskJobs.restore(state, restore, nowMs);
+      case Request.CreateTable create ->
+        TenantTables.admit(state, create(state, create, nowMs), Tenancy.DEFAULT);
+      case Request.CreateServerlessTable create ->
+        TenantTables.admit(state, ServerlessTables.create(state, create, nowMs), Tenancy.DEFAULT);
+      case Request.RestoreTable restore ->
+        TenantTables.admit(state, TaskJobs.restore(state, restore, nowMs), restore.inherited());
       case Request.StartTask start -> TaskJobs.start(state, start, nowMs);
       case Request.TableOrder table -> changeTable(state, table, nowMs);
       case Request.RemoveNode remove -> removeNode(state, remove, nowMs);
@@ -83,7 +90,7 @@ public final class Decider {
   }
 
   private static Decision create(StateView state, Request.CreateTable create, long nowMs) {
-    return Names.isName(create.name()) && Integer.bitCount(create.slots()) != 1
+    return Names.isQualifiedName(create.name()) && Integer.bitCount(create.slots()) != 1
         ? rejected(invalidSlots(create.slots()))
         : createWithAnySlotCount(state, create, nowMs);
   }
@@ -95,7 +102,7 @@ public final class Decider {
 
   /** A restored table has the slot count of its source, which is no power of two after a cancelled split. */
   static Decision createWithAnySlotCount(StateView state, Request.CreateTable create, long nowMs) {
-    if (!Names.isName(create.name())) {
+    if (!Names.isQualifiedName(create.name())) {
       return rejected(invalidName(create.name()));
     }
     if (create.slots() < 1 || create.slots() > Table.MAX_SLOTS) {
@@ -203,13 +210,17 @@ public final class Decider {
 
   private static Decision rename(StateView state, TableRecord table, Request.RenameTable rename, long nowMs) {
     String name = rename.newName();
-    if (!Names.isName(name)) {
+    if (!Names.isQualifiedName(name)) {
       return rejected(invalidName(name));
     }
     if (table.id() == 0 || name.equals(Names.DEFAULT_TABLE)) {
       return rejected(
           Refusal.conflict("default_table", "the table default keeps its name, and no other takes it",
               "clients find it by index 0 and before they have chosen a table"));
+    }
+    Refusal ofTenant = TenantTables.renameRefusal(state, table, name);
+    if (ofTenant != null) {
+      return rejected(ofTenant);
     }
     TableRecord other = state.table(name);
     if (other != null && other.id() != table.id()) {
@@ -311,13 +322,18 @@ public final class Decider {
   }
 
   private static Decision createToken(StateView state, Request.CreateToken create, long nowMs) {
-    if (!Names.isName(create.name())) {
+    if (!Names.isQualifiedName(create.name())) {
       return rejected(Refusal.invalid("invalid_name", "a token cannot be called so", Names.RULE));
     }
     if (create.expiresAtMs() != 0 && create.expiresAtMs() <= nowMs) {
       return rejected(Refusal.invalid("invalid_expiry", "the token would have expired already", ""));
     }
-    if (state.tokens().size() >= MAX_TOKENS) {
+    int tokens = state.tokensOf(TenantNames.tenantOf(create.name())).size();
+    Refusal ofTenant = Tenants.credentialRefusal(state, create.name(), "tokens", tokens);
+    if (ofTenant != null) {
+      return rejected(ofTenant);
+    }
+    if (tokens >= MAX_TOKENS) {
       return rejected(new Refusal(Refusal.Kind.UNAVAILABLE, "too_many_tokens",
           "there are " + MAX_TOKENS + " tokens already", "revoke those that nobody uses"));
     }
@@ -333,8 +349,9 @@ public final class Decider {
     if (state.token(revoke.token()) == null) {
       return rejected(Refusal.notFound("token_not_found", "there is no token " + revoke.token(), ""));
     }
-    boolean anotherStays = state.tokens().stream().anyMatch(token -> token.id() != revoke.token()
-        && token.role() == Role.ADMIN && token.expiresAtMs() == 0);
+    boolean anotherStays = state.tokensOf(Tenant.DEFAULT.name()).stream()
+        .anyMatch(token -> token.id() != revoke.token()
+            && token.role() == Role.ADMIN && token.expiresAtMs() == 0);
     if (!anotherStays) {
       return rejected(
           Refusal.conflict("last_admin", "this is the last administrator's token without an expiry",

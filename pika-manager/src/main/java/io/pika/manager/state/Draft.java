@@ -5,7 +5,10 @@ import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenant;
+import io.pika.core.model.TenantNames;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +34,7 @@ public final class Draft implements StateView {
   private final Map<Long, Optional<JobRecord>> jobs = new HashMap<>();
   private final Map<Integer, Optional<TokenRecord>> tokens = new HashMap<>();
   private final Map<AttachmentKey, Optional<Attachment>> attachments = new TreeMap<>();
+  private final Map<Integer, Optional<TenantRecord>> tenants = new HashMap<>();
   private final AccessDraft access;
   private final long nextVersion;
   private ClusterRecord cluster;
@@ -94,10 +98,8 @@ public final class Draft implements StateView {
         topologyChanged();
         note("node", gone.id(), change);
       }
-      case Change.JobPut put -> {
-        jobs.put(put.job().id(), Optional.of(put.job()));
-        note("job", put.job().id(), change);
-      }
+      case Change.JobPut put -> putJob(put.job());
+      case Change.OfTenant about -> changeTenant(about);
       case Change.JobGone gone -> {
         jobs.put(gone.id(), Optional.empty());
         note("job", gone.id(), change);
@@ -135,6 +137,30 @@ public final class Draft implements StateView {
     TableRecord after = outdatesDescriptor ? table.with(table.details().withUnpublished(nextVersion)) : table;
     table(after.id(), after);
     note("table", after.id(), new Change.TablePut(after));
+  }
+
+  /** Assigns a new job to its tenant here, so that no kind of request can forget to. */
+  private void putJob(JobRecord job) {
+    JobRecord before = job(job.id());
+    JobRecord.Owner owner = before == null ? JobRecord.Owner.OPERATOR : before.origin().owner();
+    TenantRecord tenant = before == null ? tenant(job.tenantName()) : null;
+    if (tenant != null && tenant.id() != Tenant.DEFAULT_ID) {
+      owner = new JobRecord.Owner(tenant.id(), tenant.sequences().nextJob());
+      changeTenant(new Change.TenantPut(tenant.jobTaken(job.kind())));
+    }
+    JobRecord after = job.withOwner(owner);
+    jobs.put(after.id(), Optional.of(after));
+    note("job", after.id(), new Change.JobPut(after));
+  }
+
+  private void changeTenant(Change.OfTenant change) {
+    TenantRecord before = tenant(change.id());
+    TenantRecord after = change instanceof Change.TenantPut put ? put.tenant() : null;
+    if (before == null || after == null || !before.tenant().equals(after.tenant())) {
+      topologyChanged();
+    }
+    tenants.put(change.id(), Optional.ofNullable(after));
+    note("tenant", change.id(), change);
   }
 
   private void configure(Change.ConfigPut put) {
@@ -378,11 +404,33 @@ public final class Draft implements StateView {
   }
 
   @Override
-  public List<TokenRecord> tokens() {
-    List<TokenRecord> all = new ArrayList<>(base.tokens());
-    all.removeIf(token -> tokens.containsKey(token.id()));
-    tokens.values().forEach(token -> token.ifPresent(all::add));
-    return all;
+  public List<TokenRecord> tokensOf(String tenant) {
+    return Stream.concat(base.tokensOf(tenant).stream().filter(token -> !tokens.containsKey(token.id())),
+        tokens.values().stream().flatMap(Optional::stream)
+            .filter(token -> TenantNames.tenantOf(token.name()).equals(tenant)))
+        .toList();
+  }
+
+  @Override
+  public @Nullable TenantRecord tenant(int id) {
+    Optional<TenantRecord> drafted = tenants.get(id);
+    return drafted == null ? base.tenant(id) : drafted.orElse(null);
+  }
+
+  @Override
+  public @Nullable TenantRecord tenant(String name) {
+    TenantRecord durable = base.tenant(name);
+    return durable != null && !tenants.containsKey(durable.id())
+        ? durable
+        : tenants.values().stream().flatMap(Optional::stream).filter(tenant -> tenant.name().equals(name))
+            .findAny().orElse(null);
+  }
+
+  @Override
+  public List<TableRecord> tablesOf(int tenant) {
+    return Stream.concat(base.tablesOf(tenant).stream().filter(table -> !tables.containsKey(table.id())),
+        tables.values().stream().flatMap(Optional::stream).filter(table -> table.tenant() == tenant))
+        .sorted(Comparator.comparingInt(TableRecord::id)).toList();
   }
 
   @Override

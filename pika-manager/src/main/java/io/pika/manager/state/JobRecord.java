@@ -1,5 +1,7 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.Tenant;
+import io.pika.core.model.TenantNames;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,8 +40,29 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
    * @param requestId the caller's Idempotency-Key, empty: none
    * @param fingerprint of the request, to tell a repeated one from another one under the same key
    */
-  public record Origin(String by, String requestId, String fingerprint) {
+  public record Origin(String by, String requestId, String fingerprint, Owner owner) {
     public static final Origin MANAGER = new Origin("manager", "", "");
+
+    /** The owner is assigned when the job is first written. */
+    public Origin(String by, String requestId, String fingerprint) {
+      this(by, requestId, fingerprint, Owner.OPERATOR);
+    }
+  }
+
+  /** The tenant that may see a job, and the job's number within that tenant. */
+  public record Owner(int tenant, long number) {
+    public static final Owner OPERATOR = new Owner(Tenant.DEFAULT_ID, 0);
+  }
+
+  /** The tenant of the job's table, or else of its author. Jobs that place data on nodes concern operators only. */
+  String tenantName() {
+    return TenantNames
+        .tenantOf(kind.isAboutATable() && !kind.canBeHeld() && subject >= 0 ? name : origin.by());
+  }
+
+  JobRecord withOwner(Owner owner) {
+    return new JobRecord(id, kind, subject, name, status, error, steps, version, cursor,
+        new Origin(origin.by(), origin.requestId(), origin.fingerprint(), owner), moves, successor, task);
   }
 
   /** Whether it is not over: it may also be paused. */

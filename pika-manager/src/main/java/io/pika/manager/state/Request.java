@@ -2,11 +2,14 @@ package io.pika.manager.state;
 
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.Cidr;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.SlotRange;
+import io.pika.core.model.Tenancy;
+import io.pika.core.model.Tenant;
 import io.pika.core.model.WalGroup;
 import io.pika.manager.state.JobRecord.Origin;
 import java.util.List;
@@ -46,11 +49,19 @@ public sealed interface Request {
   record CreateServerlessTable(String name, int slots, String passwordHash, CrossSlot crossSlot,
       long suspendAfterMs, long retentionMs, Backends backends, Origin origin) implements Creation {}
 
-  /** Creates a table that stays in state CREATING until the job's task has filled it, and is dropped if the task fails. */
+  /**
+   * Creates a table that stays in state CREATING until the job's task has filled it, and is dropped if the task fails.
+   *
+   * @param inherited the table's limits, and the database number that it gets if that is free; the tenant follows from its name
+   */
   record RestoreTable(JobKind kind, Creation table, Lineage lineage, Map<String, String> values,
-      Origin origin)
-      implements
-        Order {}
+      Origin origin,
+      Tenancy inherited) implements Order {
+    public RestoreTable(JobKind kind, Creation table, Lineage lineage, Map<String, String> values,
+        Origin origin) {
+      this(kind, table, lineage, values, origin, Tenancy.DEFAULT);
+    }
+  }
 
   /** Starts a job that only runs a task. The table is -1 if it is not in this cluster. */
   record StartTask(JobKind kind, int table, String name, Map<String, String> values, Origin origin)
@@ -287,6 +298,33 @@ public sealed interface Request {
 
   record RevokeToken(int token) implements Request {}
 
+  /** Changes a tenant, or the limits of a table. */
+  sealed interface OfTenant extends Request {}
+
+  /** The id in the settings is ignored. A recovery gives the original creation time; otherwise it is 0. */
+  record CreateTenant(Tenant settings, long createdAtMs) implements OfTenant {}
+
+  /** Changes the limits that are named as in {@link io.pika.core.model.Limits#byName}. A null allow list stays as it is. */
+  record UpdateTenant(int tenant, Map<String, Long> limits, @Nullable List<Cidr> allowList,
+      Expected expected) implements OfTenant {}
+
+  /** An empty hash removes the password. */
+  record SetTenantPassword(int tenant, String passwordHash, Expected expected) implements OfTenant {}
+
+  /** Marks the tenant as deleting. If it has tables, their loss must be accepted. */
+  record DeleteTenant(int tenant, Loss loss, Expected expected) implements OfTenant {}
+
+  /** The next step of a deletion or an update that one transaction cannot hold. */
+  record AdvanceTenant(int tenant) implements OfTenant {}
+
+  /** Ends a deletion. Does nothing while the tenant owns a table, token or account. */
+  record RemoveTenant(int tenant) implements OfTenant {}
+
+  /** Answers with the id of the table that has this number, and creates it if there is none. */
+  record CreateDatabase(int tenant, int database, Backends backends) implements OfTenant {}
+
+  record SetTableLimits(int table, Map<String, Long> limits) implements OfTenant {}
+
   /** About people who log in. */
   sealed interface OfAccess extends Request {}
 
@@ -336,9 +374,14 @@ public sealed interface Request {
    * @param by the account, or "token" and its name; empty: nobody knows
    * @param from the address
    */
-  record Author(String by, String from) {
+  record Author(String by, String from, int tenant) {
     /** The manager by itself. */
     public static final Author MANAGER = new Author("manager", "");
+
+    /** An author who is not confined to a tenant. */
+    public Author(String by, String from) {
+      this(by, from, Tenant.DEFAULT_ID);
+    }
   }
 
   /** What changes nothing here, and is to be known nevertheless. */

@@ -6,6 +6,7 @@ import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
+import io.pika.core.model.TenantNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ public final class ServerlessTables {
     if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
       return FeatureLevels.notFinalized("serverless tables");
     }
-    if (!Names.isName(create.name())) {
+    if (!Names.isQualifiedName(create.name())) {
       return Decider.invalidName(create.name());
     }
     if (create.slots() < 1 || create.slots() > Serverless.MAX_SLOTS) {
@@ -88,7 +89,8 @@ public final class ServerlessTables {
     int id = state.counters().nextTable();
     long version = state.nextVersion();
     // The time keeps the prefix unique when a manager restored from a backup issues an id again.
-    String prefix = state.cluster().clusterId() + "/tenants/default/tables/" + id + "-"
+    String prefix = state.cluster().clusterId() + "/tenants/" + TenantNames.tenantOf(create.name())
+        + "/tables/" + id + "-"
         + Long.toString(nowMs, Character.MAX_RADIX) + "/";
     Serverless serverless = new Serverless(backends.walGroup(),
         new Serverless.Storage(backends.storageNode(), 1, prefix), create.suspendAfterMs(),

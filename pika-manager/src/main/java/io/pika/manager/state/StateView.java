@@ -74,7 +74,18 @@ public interface StateView {
   @Nullable
   TokenRecord token(int id);
 
-  List<TokenRecord> tokens();
+  /** Those of the default tenant are the operators'. */
+  List<TokenRecord> tokensOf(String tenant);
+
+  /** Also finds the default tenant, and one that is being deleted. */
+  @Nullable
+  TenantRecord tenant(int id);
+
+  @Nullable
+  TenantRecord tenant(String name);
+
+  /** By id, including those being dropped. */
+  List<TableRecord> tablesOf(int tenant);
 
   AccessView access();
 

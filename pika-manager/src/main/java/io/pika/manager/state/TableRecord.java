@@ -2,6 +2,7 @@ package io.pika.manager.state;
 
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Limits;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
@@ -83,7 +84,20 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
   /** As nodes know it; only of a placed one. */
   public Table table() {
     return new Table(id, name, slots, state, blocked, passwordHash, crossSlot, replication.acks(), ranges,
-        coming, serverless);
+        coming, serverless, details.tenancy());
+  }
+
+  public int tenant() {
+    return details.tenancy().tenant();
+  }
+
+  /** The number that SELECT takes within the tenant. */
+  public int database() {
+    return details.tenancy().databaseOf(id);
+  }
+
+  public Limits limits() {
+    return details.tenancy().limits();
   }
 
   TableRecord withName(String newName, long version) {
@@ -176,12 +190,7 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
         + replication.replicas() + '\n' + replication.acks().followers() + '\n'
         + replication.acks().majority()
         + (serverless == null ? "" : "\n" + serverless.suspendAfterMs() + "\n" + serverless.retentionMs());
-    long hash = 0;
-    for (int i = 0; i < settings.length(); i++) {
-      hash = (hash ^ settings.charAt(i)) * 0x9E3779B97F4A7C15L;
-      hash ^= hash >>> 32;
-    }
-    return (hash & Long.MAX_VALUE) % 1_000_000_000_000_000L;
+    return Expected.versionOf(limits().equals(Limits.NONE) ? settings : settings + limits().byName());
   }
 
   /** Whether the descriptor in the object store is missing or outdated. */

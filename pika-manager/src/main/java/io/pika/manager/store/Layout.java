@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * pika/1/counters           versions and next ids; written and compared by every transaction
  * pika/1/table/000000a1     a table with all its ranges
  * pika/1/attachment/000000a1/user/ann
+ * pika/1/tenant/00000003    from feature level 2
  * pika/1/node/00000002
  * pika/1/job/00000000000003e9
  * pika/1/token/00000001
@@ -41,6 +42,7 @@ public final class Layout {
   static final Bytes COUNTERS = Bytes.of(PREFIX + "counters");
   static final String TABLE = PREFIX + "table/";
   static final String ATTACHMENT = PREFIX + "attachment/";
+  static final String TENANT = PREFIX + "tenant/";
   static final String NODE = PREFIX + "node/";
   static final String JOB = PREFIX + "job/";
   static final String TOKEN = PREFIX + "token/";
@@ -67,6 +69,8 @@ public final class Layout {
       case Change.TableGone gone -> new Write.Delete(key(TABLE, gone.id()));
       case Change.AttachmentPut put -> new Write.Put(key(put.key()), Records.write(put.attachment()));
       case Change.AttachmentGone gone -> new Write.Delete(key(gone.key()));
+      case Change.TenantPut put -> new Write.Put(key(TENANT, put.id()), TenantRecords.write(put.tenant()));
+      case Change.TenantGone gone -> new Write.Delete(key(TENANT, gone.id()));
       case Change.NodePut put -> new Write.Put(key(NODE, put.node().id()), Records.write(put.node()));
       case Change.NodeGone gone -> new Write.Delete(key(NODE, gone.id()));
       case Change.JobPut put -> new Write.Put(longKey(JOB, put.job().id()), Records.write(put.job()));

@@ -113,15 +113,17 @@ final class Records {
   }
 
   static Bytes write(Counters counters) {
-    return bytes(JSON.createObjectNode().put("version", counters.topologyVersion())
+    ObjectNode json = JSON.createObjectNode().put("version", counters.topologyVersion())
         .put("table", counters.nextTable()).put("node", counters.nextNode()).put("job", counters.nextJob())
-        .put("token", counters.nextToken()).put("audit", counters.nextAudit()));
+        .put("token", counters.nextToken()).put("audit", counters.nextAudit());
+    return bytes(counters.nextTenant() == 1 ? json : json.put("tenant", counters.nextTenant()));
   }
 
   static Counters counters(Bytes value) {
     JsonNode json = read(value);
     return new Counters(json.path("version").asLong(), json.path("table").asInt(), json.path("node").asInt(),
-        json.path("job").asLong(), json.path("token").asInt(), json.path("audit").asLong(1));
+        json.path("job").asLong(), json.path("token").asInt(), json.path("audit").asLong(1),
+        json.path("tenant").asInt(1));
   }
 
   static Bytes write(TableRecord table) {
@@ -171,6 +173,7 @@ final class Records {
 
   private static void write(TableDetails details, ObjectNode json) {
     json.put("unpublished", details.unpublishedVersion());
+    TenantRecords.putTenancy(json, details.tenancy());
     Lineage lineage = details.lineage();
     if (lineage != null) {
       json.putObject("lineage").put("kind", lineage.kind().name()).put("name", lineage.sourceName())
@@ -180,7 +183,7 @@ final class Records {
 
   private static TableDetails details(JsonNode json) {
     return new TableDetails(json.has("lineage") ? lineage(json.get("lineage")) : null,
-        json.path("unpublished").asLong());
+        json.path("unpublished").asLong(), TenantRecords.tenancy(json));
   }
 
   private static Lineage lineage(JsonNode json) {
@@ -321,6 +324,10 @@ final class Records {
       job.moves().forEach(move -> moves.addArray().add(move.table()).add(move.from()).add(move.to())
           .add(move.source()).add(move.target()).add(move.part().name()));
     }
+    JobRecord.Owner owner = job.origin().owner();
+    if (!owner.equals(JobRecord.Owner.OPERATOR)) {
+      json.put("tenant", owner.tenant()).put("number", owner.number());
+    }
     if (job.successor() != 0) {
       json.put("successor", job.successor());
     }
@@ -352,7 +359,8 @@ final class Records {
     return new JobRecord(json.path("id").asLong(), JobKind.valueOf(text(json, "kind")),
         json.path("subject").asInt(), text(json, "name"), JobStatus.valueOf(text(json, "status")),
         text(json, "error"), steps, json.path("v").asLong(), json.path("cursor").asInt(),
-        new Origin(text(json, "by"), text(json, "request"), text(json, "print")),
+        new Origin(text(json, "by"), text(json, "request"), text(json, "print"),
+            new JobRecord.Owner(json.path("tenant").asInt(), json.path("number").asLong())),
         json.path("moves").valueStream().map(Records::move).toList(), json.path("successor").asInt(),
         json.has("task") ? task(json.get("task")) : TaskState.NONE);
   }
@@ -420,11 +428,11 @@ final class Records {
     return texts;
   }
 
-  private static Bytes bytes(ObjectNode json) {
+  static Bytes bytes(ObjectNode json) {
     return Bytes.of(JSON.writeValueAsBytes(json));
   }
 
-  private static JsonNode read(Bytes value) {
+  static JsonNode read(Bytes value) {
     return JSON.readTree(value.array());
   }
 

@@ -109,6 +109,8 @@ public final class StateStore {
         throw new UnknownLayout(key);
       }
       state.accept(new Change.AttachmentPut(attached, Records.attachment(value)));
+    } else if (key.startsWith(Layout.TENANT)) {
+      state.accept(new Change.TenantPut(TenantRecords.tenant(value)));
     } else if (key.startsWith(Layout.NODE)) {
       state.accept(new Change.NodePut(Records.node(value)));
     } else if (key.startsWith(Layout.JOB)) {

@@ -135,14 +135,15 @@ public final class TaskContext {
   }
 
   /** Like {@link #decide}, for work that has no job. */
-  public static void await(CompletableFuture<Decision> decision) throws InterruptedException {
+  public static Decision await(CompletableFuture<Decision> pending) throws InterruptedException {
     try {
-      if (decision.get(DECISION_TIMEOUT_SECONDS,
-          TimeUnit.SECONDS) instanceof Decision.Rejected(Refusal refusal)) {
+      Decision decision = pending.get(DECISION_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      if (decision instanceof Decision.Rejected(Refusal refusal)) {
         throw refusal.kind() == Refusal.Kind.UNAVAILABLE || refusal.code().equals(AttachmentChanges.CONFLICT)
             ? NodeChannels.unavailable(refusal.message())
             : new TaskFailure(refusal.message());
       }
+      return decision;
     } catch (ExecutionException | TimeoutException e) {
       throw NodeChannels.unavailable("the manager cannot write its metadata");
     }

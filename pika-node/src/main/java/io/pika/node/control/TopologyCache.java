@@ -110,12 +110,18 @@ public final class TopologyCache implements Closeable {
       records.add(Bytes.of(TopologyUpdate.newBuilder().setVersion(whole.getVersion()).setSnapshot(true)
           .addAllTables(whole.getTablesList().subList(from, to)).build().toByteArray()));
     }
+    for (int from = 0; from < whole.getTenantsCount(); from += TABLES_PER_RECORD) {
+      int to = Math.min(from + TABLES_PER_RECORD, whole.getTenantsCount());
+      records.add(Bytes.of(TopologyUpdate.newBuilder().setVersion(whole.getVersion()).setSnapshot(true)
+          .addAllTenants(whole.getTenantsList().subList(from, to)).build().toByteArray()));
+    }
     // Each set by itself: at its most it is as large as a record should be.
     for (AttachmentsEntry set : whole.getAttachmentsList()) {
       records.add(Bytes.of(TopologyUpdate.newBuilder().setVersion(whole.getVersion()).setSnapshot(true)
           .addAttachments(set).build().toByteArray()));
     }
-    records.add(Bytes.of(whole.toBuilder().clearTables().clearAttachments().build().toByteArray()));
+    records.add(
+        Bytes.of(whole.toBuilder().clearTables().clearTenants().clearAttachments().build().toByteArray()));
     journal.compact(records);
   }
 

@@ -1,0 +1,71 @@
+package io.pika.manager.store;
+
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.Cidr;
+import io.pika.core.model.Limits;
+import io.pika.core.model.Tenancy;
+import io.pika.core.model.Tenant;
+import io.pika.manager.state.TenantRecord;
+import java.util.Map;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Tenants and limits as JSON, versioned by the feature level like the rest of {@link Records}. Limits of zero are omitted.
+ *
+ * <pre>
+ * {"id":3,"n":"acme","p":"pbkdf2...","at":1767225600000,"seq":[first table, next database, next job, backup jobs],
+ *  "deleting":false,"cursor":0,"allow":["10.0.0.0/8"],"limits":{"tables":100}}
+ * </pre>
+ */
+final class TenantRecords {
+  private TenantRecords() {}
+
+  static Bytes write(TenantRecord tenant) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put("id", tenant.id()).put("n", tenant.name())
+        .put("p", tenant.tenant().passwordHash()).put("at", tenant.createdAtMs());
+    TenantRecord.Sequences sequences = tenant.sequences();
+    json.putArray("seq").add(sequences.firstTable()).add(sequences.nextDatabase()).add(sequences.nextJob())
+        .add(sequences.backupJobs());
+    json.put("deleting", tenant.deleting()).put("cursor", tenant.descriptorCursor());
+    tenant.tenant().allowList().forEach(network -> json.withArrayProperty("allow").add(network.toString()));
+    putLimits(json, tenant.limits());
+    return Records.bytes(json);
+  }
+
+  static TenantRecord tenant(Bytes value) {
+    JsonNode json = Records.read(value);
+    Tenant tenant = new Tenant(json.path("id").asInt(), json.path("n").asString(), json.path("p").asString(),
+        limits(json),
+        json.path("allow").valueStream().map(network -> Cidr.parse(network.asString())).toList());
+    JsonNode sequences = json.path("seq");
+    return new TenantRecord(tenant, json.path("at").asLong(), json.path("deleting").asBoolean(),
+        new TenantRecord.Sequences(sequences.get(0).asInt(), sequences.get(1).asInt(),
+            sequences.get(2).asLong(), sequences.get(3).asLong()),
+        json.path("cursor").asInt());
+  }
+
+  static void putTenancy(ObjectNode details, Tenancy tenancy) {
+    if (!tenancy.equals(Tenancy.DEFAULT)) {
+      putLimits(details.put("tenant", tenancy.tenant()).put("db", tenancy.database()), tenancy.limits());
+    }
+  }
+
+  static Tenancy tenancy(JsonNode details) {
+    return details.has("tenant")
+        ? new Tenancy(details.path("tenant").asInt(), details.path("db").asInt(), limits(details))
+        : Tenancy.DEFAULT;
+  }
+
+  private static void putLimits(ObjectNode owner, Limits limits) {
+    limits.byName().entrySet().stream().filter(limit -> limit.getValue() != 0)
+        .forEach(limit -> owner.withObjectProperty("limits").put(limit.getKey(), limit.getValue()));
+  }
+
+  private static Limits limits(JsonNode owner) {
+    return Limits.of(owner.path("limits").propertyStream()
+        .collect(Collectors.toMap(Map.Entry::getKey, limit -> limit.getValue().asLong())));
+  }
+}
