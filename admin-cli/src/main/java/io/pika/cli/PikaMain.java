@@ -4,6 +4,7 @@ import io.pika.cli.command.PikaCommand;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.show.Screen;
 import io.pika.cli.show.Screen.TerminalTraits;
+import io.pika.cli.show.SymbolWriter;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -25,8 +26,8 @@ public final class PikaMain {
     TerminalTraits traits = new TerminalTraits(Boolean.getBoolean("pika.in.terminal"),
         Boolean.getBoolean("pika.out.terminal"),
         Boolean.getBoolean("pika.err.terminal") && styled, Integer.getInteger("pika.columns", 0), styled);
-    Screen screen = new Screen(new PrintWriter(System.out, false, charset()),
-        new PrintWriter(System.err, false, charset()),
+    Screen screen = new Screen(SymbolWriter.adapt(new PrintWriter(System.out, false, charset()), charset()),
+        SymbolWriter.adapt(new PrintWriter(System.err, false, charset()), charset()),
         traits);
     Path home = Path.of(System.getProperty("pika.home", "")).toAbsolutePath();
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");

@@ -54,7 +54,8 @@ public final class LivePage implements AutoCloseable {
     for (int i = 0; i < shown; i++) {
       picture.append(lines.get(i)).append(TO_LINE_END).append(i < shown - 1 ? "\r\n" : "");
     }
-    terminal.writer().print(picture.append(shown < rows() ? TO_SCREEN_END : ""));
+    SymbolWriter.adapt(terminal.writer(), terminal.outputEncoding())
+        .print(picture.append(shown < rows() ? TO_SCREEN_END : ""));
     terminal.flush();
   }
 
