@@ -73,6 +73,7 @@ public final class ManagerApi {
     return current;
   }
 
+  /** A CSV response is returned as one string node. */
   public JsonNode get(String path) throws ApiException, InterruptedException {
     return call(new Order("GET", path, null, ""));
   }
@@ -83,7 +84,8 @@ public final class ManagerApi {
     ArrayNode rows = whole.putArray(name);
     String next = "";
     do {
-      String query = "?limit=" + PAGE + (next.isEmpty() ? "" : "&after=" + part(next));
+      String query = (path.contains("?") ? "&" : "?") + "limit=" + PAGE
+          + (next.isEmpty() ? "" : "&after=" + part(next));
       JsonNode page = get(path + query);
       page.path(name).forEach(rows::add);
       next = page.path("next").asString("");
@@ -223,6 +225,10 @@ public final class ManagerApi {
 
   private JsonNode read(HttpResponse<String> response, URI base) throws ApiException {
     int status = response.statusCode();
+    if (status < FIRST_REDIRECT
+        && response.headers().firstValue("Content-Type").orElse("").startsWith("text/csv")) {
+      return JSON.getNodeFactory().stringNode(response.body());
+    }
     JsonNode body;
     try {
       body = response.body().isBlank() ? JSON.createObjectNode() : JSON.readTree(response.body());

@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
     "A viewer has read-only access. An operator also manages tables. An admin also manages nodes, tokens and accounts.",
     "For programs, see ./pika token. For Redis clients, see ./pika user."})
 final class AccountCommands implements Runnable {
-  private static final String NAME_HELP = "Name of the account.";
+  private static final String NAME_HELP = "Name of the account; TENANT/NAME for a tenant's.";
   private static final List<Column> COLUMNS = List.of(Column.of("name", "name"), Column.of("role", "role"),
       Column.of("created", "createdAt"), Column.of("changed", "changedAt"));
 
@@ -53,9 +53,11 @@ final class AccountCommands implements Runnable {
       "Changing the password ends the account's sessions."}, footer = {
           "", "Example:", "  ./pika account set oncall --role operator --password-prompt"})
   int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin PasswordOptions passwords,
-      @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+      @Parameters(paramLabel = "NAME", description = NAME_HELP) String account,
+      @Option(names = "--tenant", paramLabel = "TENANT", description = "Restrict it to this tenant; the same as naming it TENANT/NAME.") @Nullable String tenant,
       @Option(names = "--role", paramLabel = "ROLE", description = "viewer, operator or admin. Default: unchanged.") TokenCommands.@Nullable Role role)
       throws Exception {
+    String name = tenant == null ? account : tenant + "/" + account;
     Screen screen = output.screen(surroundings);
     ManagerApi api = manager.api(surroundings);
     Map<String, Object> body = new LinkedHashMap<>();

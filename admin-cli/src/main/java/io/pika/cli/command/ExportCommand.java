@@ -44,7 +44,7 @@ final class ExportCommand implements Callable<Integer> {
 
   @Mixin private final OutputOptions output = new OutputOptions();
 
-  @Parameters(index = "0", paramLabel = "TABLE", description = "Name of the table.") private String table = "";
+  @Parameters(index = "0", paramLabel = "TABLE", description = "Name of the table, or a redis://, rediss:// or pika:// URL.") private String table = "";
 
   @Parameters(index = "1", paramLabel = "FILE", description = "The RDB file to write.") private Path file = Path
       .of("");
@@ -65,8 +65,10 @@ final class ExportCommand implements Callable<Integer> {
     Screen screen = output.screen(surroundings);
     RdbDownload.Totals totals = download(target(), screen);
     screen.done(
-        JsonMapper.shared().<ObjectNode>valueToTree(totals).put("table", table).put("file", file.toString()),
-        String.format(Locale.ROOT, "exported table %s to %s (%s; keys: %,d, function libraries: %d)", table,
+        JsonMapper.shared().<ObjectNode>valueToTree(totals).put("table", source().label()).put("file",
+            file.toString()),
+        String.format(Locale.ROOT, "exported table %s to %s (%s; keys: %,d, function libraries: %d)",
+            source().label(),
             file,
             Cells.bytes(totals.bytes()), totals.keys(), totals.libraries()));
     if (totals.hashesWithFieldTtls() > 0) {
@@ -76,9 +78,13 @@ final class ExportCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
+  private TableLogin source() {
+    return new TableLogin(surroundings, manager, login, table);
+  }
+
   private RdbDownload.Totals download(Path target, Screen screen)
       throws IOException, InterruptedException, ApiException {
-    try (Conversation conversation = new TableLogin(surroundings, manager, login, table).connect(password);
+    try (Conversation conversation = source().connect(password);
         Progress progress = new Progress(screen)) {
       RedisConnection connection = conversation.connected();
       connection.replyTimeout(SILENCE_TIMEOUT);
@@ -89,7 +95,7 @@ final class ExportCommand implements Callable<Integer> {
       return new RdbDownload(connection, received -> {
         if (System.nanoTime() - shownAtNanos > interval.toNanos()) {
           shownAtNanos = System.nanoTime();
-          progress.waiting("exporting " + table + " " + (expectedKeys < received.keys()
+          progress.waiting("exporting " + source().label() + " " + (expectedKeys < received.keys()
               ? String.valueOf(received.keys())
               : Progress.bar(received.keys(), expectedKeys)) + " keys, " + Cells.bytes(received.bytes()));
         }

@@ -44,6 +44,7 @@ import picocli.CommandLine.Spec;
             "  ./pika import dump.rdb --dry-run",
             "  ./pika import appendonlydir --table shop",
             "  ssh old cat dump.rdb | ./pika import - --table shop",
+            "  ./pika import dump.rdb --to redis://acme:secret@gateway:9220/3",
             "  ./pika import redis://old:6379 --follow",
             "  ./pika import redis://old:6379 --scan --rate 5000",
             "  ./pika import dump.rdb --to redis://10.0.0.5:9221 --db 3 --match 'user:*'", "",
@@ -55,9 +56,9 @@ final class ImportCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "SOURCE", description = "An RDB file, an append-only file (AOF), an AOF directory, - for standard input, or a server: redis://[user:password@]host:port[/db].") private String source = "";
 
-  @Option(names = "--to", paramLabel = "ADDRESS", description = "Address of a node or gateway: redis://[user:password@]host:port[/table]. Default: the first node of the local cluster.") private @Nullable String to;
+  @Option(names = "--to", paramLabel = "ADDRESS", description = "Address of a node or gateway: redis://[user:password@]host:port[/table], or rediss:// or pika:// for TLS. Default: the first node of the local cluster.") private @Nullable String to;
 
-  @Option(names = "--table", paramLabel = "NAME", description = "Target table. Default: the table in --to, or the default table.") private @Nullable String table;
+  @Option(names = "--table", paramLabel = "NAME", description = "Target table, such as shop or acme/shop. Default: the table in --to, or the default table.") private @Nullable String table;
 
   @Option(names = "--password-file", paramLabel = "FILE", description = "File with the table's password. Default: PIKA_TABLE_PASSWORD.") private @Nullable Path passwordFile;
 
@@ -226,7 +227,7 @@ final class ImportCommand implements Callable<Integer> {
   private RedisAddress address() throws IOException {
     try {
       RedisAddress given = to == null ? localNode() : RedisAddress.parse(to);
-      return given.trusting(caFile).withPassword(password()).withDatabase(table);
+      return given.trusting(caFile).withPassword(password()).withDatabase(table).withTenantLogin();
     } catch (IllegalArgumentException wrong) {
       throw usage("--to: " + wrong.getMessage());
     }

@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
     "  ./pika down                                      stop and keep the data", "", "Serverless tables:",
     "  ./pika up --serverless",
     "  ./pika table create app --serverless --password-prompt",
-    "  ./pika table branch app app-before --at 10m", "",
+    "  ./pika table branch app app-before --at 10m",
+    "  ./pika tenant create acme --password-prompt", "",
     "Also: ./pika bench (docs/performance.md), ./pika test, ./pika fmt (CONTRIBUTING.md). Every command has --help.",
     "Exit codes: 0 success, 1 failure, 2 usage error, 3 manager unreachable, 4 request rejected, 5 permission denied."})
 public final class PikaCommand implements Runnable {
@@ -46,6 +47,9 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new LogsCommand(surroundings));
     root.addSubcommand(new TableCommands(surroundings));
     root.addSubcommand(new UserCommands(surroundings));
+    root.addSubcommand(new TenantCommands(surroundings));
+    root.addSubcommand(new UsageCommand(surroundings));
+    root.addSubcommand(new EncryptionCommands(surroundings));
     root.addSubcommand(new NodeCommands(surroundings));
     root.addSubcommand(new ServerlessCommand(surroundings));
     root.addSubcommand(new RecoverCommand(surroundings));

@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
         "  ./pika shell shop GET user:1             one command",
         "  ./pika shell shop < commands.txt         one per line; exits with 1 on error",
         "  ./pika shell shop --user app SUBSCRIBE news",
+        "  ./pika shell redis://acme:secret@127.0.0.1:9220/3",
         "  ./pika shell --node redis://127.0.0.1:9221 default PING     without a manager"})
 final class ShellCommand implements Callable<Integer> {
 
@@ -40,7 +41,7 @@ final class ShellCommand implements Callable<Integer> {
 
   @Mixin private final ManagerOptions manager = new ManagerOptions();
 
-  @Parameters(index = "0", arity = "0..1", paramLabel = "TABLE", description = "Name of the table. Default: ${DEFAULT-VALUE}.") private String table = "default";
+  @Parameters(index = "0", arity = "0..1", paramLabel = "TABLE", description = "Name of the table, or a redis://, rediss:// or pika:// URL. Default: ${DEFAULT-VALUE}.") private String table = "default";
 
   @Parameters(index = "1..*", arity = "0..*", paramLabel = "COMMAND", parameterConsumer = Verbatim.class, description = "Run this command and exit. Exits with 1 on an error reply.") private List<String> command = new ArrayList<>();
 

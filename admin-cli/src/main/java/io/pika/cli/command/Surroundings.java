@@ -4,6 +4,7 @@ import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.Programs;
 import io.pika.cli.show.Screen;
+import io.pika.core.text.UserText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,6 +28,13 @@ public record Surroundings(Screen screen, Map<String, String> environment, Path 
     /** Null when there is no terminal, or when the person ended the input. */
     @Nullable
     String ask(String question) throws IOException;
+  }
+
+  /** Warns, and returns whether the user then types the name. */
+  boolean confirms(String warning, String name) throws IOException {
+    screen.hint(warning + " Type its name to go on:");
+    String answer = UserText.reader(in).readLine();
+    return answer != null && name.equals(answer.strip());
   }
 
   /** The same with another place to write to. */

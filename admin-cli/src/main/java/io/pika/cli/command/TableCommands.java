@@ -8,10 +8,8 @@ import io.pika.cli.serverless.ServerlessTable;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import io.pika.cli.tenant.TableLimitOptions;
+import io.pika.cli.tenant.TenantOutput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,8 +38,7 @@ final class TableCommands implements Runnable {
       Column.of("state", "state"), Column.of("blocked", "blocked"), Column.of("password", "password"),
       Column.computed("nodes", TableCommands::leaders),
       Column.of("created", "createdAt"), Column.computed("serverless", ServerlessTable::state));
-  private static final int DEFAULT_SLOTS = 64;
-  private static final String NAME_HELP = "Name of the table.";
+  private static final String NAME_HELP = "Name of the table, such as shop or acme/shop.";
   private static final String CROSS_SLOT_HELP = "Policy for commands with keys in different slots: refuse, like Redis Cluster, or serve, slot by slot and"
       + " not atomically. Default: refuse.";
 
@@ -79,9 +76,10 @@ final class TableCommands implements Runnable {
       "Examples:", "  ./pika table create shop --slots 64 --password-prompt",
       "  ./pika table create shop --replicas 3 --acks majority",
       "  ./pika table create shop --serverless --suspend-after 30s --password-prompt",
+      "  ./pika table create acme/shop --serverless",
       "  printf %%s \"$SECRET\" | ./pika table create shop --password-stdin", "",
       "Choose more slots than the number of nodes you expect. A table without a password accepts only clients on"
-          + " the node's machine."})
+          + " the node's machine, unless it is a tenant's: then it takes the tenant's password."})
   int create(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Mixin PasswordOptions password,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
@@ -99,7 +97,10 @@ final class TableCommands implements Runnable {
     Screen screen = output.screen(surroundings);
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("name", name);
-    body.put("slots", Objects.requireNonNullElse(slots, serverless ? 1 : DEFAULT_SLOTS));
+    // Otherwise the manager chooses: a tenant's token gets a serverless table without asking for one.
+    if (slots != null || serverless) {
+      body.put("slots", Objects.requireNonNullElse(slots, 1));
+    }
     if (serverless) {
       body.put("serverless", true);
     }
@@ -136,8 +137,10 @@ final class TableCommands implements Runnable {
       }
       return ExitCode.OK;
     }
-    wait.finish(api, screen, api.order("POST", "/tables", body), "table " + name + " is ready: SELECT " + name
-        + (secret.isPresent() ? " after AUTH with its password" : ""));
+    String login = name.contains("/")
+        ? "AUTH " + name + " with " + (secret.isPresent() ? "its" : "the tenant's") + " password"
+        : "SELECT " + name + (secret.isPresent() ? " after AUTH with its password" : "");
+    wait.finish(api, screen, api.order("POST", "/tables", body), "table " + name + " is ready: " + login);
     return ExitCode.OK;
   }
 
@@ -178,8 +181,11 @@ final class TableCommands implements Runnable {
   }
 
   @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List all tables.")
-  int list(@Mixin ManagerOptions manager, @Mixin OutputOptions output) throws Exception {
-    JsonNode tables = manager.api(surroundings).list("/tables", "tables");
+  int list(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
+      @Option(names = "--tenant", paramLabel = "NAME", description = "Only the tables of this tenant.") @Nullable String tenant)
+      throws Exception {
+    JsonNode tables = manager.api(surroundings)
+        .list("/tables" + (tenant == null ? "" : "?tenant=" + ManagerApi.part(tenant)), "tables");
     output.screen(surroundings).list(tables, COLUMNS, tables.path("tables"));
     return ExitCode.OK;
   }
@@ -203,7 +209,26 @@ final class TableCommands implements Runnable {
     if (table.has("lineage")) {
       fields.add(HistoryOutput.LINEAGE);
     }
+    fields.addAll(TenantOutput.tableFields(table));
+    if (TenantOutput.isTenantView(table)) {
+      fields.removeIf(field -> field.title().equals("placed on") || field.cell().apply(table).isEmpty());
+    }
     output.screen(surroundings).card(table, fields);
+    return ExitCode.OK;
+  }
+
+  @Command(name = "limits", mixinStandardHelpOptions = true, description = {
+      "Show or change a table's limits.",
+      "Omitted options stay unchanged, and 0 removes a limit. The limits of its tenant also apply."}, footer = {
+          "", "Example:",
+          "  ./pika table limits acme/shop --rate 500 --storage 1gb"})
+  int limits(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin TableLimitOptions limits,
+      @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
+    ManagerApi api = manager.api(surroundings);
+    Map<String, Long> changes = limits.fields();
+    output.screen(surroundings).card(
+        changes.isEmpty() ? api.get(path(name)) : api.order("PUT", path(name) + "/limits", changes),
+        TenantOutput.TABLE_LIMITS);
     return ExitCode.OK;
   }
 
@@ -428,19 +453,12 @@ final class TableCommands implements Runnable {
     Screen screen = output.screen(surroundings);
     ManagerApi api = manager.api(surroundings);
     api.get(path(name)); // so that nobody is asked about a table that is not there
-    if (!yes && !confirmed(screen, name)) {
+    if (!yes && !surroundings.confirms("This deletes table " + name + " with all its data.", name)) {
       screen.hint("nothing was deleted");
       return ExitCode.FAILED;
     }
     wait.finish(api, screen, api.order("DELETE", path(name), null), "table " + name + " is dropped");
     return ExitCode.OK;
-  }
-
-  private boolean confirmed(Screen screen, String name) throws IOException {
-    screen.hint("This deletes table " + name + " with all its data. Type its name to go on:");
-    String answer = new BufferedReader(new InputStreamReader(surroundings.in(), StandardCharsets.UTF_8))
-        .readLine();
-    return name.equals(answer == null ? null : answer.strip());
   }
 
   private static String path(String name) {

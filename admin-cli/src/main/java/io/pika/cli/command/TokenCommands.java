@@ -43,15 +43,17 @@ final class TokenCommands implements Runnable {
   }
 
   @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a token. It is shown only once; the manager stores its hash.", footer = {
-      "", "Example:", "  (umask 077; ./pika token create ci --role operator > ci.token)"})
+      "", "Examples:", "  (umask 077; ./pika token create ci --role operator > ci.token)",
+      "  ./pika token create acme/ci --role operator      for tenant acme only"})
   int create(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = "Name of the token, such as the program that uses it.") String name,
+      @Option(names = "--tenant", paramLabel = "TENANT", description = "Restrict it to this tenant; the same as naming it TENANT/NAME.") @Nullable String tenant,
       @Option(names = "--role", paramLabel = "ROLE", required = true, description = "viewer, operator or admin.") Role role,
       @Option(names = "--days", paramLabel = "N", description = "Days until the token expires. Default: no expiry.") @Nullable Integer days)
       throws Exception {
     Screen screen = output.screen(surroundings);
     Map<String, Object> body = new LinkedHashMap<>();
-    body.put("name", name);
+    body.put("name", tenant == null ? name : tenant + "/" + name);
     body.put("role", role.name().toLowerCase(Locale.ROOT));
     if (days != null) {
       body.put("days", days);

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 final class WatchCommand implements Callable<Integer> {
   /** Nobody should drop a table each second. */
   private static final Set<String> ONLY_LOOK = Set.of("list", "show", "status", "doctor", "audit",
-      "timeline", "history", "hot-keys", "big-keys", "slow-log");
+      "timeline", "history", "hot-keys", "big-keys", "slow-log", "usage");
 
   private final Surroundings surroundings;
 

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -29,14 +30,15 @@ public record RedisAddress(String host, int port, boolean tls, @Nullable String 
     this(host, port, tls, user, password, database, null);
   }
 
-  /** {@code redis://[user:password@]host[:port][/database]}, {@code rediss://} with TLS; also {@code valkey[s]://}, or no scheme. */
+  /** {@code redis://[user:password@]host[:port][/database]}, {@code rediss://} or {@code pika://} with TLS; also {@code valkey[s]://}, or no scheme. */
   public static RedisAddress parse(String text) {
     try {
       URI uri = new URI(text.contains("://") ? text.strip() : "redis://" + text.strip());
       String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
-      boolean tls = scheme.matches("(redis|valkey)s");
-      if (!scheme.matches("(redis|valkey)s?") || uri.getHost() == null || uri.getPort() > MAX_PORT) {
-        throw new IllegalArgumentException("an address is like redis://host:6379, or rediss:// with TLS");
+      boolean tls = scheme.matches("(redis|valkey)s|pika");
+      if (!scheme.matches("(redis|valkey)s?|pika") || uri.getHost() == null || uri.getPort() > MAX_PORT) {
+        throw new IllegalArgumentException(
+            "an address is like redis://host:6379, or rediss:// or pika:// with TLS");
       }
       String path = uri.getPath() == null ? "" : uri.getPath().replaceAll("^/|/$", "");
       String login = uri.getUserInfo() == null ? "" : uri.getUserInfo();
@@ -92,6 +94,31 @@ public record RedisAddress(String host, int port, boolean tls, @Nullable String 
 
   public RedisAddress withDatabase(@Nullable String given) {
     return given == null ? this : new RedisAddress(host, port, tls, user, password, given, trust);
+  }
+
+  /** The AUTH name for a table or one of its ACL users: {@code shop}, {@code app@shop}, {@code acme/shop} or {@code acme/app@shop}. */
+  public static String loginName(@Nullable String user, String table) {
+    int local = table.indexOf('/') + 1;
+    return user == null ? table : table.substring(0, local) + user + "@" + table.substring(local);
+  }
+
+  /** SELECT cannot leave a tenant, so a qualified table name becomes part of the login. */
+  public RedisAddress withTenantLogin() {
+    if (database == null || !database.contains("/")) {
+      return this;
+    }
+    if (user != null && (user.contains("/") || user.contains("@"))) {
+      throw new IllegalArgumentException(
+          "both the user " + user + " and " + database + " name a table; give only one");
+    }
+    String aclUser = database.startsWith(user + "/") ? null : user;
+    return new RedisAddress(host, port, tls, loginName(aclUser, database),
+        Objects.requireNonNullElse(password, ""), null, trust);
+  }
+
+  /** Identifies the table without secrets. The user is part of it, because it can choose the tenant. */
+  public String identity() {
+    return this + " as " + Objects.requireNonNullElse(user, "default");
   }
 
   /** Without secrets. */

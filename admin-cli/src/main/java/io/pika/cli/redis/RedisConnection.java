@@ -76,7 +76,9 @@ public final class RedisConnection implements AutoCloseable {
     try {
       socket.setTcpNoDelay(true);
       socket.setKeepAlive(true);
-      socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MS);
+      // RFC 6761 reserves these names for loopback, but not every resolver knows them.
+      String host = address.host().endsWith(".localhost") ? "localhost" : address.host();
+      socket.connect(new InetSocketAddress(host, address.port()), CONNECT_MS);
       socket.setSoTimeout(Math.toIntExact(replyTimeout.toMillis()));
       if (address.tls()) {
         socket = encrypted(socket, address, trust);
@@ -91,7 +93,7 @@ public final class RedisConnection implements AutoCloseable {
     }
   }
 
-  /** The certificate has to be that of the host asked for. */
+  /** The certificate has to be that of the host asked for. The JDK also sends that name by SNI. */
   private static Socket encrypted(Socket plain, RedisAddress address, @Nullable SSLContext trust)
       throws IOException {
     SSLSocketFactory factory = trust == null

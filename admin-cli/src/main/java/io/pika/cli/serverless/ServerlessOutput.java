@@ -15,8 +15,10 @@ import tools.jackson.databind.JsonNode;
 /** Prints the serverless part of a table and the status of the serverless services. */
 public final class ServerlessOutput {
   private static final Column UPLOAD_LAG = Column.computed("upload lag",
-      row -> Cells.bytes(row.path("uploadLagBytes").asLong(0)) + ", "
-          + Cells.duration(Duration.ofMillis(row.path("uploadLagMs").asLong(0))));
+      row -> !row.has("uploadLagBytes")
+          ? ""
+          : Cells.bytes(row.path("uploadLagBytes").asLong(0)) + ", "
+              + Cells.duration(Duration.ofMillis(row.path("uploadLagMs").asLong(0))));
   private static final Column NAME = Column.of("name", "name");
   private static final Column STATE = Column.of("state", "state");
   private static final Column TABLES = Column.number("tables", "tables");

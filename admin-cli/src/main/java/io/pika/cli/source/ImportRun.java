@@ -91,7 +91,7 @@ final class ImportRun implements AutoCloseable {
       begun = begun(stateFile, identity);
     }
     State state = begun.orElseGet(
-        () -> new State(identity == null ? "" : identity, options.table().toString(), newRun(), null,
+        () -> new State(identity == null ? "" : identity, options.table().identity(), newRun(), null,
             List.of(), false));
     start = state.place();
     tally.resume(state.losses());
@@ -297,10 +297,11 @@ final class ImportRun implements AutoCloseable {
 
   Path statePath() {
     Path chosen = options.state();
+    String target = options.table().user() == null ? options.table().toString() : options.table().identity();
     Path base = chosen != null
         ? chosen
         : Path.of("pika-import-"
-            + Fingerprint.of((options.source() + " " + options.table()).getBytes(StandardCharsets.UTF_8))
+            + Fingerprint.of((options.source() + " " + target).getBytes(StandardCharsets.UTF_8))
             + ".state");
     return base.resolveSibling(base.getFileName() + shardSuffix);
   }
@@ -333,7 +334,9 @@ final class ImportRun implements AutoCloseable {
       return found;
     }
     State state = found.get();
-    if (state.source().equals(identity) && state.table().equals(options.table().toString())) {
+    // State files from before tenants do not name the user.
+    if (state.source().equals(identity)
+        && List.of(options.table().identity(), options.table().toString()).contains(state.table())) {
       return found;
     }
     if (state.place() == null) {

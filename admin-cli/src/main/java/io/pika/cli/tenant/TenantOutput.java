@@ -1,0 +1,70 @@
+package io.pika.cli.tenant;
+
+import io.pika.cli.show.Cells;
+import io.pika.cli.show.Column;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** The columns of tenants, their limits and their keys. */
+public final class TenantOutput {
+  private static final Column RATE = limit("request units/s", "requestUnitsPerSecond", Long::toString);
+  private static final Column STORAGE = limit("storage quota", "storedBytes", Cells::bytes);
+  private static final Column SPEND = limit("spend limit", "spendLimitCents",
+      cents -> BigDecimal.valueOf(cents, 2).toPlainString());
+
+  public static final List<Column> TABLE_LIMITS = List.of(RATE,
+      Column.computed("burst",
+          row -> row.at("/limits/burstRequestUnits").asLong(0) == 0
+              ? "default"
+              : row.at("/limits/burstRequestUnits").asString()),
+      limit("connection limit", "connections", Long::toString), STORAGE);
+
+  public static final List<Column> LIST = List.of(Column.of("name", "name"), Column.of("state", "state"),
+      Column.number("tables", "tables"),
+      RATE, STORAGE, SPEND, Column.of("created", "createdAt"));
+
+  public static final List<Column> DETAILS = Stream.of(
+      List.of(Column.of("name", "name"), Column.of("state", "state"), Column.of("url", "url"),
+          Column.of("password", "password"),
+          Column.of("created", "createdAt"), Column.of("tables", "tables"),
+          limit("table limit", "tables", Long::toString)),
+      TABLE_LIMITS,
+      List.of(limit("monthly units", "monthlyRequestUnits", Long::toString), SPEND,
+          Column.computed("allow list",
+              row -> row.path("allowList").isEmpty() ? "any address" : Cells.text(row.path("allowList")))))
+      .flatMap(List::stream).toList();
+
+  public static final List<Column> KEYS = List.of(Column.of("key", "id"), Column.of("created", "createdAt"),
+      Column.of("current", "current"));
+
+  private TenantOutput() {}
+
+  /** Whether the table was read with a tenant's token, which sees local names and nothing about nodes. */
+  public static boolean isTenantView(JsonNode table) {
+    return !table.path("tenant").asString("default").equals("default")
+        && !table.path("name").asString("").contains("/");
+  }
+
+  /** The fields that {@code table show} adds for a table that has a tenant or limits. */
+  public static List<Column> tableFields(JsonNode table) {
+    List<Column> fields = new ArrayList<>();
+    if (!table.path("tenant").asString("default").equals("default")) {
+      fields.addAll(List.of(Column.of("tenant", "tenant"), Column.of("database", "database")));
+    }
+    if (table.path("limits").valueStream().anyMatch(limit -> limit.asLong(0) > 0)) {
+      fields.addAll(TABLE_LIMITS);
+    }
+    return fields;
+  }
+
+  private static Column limit(String title, String field, LongFunction<String> format) {
+    return Column.right(title, row -> {
+      long value = row.path("limits").path(field).asLong(0);
+      return value == 0 ? "unlimited" : format.apply(value);
+    });
+  }
+}
