@@ -1,0 +1,109 @@
+package io.pika.tests.bench.run;
+
+import io.pika.testkit.process.AdminApi;
+import io.pika.testkit.wire.RespConnection;
+import io.pika.testkit.wire.RespValue;
+import io.pika.tests.bench.server.PikaServers;
+import io.pika.tests.bench.server.Target;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Creates tenants and measures what they cost while they are idle. */
+public final class Tenants {
+  private static final String PASSWORD = "bench-secret";
+  private static final int CONCURRENT_REQUESTS = 64;
+  private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
+
+  private final PikaServers pika;
+  private final AdminApi api;
+  private final Activations activations;
+
+  public Tenants(PikaServers pika, AdminApi api) throws IOException {
+    this.pika = pika;
+    this.api = api;
+    this.activations = new Activations(pika, api);
+  }
+
+  public void create(String name, Map<String, ?> limits) {
+    api.post("/tenants", Map.of("name", name, "password", PASSWORD, "limits", limits)).good();
+  }
+
+  RespConnection login(String tenant) throws IOException {
+    RespConnection client = activations.connect();
+    Activations.expect(RespValue.OK, client.call("AUTH", tenant, PASSWORD));
+    return client;
+  }
+
+  public void settle() throws IOException, InterruptedException {
+    activations.settle();
+  }
+
+  /** Adds tenants with one empty, suspended table each. They have no passwords, whose hashes would take hours. */
+  public void addSuspended(int from, int to) throws IOException, InterruptedException {
+    IntStream.range(from, to).mapToObj(number -> "idle-" + number)
+        .gather(Gatherers.mapConcurrent(CONCURRENT_REQUESTS, name -> {
+          api.post("/tenants", Map.of("name", name)).good();
+          return api.post("/tables", Map.of("name", name + "/data", "serverless", true));
+        })).forEach(AdminApi.Answer::good);
+    long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
+    while (api.get("/cluster").good().get("runningJobs").asInt() > 0
+        || objectRequestsDuring(Duration.ofSeconds(2)) > 0) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("the cluster is still busy " + READY_TIMEOUT.toMinutes()
+            + " minutes after the last tenant was created");
+      }
+      Thread.sleep(100);
+    }
+  }
+
+  public long objectRequestsDuring(Duration window) throws InterruptedException {
+    long before = objectRequests();
+    Thread.sleep(window);
+    return objectRequests() - before;
+  }
+
+  private long objectRequests() {
+    return Stream.of("get", "put", "list", "delete")
+        .mapToLong(each -> pika.total("pika_object_store_requests_total{operation=\"" + each + "\"}")).sum();
+  }
+
+  /** Milliseconds from a GET to its reply, for a suspended database 0. */
+  public List<Double> wakes(String tenant, int count) throws IOException, InterruptedException {
+    List<Double> times = new ArrayList<>();
+    try (RespConnection client = login(tenant)) {
+      Activations.expect(RespValue.OK, client.call("SET", "key", "value"));
+      for (int i = 0; i < count; i++) {
+        activations.suspend(tenant + "%2Fdb0");
+        long started = System.nanoTime();
+        Activations.expect(RespValue.bulk("value"), client.call("GET", "key"));
+        times.add(Activations.millisSince(started));
+      }
+    }
+    activations.suspend(tenant + "%2Fdb0");
+    return times;
+  }
+
+  /** The growth of the gateway's resident memory per connection that has logged in. It includes garbage. */
+  public long bytesPerConnection(String tenant, int count) throws IOException {
+    Target gateway = pika.gatewayAlone("");
+    List<RespConnection> clients = new ArrayList<>();
+    try {
+      clients.add(login(tenant));
+      long before = gateway.figures().rssBytes();
+      while (clients.size() < count) {
+        clients.add(login(tenant));
+      }
+      return (gateway.figures().rssBytes() - before) / count;
+    } finally {
+      for (RespConnection client : clients) {
+        client.close();
+      }
+    }
+  }
+}
