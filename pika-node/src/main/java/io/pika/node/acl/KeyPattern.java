@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntConsumer;
 
 /** Keys that may be read, written or both. */
 record KeyPattern(Bytes text, Glob glob, boolean reads, boolean writes) {
@@ -30,9 +31,10 @@ record KeyPattern(Bytes text, Glob glob, boolean reads, boolean writes) {
     return new KeyPattern(text, glob, reads || alsoReads, writes || alsoWrites);
   }
 
-  boolean admits(byte[] key, KeyAccess access) {
+  boolean admits(byte[] key, KeyAccess access, IntConsumer budget) {
+    budget.accept(1);
     return (reads || !READING.contains(access)) && (writes || !WRITING.contains(access))
-        && glob.surelyMatches(key);
+        && glob.surelyMatches(key, budget);
   }
 
   boolean readsAll() {

@@ -1,18 +1,21 @@
 package io.pika.node.acl;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.Category;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.CommandSpec;
 import io.pika.proxy.protocol.Flag;
+import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.KeyFinder;
+import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.SubCommand;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,7 +176,7 @@ final class Selector {
 
   /** Null when it may run. The request's command is known; keys and channels that are not there are not judged. */
   @Nullable
-  Denial denial(Request request, Command command, @Nullable SubCommand subCommand) {
+  Denial denial(Request request, Command command, @Nullable SubCommand subCommand, IntConsumer budget) {
     if (!allCommands && !mayRun(request, command, subCommand)) {
       return new Denial(Denial.Reason.COMMAND, 0);
     }
@@ -183,12 +186,12 @@ final class Selector {
           continue;
         }
         byte[] name = request.arg(key.position());
-        if (keys.stream().noneMatch(pattern -> pattern.admits(name, key.access()))) {
+        if (!anyWithinBudget(keys, pattern -> pattern.admits(name, key.access(), budget))) {
           return new Denial(Denial.Reason.KEY, key.position());
         }
       }
     }
-    return allChannels ? null : channelDenial(request, command);
+    return allChannels ? null : channelDenial(request, command, budget);
   }
 
   private boolean mayRun(Request request, Command command, @Nullable SubCommand subCommand) {
@@ -205,18 +208,18 @@ final class Selector {
     return words.stream().anyMatch(first::equalsIgnoreCase);
   }
 
-  private @Nullable Denial channelDenial(Request request, Command command) {
+  private @Nullable Denial channelDenial(Request request, Command command, IntConsumer budget) {
     return switch (command) {
-      case SUBSCRIBE, SSUBSCRIBE -> channelDenial(request, request.size(), false);
-      case PSUBSCRIBE -> channelDenial(request, request.size(), true);
-      case PUBLISH, SPUBLISH -> channelDenial(request, Math.min(2, request.size()), false);
+      case SUBSCRIBE, SSUBSCRIBE -> channelDenial(request, request.size(), false, budget);
+      case PSUBSCRIBE -> channelDenial(request, request.size(), true, budget);
+      case PUBLISH, SPUBLISH -> channelDenial(request, Math.min(2, request.size()), false, budget);
       default -> null;
     };
   }
 
-  private @Nullable Denial channelDenial(Request request, int end, boolean patterns) {
+  private @Nullable Denial channelDenial(Request request, int end, boolean patterns, IntConsumer budget) {
     for (int i = 1; i < end; i++) {
-      if (!admitsChannel(request.arg(i), patterns)) {
+      if (!admitsChannel(request.arg(i), patterns, budget)) {
         return new Denial(Denial.Reason.CHANNEL, i);
       }
     }
@@ -224,12 +227,23 @@ final class Selector {
   }
 
   /** @param pattern it is one of PSUBSCRIBE: allowed only as it stands */
-  boolean admitsChannel(byte[] name, boolean pattern) {
+  boolean admitsChannel(byte[] name, boolean pattern, IntConsumer budget) {
     if (allChannels) {
       return true;
     }
     Bytes text = Bytes.of(name);
-    return channels.stream()
-        .anyMatch(each -> pattern ? each.text.equals(text) : each.glob.surelyMatches(name));
+    return anyWithinBudget(channels, each -> {
+      budget.accept(1);
+      return pattern ? each.text.equals(text) : each.glob.surelyMatches(name, budget);
+    });
+  }
+
+  /** A rule that the budget cannot pay for grants nothing. */
+  private static <T> boolean anyWithinBudget(List<T> rules, Predicate<T> grants) {
+    try {
+      return rules.stream().anyMatch(grants);
+    } catch (RefusalException exhausted) {
+      return false;
+    }
   }
 }

@@ -3,11 +3,14 @@ package io.pika.node.acl;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.StoredUser;
 import io.pika.node.acl.UserFlags.Sanitizing;
+import io.pika.node.isolation.PatternBudgets;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.SubCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A user, ready to judge requests. Immutable; any thread. */
@@ -16,9 +19,16 @@ public final class User {
   private final List<String> passwordHashes;
   private final List<Selector> selectors;
   private final boolean everything;
+  private final Supplier<IntConsumer> budgets;
 
   /** @param selectors its own rights first; nobody changes them any more */
   User(UserFlags flags, List<String> passwordHashes, List<Selector> selectors) {
+    this(flags, passwordHashes, selectors, PatternBudgets::ofDefaultTenant);
+  }
+
+  private User(UserFlags flags, List<String> passwordHashes, List<Selector> selectors,
+      Supplier<IntConsumer> budgets) {
+    this.budgets = budgets;
     this.flags = flags;
     this.passwordHashes = List.copyOf(passwordHashes);
     this.selectors = List.copyOf(selectors);
@@ -56,6 +66,11 @@ public final class User {
     return new StoredUser(flags.enabled(), flags.anyPassword(), passwordHashes, rules);
   }
 
+  /** The same user, with a source of one pattern-matching budget per request. */
+  public User within(Supplier<IntConsumer> requestBudgets) {
+    return new User(flags, passwordHashes, selectors, requestBudgets);
+  }
+
   public boolean isEnabled() { return flags.enabled(); }
 
   /** Whatever password is right. */
@@ -87,9 +102,10 @@ public final class User {
       return null;
     }
     SubCommand subCommand = request.subCommand();
+    IntConsumer budget = budgets.get();
     Denial chosen = new Denial(Denial.Reason.COMMAND, 0);
     for (Selector selector : selectors) {
-      Denial denial = selector.denial(request, command, subCommand);
+      Denial denial = selector.denial(request, command, subCommand, budget);
       if (denial == null) {
         return null;
       }
@@ -105,8 +121,9 @@ public final class User {
   public boolean mayReadEveryKey(Request request) {
     Command command = request.command();
     SubCommand subCommand = request.subCommand();
+    IntConsumer budget = budgets.get();
     return everything || command != null && selectors.stream().anyMatch(
-        selector -> selector.readsAllKeys() && selector.denial(request, command, subCommand) == null);
+        selector -> selector.readsAllKeys() && selector.denial(request, command, subCommand, budget) == null);
   }
 
   /** Every command, on every key and channel. */
@@ -116,6 +133,8 @@ public final class User {
 
   /** Whether it may stay subscribed. @param pattern it is one of PSUBSCRIBE */
   public boolean maySubscribe(byte[] name, boolean pattern) {
-    return everything || selectors.stream().anyMatch(selector -> selector.admitsChannel(name, pattern));
+    IntConsumer budget = budgets.get();
+    return everything
+        || selectors.stream().anyMatch(selector -> selector.admitsChannel(name, pattern, budget));
   }
 }

@@ -19,10 +19,11 @@ public final class Admission implements Leadership {
 
   /** Returns when no admitted command is running any more. */
   void close(StripedLocks locks) {
+    Wal.Writer writer = open;
     open = null;
-    for (int stripe = 0; stripe < StripedLocks.STRIPES; stripe++) {
-      locks.lock(stripe);
-      locks.unlock(stripe);
+    if (writer != null) {
+      locks.lockTable(writer.table());
+      locks.unlockTable(writer.table());
     }
   }
 

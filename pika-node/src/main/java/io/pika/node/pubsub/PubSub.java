@@ -2,9 +2,10 @@ package io.pika.node.pubsub;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.core.topology.Topology;
-import io.pika.proxy.protocol.Glob;
+import io.pika.node.isolation.PatternBudgets;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -30,7 +31,7 @@ public final class PubSub {
   private static final byte[] PUBLISH = Command.PUBLISH.redisName().getBytes(StandardCharsets.US_ASCII);
   private static final byte[] SPUBLISH = Command.SPUBLISH.redisName().getBytes(StandardCharsets.US_ASCII);
 
-  private final Subscriptions subscriptions = new Subscriptions();
+  private final Subscriptions subscriptions;
   private final OtherNodes others;
   private final Map<Line, Outbox> outboxes = new ConcurrentHashMap<>();
   private final LongAdder droppedHere = new LongAdder();
@@ -46,6 +47,7 @@ public final class PubSub {
   public PubSub(int self, Topology topology, Upstream upstream, long maxReplyBytes) {
     this.others = new OtherNodes(self, topology, upstream);
     this.maxReplyBytes = maxReplyBytes;
+    this.subscriptions = new Subscriptions(new PatternBudgets(topology)::forRequest);
     topology.listen(change -> outboxes.keySet().removeIf(line -> topology.table(line.table) == null));
   }
 
@@ -85,7 +87,11 @@ public final class PubSub {
 
   /** Publishes what no client has said. Nobody waits for anything. */
   public void tell(int table, Bytes channel, byte[] content) {
-    subscriptions.publish(table, channel, content);
+    try {
+      subscriptions.publish(table, channel, content);
+    } catch (RefusalException tooManyPatterns) {
+      droppedHere.increment();
+    }
     tellOthers(new Line(table, false), channel, content);
   }
 

@@ -1,6 +1,7 @@
 package io.pika.node.pubsub;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.isolation.PatternBudgets;
 import io.pika.proxy.protocol.Glob;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,16 @@ public final class Subscriptions {
   private final Map<Integer, OfTable> tables = new ConcurrentHashMap<>();
   private final LongAdder published = new LongAdder();
   private final LongAdder delivered = new LongAdder();
+  private final IntFunction<IntConsumer> budgets;
+
+  public Subscriptions() {
+    this(table -> PatternBudgets.ofDefaultTenant());
+  }
+
+  /** @param budgets gives the pattern-matching budget of one request on a table */
+  Subscriptions(IntFunction<IntConsumer> budgets) {
+    this.budgets = budgets;
+  }
 
   /** What one pattern or channel has; no entry is empty. */
   private record Listeners(Glob glob, Set<Subscriber> subscribers) {}
@@ -87,15 +100,24 @@ public final class Subscriptions {
     if (of == null) {
       return 0;
     }
+    List<Map.Entry<Bytes, Listeners>> patterns = matching(table, of, channel);
     int receivers = deliver(of.channels.get(channel),
         () -> Message.onChannel(table, ChannelKind.CHANNEL, channel, content));
-    for (Map.Entry<Bytes, Listeners> pattern : of.patterns.entrySet()) {
-      if (pattern.getValue().glob.surelyMatches(channel.array())) {
-        receivers += deliver(pattern.getValue(),
-            () -> Message.onPattern(table, pattern.getKey(), channel, content));
-      }
+    for (Map.Entry<Bytes, Listeners> pattern : patterns) {
+      receivers += deliver(pattern.getValue(),
+          () -> Message.onPattern(table, pattern.getKey(), channel, content));
     }
     return receivers;
+  }
+
+  /** Runs before any delivery, so that a message that exceeds the budget is refused as a whole. */
+  private List<Map.Entry<Bytes, Listeners>> matching(int table, OfTable of, Bytes channel) {
+    if (of.patterns.isEmpty()) {
+      return List.of();
+    }
+    IntConsumer budget = budgets.apply(table);
+    return of.patterns.entrySet().stream()
+        .filter(each -> each.getValue().glob.surelyMatches(channel.array(), budget)).toList();
   }
 
   /** To those of a shard channel. Returns how many got it. */
@@ -131,7 +153,8 @@ public final class Subscriptions {
     OfTable of = tables.get(table);
     List<Bytes> found = new ArrayList<>();
     if (of != null) {
-      of.of(kind).keySet().stream().filter(name -> pattern == null || pattern.matches(name.array()))
+      IntConsumer budget = budgets.apply(table);
+      of.of(kind).keySet().stream().filter(name -> pattern == null || pattern.matches(name.array(), budget))
           .forEach(found::add);
     }
     return found;

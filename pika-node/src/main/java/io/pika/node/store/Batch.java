@@ -439,7 +439,7 @@ public final class Batch {
 
   /** To which an effect of the running command is added. */
   RecordBuffer record(SlotState slot) {
-    checkLimit();
+    checkLimit(0);
     if (current == null || current.state() != slot) {
       throw new IllegalStateException("a key space is written outside its command");
     }
@@ -459,7 +459,7 @@ public final class Batch {
   /** Counts as an effect of the running command. */
   void publish(Notification.Published message) {
     messageBytes += message.channel().size() + message.content().size();
-    checkLimit();
+    checkLimit(0);
     announce(message);
   }
 
@@ -473,8 +473,9 @@ public final class Batch {
         (long) LEAST_EFFECT_BYTES * (undos.size() - undosBefore));
   }
 
-  private void checkLimit() {
-    if (effectBytes() > effectLimit) {
+  /** @param moreEffects that the running command is certain to add */
+  void checkLimit(long moreEffects) {
+    if (effectBytes() > effectLimit || moreEffects * LEAST_EFFECT_BYTES > effectLimit) {
       throw new TooManyEffectsException(effectLimit);
     }
   }

@@ -12,6 +12,7 @@ import io.pika.node.store.api.KeyVisitor;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.Retry;
 import io.pika.node.store.api.ScanPage;
+import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.node.store.api.WatchStamp;
 import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.ExpiryField;
@@ -27,6 +28,7 @@ import io.pika.node.store.slot.WatchLog;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,8 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   static final int STRAYS_AT_ONCE = 512;
   /** Of a page of keys, or of what is looked at for strays: fewer are taken where they are long. */
   static final int BYTES_AT_ONCE = 1 << 20;
+  /** A page ends after this much work beyond one step per key, because event loops wait for its lock. */
+  private static final int PAGE_WORK = 8192;
   /** Bound of the steps that look for a live key among expired ones. */
   private static final int RANDOM_TRIES = 128;
 
@@ -113,6 +117,11 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   }
 
   @Override
+  public void requireRoomFor(long effects) {
+    batch.checkLimit(effects);
+  }
+
+  @Override
   public @Nullable Retry retry() {
     return batch.attempt();
   }
@@ -128,7 +137,10 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     if (key == lastKey) {
       return lastFound;
     }
-    byte[] found = batch.meter().read(SlotLookup.read(slot, batch.metaKey(slot, key), engine));
+    leaveEventLoopIfHuge(key);
+    byte[] found = SlotLookup.read(slot, batch.metaKey(slot, key), engine);
+    slot.hugeValues().update(key, found);
+    batch.meter().read(found);
     if (changes != null) {
       changes.found(key, found);
     }
@@ -137,8 +149,15 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     return found;
   }
 
+  private void leaveEventLoopIfHuge(byte[] key) {
+    if (slot.hugeValues().contains(key) && isWorkBounded()) {
+      throw new TooMuchWorkException();
+    }
+  }
+
   /** Of an entry that is about to go: its value is not asked for. */
   byte @Nullable [] readHead(byte[] key) {
+    leaveEventLoopIfHuge(key);
     return key == lastKey
         ? lastFound
         : withCleanup(key, batch.meter().read(SlotLookup.readHead(slot, batch.metaKey(slot, key), engine)));
@@ -209,6 +228,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     }
     if (!isDryRun()) {
       batch.heavyKeys().written(slot, key, before, after);
+      slot.hugeValues().update(key, after);
     }
     slot.touch(key);
     if (changes != null) {
@@ -322,6 +342,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
       slot.touch(key);
     }
     slot.keyRemoved();
+    slot.hugeValues().update(key, null);
     if (changes != null) {
       changes.changed(key);
     }
@@ -360,8 +381,11 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     }
     OrphanedKeys strays = OrphanedKeys.of(slot, engine);
     try (SlotCursor cursor = SlotCursor.ofHeads(batch.meter(), slot, engine)) {
+      long maxWork = batch.meter().spent() + PAGE_WORK;
+      IntConsumer patternSteps = this::patternWork;
       cursor.seek(start);
-      for (long bytes = 0; looked < limit && bytes < BYTES_AT_ONCE;) {
+      for (long bytes = 0; looked < limit && bytes < BYTES_AT_ONCE
+          && batch.meter().spent() - looked < maxWork;) {
         if (!cursor.next()) {
           return new ScanPage(accepted, null, looked);
         }
@@ -369,7 +393,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
         last = Layout.userKey(cursor.key());
         bytes += last.length;
         byte[] found = withCleanup(last, cursor.value());
-        if (found != null && isThere(strays, last, found) && filter.accepts(last, found[0])) {
+        if (found != null && isThere(strays, last, found) && filter.accepts(last, found[0], patternSteps)) {
           accepted.add(last);
         }
       }
@@ -393,10 +417,12 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     OrphanedKeys strays = OrphanedKeys.of(slot, engine);
     try (SlotCursor entries = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
       KeyCursor cursor = new KeyCursor(entries, range);
+      long maxWork = batch.meter().spent() + PAGE_WORK;
       for (int looked = 0; cursor.next(); looked++) {
         byte[] key = cursor.key();
         boolean live = isThere(strays, key, cursor.value());
-        if (looked == limit || live && !visitor.take(key, Layout.entry(cursor.value()))) {
+        boolean full = looked == limit || looked > 0 && batch.meter().spent() - looked >= maxWork;
+        if (full || live && !visitor.take(key, Layout.entry(cursor.value()))) {
           return key;
         }
       }

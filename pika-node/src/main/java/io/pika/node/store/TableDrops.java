@@ -46,12 +46,12 @@ final class TableDrops {
   private void log(int table) throws LogException {
     RecordBuffer record = new RecordBuffer();
     record.dropTable(table, store.nowMs());
-    store.locks().lockAll();
+    store.locks().lockTable(table);
     try {
       underWay.put(table, store.log().append(record));
       store.forgetTable(table);
     } finally {
-      store.locks().unlockAll();
+      store.locks().unlockTable(table);
     }
   }
 

@@ -1,9 +1,11 @@
 package io.pika.node.pubsub;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.proxy.protocol.Glob;
+import io.pika.proxy.protocol.RefusalException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -94,6 +96,18 @@ class SubscriptionsTest {
     assertThat(subscriptions.size(ChannelKind.PATTERN) + subscriptions.size(ChannelKind.SHARD)).isZero();
     assertThat(publish(TABLE, "news", "hi")).isEqualTo(1);
     assertThat(stays.heard).hasSize(1);
+  }
+
+  @Test
+  void aMessageBeyondThePatternBudgetReachesNobody() {
+    Subscriptions limited = new Subscriptions(table -> Glob.budget(500));
+    Listener listener = new Listener();
+    for (int i = 0; i < 100; i++) {
+      limited.subscribe(TABLE, ChannelKind.PATTERN, Bytes.of("[n" + i + "]*"), listener, listener.own);
+    }
+
+    assertThatThrownBy(() -> limited.publish(TABLE, NEWS, new byte[0])).isInstanceOf(RefusalException.class);
+    assertThat(listener.heard).isEmpty();
   }
 
   @Test

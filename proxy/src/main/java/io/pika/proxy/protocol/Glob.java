@@ -1,5 +1,7 @@
 package io.pika.proxy.protocol;
 
+import java.util.function.IntConsumer;
+
 /**
  * Redis' patterns for keys: {@code *}, {@code ?}, {@code [abc]}, {@code [^a]}, {@code [a-z]} and backslash,
  * with the same results as {@code stringmatchlen} also for broken patterns, and for bytes beyond 127 (which
@@ -9,6 +11,9 @@ package io.pika.proxy.protocol;
 public final class Glob {
   private static final long STEPS = 1 << 24;
   private static final long STEPS_OF_A_BYTE = 4;
+  private static final int STEPS_PER_REPORT = 1 << 14;
+  /** The fixed cost of trying a name. */
+  private static final int STEPS_PER_NAME = 8;
   private static final RefusalException TOO_SLOW = new RefusalException(
       "ERR the pattern takes too long to match a name of this length");
 
@@ -30,8 +35,34 @@ public final class Glob {
     }
   }
 
+  /** Treats a single slow match as a mismatch, but lets the refusal of an exhausted {@link #budget} through. */
+  public boolean surelyMatches(byte[] key, IntConsumer budget) {
+    try {
+      return matches(key, budget);
+    } catch (RefusalException tooSlow) {
+      budget.accept(0);
+      return false;
+    }
+  }
+
   /** @throws RefusalException it takes too long; never where pattern times key is below sixteen million */
   public boolean matches(byte[] key) {
+    return matches(key, steps -> {});
+  }
+
+  /** A limit shared by several matches: it throws {@link RefusalException} once it has been told of more steps than given. */
+  public static IntConsumer budget(long maxSteps) {
+    long[] left = {maxSteps};
+    return steps -> {
+      left[0] -= steps;
+      if (left[0] < 0) {
+        throw TOO_SLOW;
+      }
+    };
+  }
+
+  /** @param work told of the steps taken, in batches; it may throw to end the match */
+  public boolean matches(byte[] key, IntConsumer work) {
     if (everything) {
       return true;
     }
@@ -41,13 +72,16 @@ public final class Glob {
     int afterStar = -1;
     int starEnd = 0;
     long steps = STEPS + STEPS_OF_A_BYTE * key.length;
+    long reported = steps + STEPS_PER_NAME;
     while (at < pattern.length && place < key.length) {
       if (pattern[at] == '*') {
-        at = skipStars(at);
+        afterStar = skipStars(at);
+        reported += afterStar - at;
+        at = afterStar;
         if (at == pattern.length) {
+          work.accept((int) (reported - steps));
           return true;
         }
-        afterStar = at;
         starEnd = place;
         continue;
       }
@@ -55,6 +89,10 @@ public final class Glob {
       steps -= next - at;
       if (steps < 0) {
         throw TOO_SLOW;
+      }
+      if (reported - steps >= STEPS_PER_REPORT) {
+        work.accept((int) (reported - steps));
+        reported = steps;
       }
       if (fits(at, key[place])) {
         at = next;
@@ -64,12 +102,15 @@ public final class Glob {
         }
       }
       if (afterStar < 0) {
+        work.accept((int) (reported - steps));
         return false;
       }
       at = afterStar;
       place = ++starEnd;
     }
-    return place == key.length && (key.length == 0 ? at : skipStars(at)) == pattern.length;
+    int end = key.length == 0 ? at : skipStars(at);
+    work.accept((int) (reported - steps) + end - at);
+    return place == key.length && end == pattern.length;
   }
 
   private int skipStars(int from) {

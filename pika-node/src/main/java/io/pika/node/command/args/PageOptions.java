@@ -1,5 +1,6 @@
 package io.pika.node.command.args;
 
+import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.PageBudget;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
@@ -60,8 +61,9 @@ public record PageOptions(long count, @Nullable Glob pattern, boolean withValues
     return new PageOptions(count, pattern, true);
   }
 
-  public boolean matches(byte[] name) {
-    return pattern == null || pattern.matches(name);
+  /** Counts the matching as the command's work. */
+  public boolean matches(byte[] name, KeySpace keys) {
+    return pattern == null || pattern.matches(name, keys::patternWork);
   }
 
   public PageBudget budget() {

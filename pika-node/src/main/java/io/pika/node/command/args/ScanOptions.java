@@ -8,6 +8,7 @@ import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +60,20 @@ public record ScanOptions(long count, KeyFilter filter) {
     if (pattern == null && type == null) {
       return KeyFilter.ALL;
     }
-    return (key, code) -> (type == null || AnyKey.typeName(code).equalsIgnoreCase(type))
-        && (pattern == null || pattern.matches(key));
+    return new Filter(pattern, type);
+  }
+
+  private record Filter(@Nullable Glob pattern, @Nullable String type) implements KeyFilter {
+    @Override
+    public boolean accepts(byte[] key, byte code) {
+      return accepts(key, code, steps -> {});
+    }
+
+    @Override
+    public boolean accepts(byte[] key, byte code, IntConsumer patternSteps) {
+      return (type == null || AnyKey.typeName(code).equalsIgnoreCase(type))
+          && (pattern == null || pattern.matches(key, patternSteps));
+    }
   }
 
   /** The cursor and the options. */

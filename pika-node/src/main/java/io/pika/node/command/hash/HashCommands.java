@@ -184,7 +184,7 @@ public final class HashCommands {
     byte[] from = cursors.field(cursor, keys, key);
     byte[] next = from == null
         ? null
-        : Hashes.scan(keys, key, from, options.budget(), matching(options, items));
+        : Hashes.scan(keys, key, from, options.budget(), matching(keys, options, items));
     return Reply.array(Reply.bulk(Long.toString(cursors.before(next, keys, key))), items.array());
   }
 
@@ -193,7 +193,7 @@ public final class HashCommands {
     byte[] from = args.takeBytes();
     PageOptions options = PageOptions.parsePika(args, "COUNT", SYNTAX_ERROR);
     ReplyItems items = items();
-    byte[] next = Hashes.range(keys, key, from, null, options.budget(), matching(options, items));
+    byte[] next = Hashes.range(keys, key, from, null, options.budget(), matching(keys, options, items));
     return page(next, items);
   }
 
@@ -204,7 +204,7 @@ public final class HashCommands {
     PageOptions options = PageOptions.parsePika(args, "LIMIT", NOT_A_LONG);
     checkRange(from, to);
     ReplyItems items = items();
-    byte[] next = Hashes.range(keys, key, from, to, options.budget(), matching(options, items));
+    byte[] next = Hashes.range(keys, key, from, to, options.budget(), matching(keys, options, items));
     return page(next, items);
   }
 
@@ -215,13 +215,13 @@ public final class HashCommands {
     PageOptions options = PageOptions.parsePika(args, "LIMIT", NOT_A_LONG);
     checkRange(to, from);
     ReplyItems items = items();
-    byte[] next = Hashes.rangeBack(keys, key, from, to, options.budget(), matching(options, items));
+    byte[] next = Hashes.rangeBack(keys, key, from, to, options.budget(), matching(keys, options, items));
     return page(next, items);
   }
 
-  private static BiConsumer<byte[], byte[]> matching(PageOptions options, ReplyItems items) {
+  private static BiConsumer<byte[], byte[]> matching(KeySpace keys, PageOptions options, ReplyItems items) {
     return (field, value) -> {
-      if (options.matches(field)) {
+      if (options.matches(field, keys)) {
         items.add(field);
         if (options.withValues()) {
           items.add(value);

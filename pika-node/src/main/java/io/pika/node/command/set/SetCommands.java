@@ -150,7 +150,7 @@ public final class SetCommands {
     PageOptions options = PageOptions.parse(args);
     ReplyItems items = items();
     long next = Sets.scan(keys, key, cursor, options.budget(), member -> {
-      if (options.matches(member)) {
+      if (options.matches(member, keys)) {
         items.add(member);
       }
     });

@@ -182,7 +182,7 @@ public final class SortedSetCommands {
     ReplyItems items = new ReplyItems(limits.replyBytes());
     boolean compact = SortedSets.isCompact(keys, key);
     long next = SortedSets.scan(keys, key, cursor, options.budget(), (member, score) -> {
-      if (options.matches(member)) {
+      if (options.matches(member, keys)) {
         items.add(member);
         items.add(scoreText(score, compact));
       }

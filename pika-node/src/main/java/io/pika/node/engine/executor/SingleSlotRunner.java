@@ -59,7 +59,7 @@ public final class SingleSlotRunner {
 
   private <T> T attempt(int table, int slot, long epoch, SlotWork<T> work, Supplier<Batch> batches) {
     int[] stripes = {store.locks().stripe(table, slot)};
-    store.locks().lock(stripes);
+    store.locks().lockAfterWaiters(stripes[0]);
     try {
       Batch batch = batches.get();
       requireLed(batch, table, slot, epoch);

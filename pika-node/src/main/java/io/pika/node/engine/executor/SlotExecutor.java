@@ -19,6 +19,7 @@ import io.pika.node.store.Store;
 import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.StoreException;
+import io.pika.node.store.slot.WorkMeter;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,8 @@ public final class SlotExecutor {
   /** What an event loop does before it looks after its other clients: some milliseconds. */
   static final long STEPS_AT_ONCE = 10_000;
   static final Reply.Err BUSY = Reply.error("TRYAGAIN this node works on too many long commands");
+  private static final Reply.Err TIMED_OUT = Reply
+      .error("ERR this command exceeded the time limit for a tenant on a shared node; nothing was changed");
   public static final Reply.Err INTERNAL = Reply.error("ERR internal error");
   public static final Reply.Err UNREADABLE = Reply.error("ERR the disk cannot be read, see the node's log");
   /** Not to be tried again by itself: what it changed is there, and may stay. */
@@ -69,6 +73,7 @@ public final class SlotExecutor {
   private final DelayedReplies answers;
   private final SingleSlotRunner oneSlot;
   private final MissRetries retries = new MissRetries(this);
+  private volatile IntToLongFunction timeLimitMs = table -> 0;
   private final BlockedClients parking = new BlockedClients();
   private final HotKeys hotKeys = new HotKeys(System::nanoTime,
       bound -> ThreadLocalRandom.current().nextInt(bound));
@@ -103,6 +108,11 @@ public final class SlotExecutor {
   /** The keys that are asked for most in the slots that are led here. */
   public HotKeys hotKeys() {
     return hotKeys;
+  }
+
+  /** @param millis of a table's long commands, which are then rolled back; 0 for no limit */
+  public void limitTime(IntToLongFunction millis) {
+    timeLimitMs = millis;
   }
 
   public Store store() {
@@ -353,7 +363,9 @@ public final class SlotExecutor {
     Map<Slot, Verdict> refused = new HashMap<>();
     Execution.Executed executed = null;
     try {
-      executed = execution.execute(one, refused, noWrites, Batch.UNBOUNDED,
+      long limitMs = timeLimitMs.applyAsLong(piece.table());
+      executed = execution.execute(one, refused, noWrites,
+          limitMs == 0 ? Batch.UNBOUNDED : WorkMeter.within(limitMs),
           MissRetries.workingSet(piece.home()));
     } finally {
       gates.open(piece.stripe());
@@ -361,7 +373,11 @@ public final class SlotExecutor {
         refuseFirst(piece, INTERNAL);
       }
     }
-    sendBack(piece, one, executed, refused);
+    if (executed.stopped() == RunResult.Stop.TURN_OVER && executed.taken() == 0) {
+      refuseFirst(piece, TIMED_OUT);
+    } else {
+      sendBack(piece, one, executed, refused);
+    }
   }
 
   /** The others are for another call. */

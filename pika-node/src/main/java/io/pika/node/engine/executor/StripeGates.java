@@ -1,5 +1,6 @@
 package io.pika.node.engine.executor;
 
+import io.pika.node.store.slot.StripeArray;
 import io.pika.node.store.slot.StripedLocks;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -39,7 +40,7 @@ public final class StripeGates {
   }
 
   private final StripedLocks locks;
-  private final Gate[] gates = new Gate[StripedLocks.STRIPES];
+  private final StripeArray<Gate> gates = new StripeArray<>(Gate::new);
   private final AtomicInteger standing = new AtomicInteger();
 
   /** Everything is guarded by the gate itself. */
@@ -56,7 +57,6 @@ public final class StripeGates {
 
   StripeGates(StripedLocks locks) {
     this.locks = locks;
-    Arrays.setAll(gates, _ -> new Gate());
   }
 
   /**
@@ -76,7 +76,7 @@ public final class StripeGates {
   }
 
   private boolean lock(int stripe) {
-    while (!gates[stripe].closed) {
+    while (!isClosed(stripe)) {
       if (locks.tryLock(stripe, LOOK_NANOS)) {
         return true;
       }
@@ -86,7 +86,7 @@ public final class StripeGates {
 
   /** Leaves short work in line. False: the gate is open, it need not wait. */
   boolean waitAt(OffloadedTasks piece) {
-    Gate gate = gates[piece.stripe()];
+    Gate gate = gates.get(piece.stripe());
     synchronized (gate) {
       if (!gate.closed) {
         return false;
@@ -99,7 +99,7 @@ public final class StripeGates {
 
   /** Closes the gate and takes the lock for long work, if it is its turn. */
   Entry close(OffloadedTasks piece) {
-    Gate gate = gates[piece.stripe()];
+    Gate gate = gates.get(piece.stripe());
     synchronized (gate) {
       boolean mine = gate.next == null || gate.next == piece;
       if (gate.closed || gate.draining || !mine) {
@@ -124,7 +124,7 @@ public final class StripeGates {
   /** Lets the lock go and opens the gate. What stands in line is the caller's now: {@link #nextInLine}, to the end. */
   void open(int stripe) {
     locks.unlock(stripe);
-    Gate gate = gates[stripe];
+    Gate gate = gates.get(stripe);
     synchronized (gate) {
       gate.closed = false;
       gate.draining = true;
@@ -134,7 +134,7 @@ public final class StripeGates {
   /** Null: no more, and the caller must {@link #pass}. */
   @Nullable
   OffloadedTasks nextInLine(int stripe) {
-    Gate gate = gates[stripe];
+    Gate gate = gates.get(stripe);
     synchronized (gate) {
       return taken(gate.shortWork.poll());
     }
@@ -143,7 +143,7 @@ public final class StripeGates {
   /** The long work whose turn it is next; null: none waits. */
   @Nullable
   OffloadedTasks pass(int stripe) {
-    Gate gate = gates[stripe];
+    Gate gate = gates.get(stripe);
     synchronized (gate) {
       gate.draining = false;
       gate.next = gate.longWork.poll();
@@ -160,7 +160,8 @@ public final class StripeGates {
 
   /** Whether a long command holds the lock, or is about to. */
   boolean isClosed(int stripe) {
-    return gates[stripe].closed;
+    Gate gate = gates.find(stripe);
+    return gate != null && gate.closed;
   }
 
   /** How much work stands in line, short and long. */

@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,7 @@ public final class Workers implements AutoCloseable {
   private int waiting;
   private final LongAdder refused = new LongAdder();
   private final LongAdder done = new LongAdder();
+  private volatile IntUnaryOperator shareOf = table -> table;
 
   private static final class Share {
     final Deque<Runnable> waiting = new ArrayDeque<>();
@@ -53,8 +55,14 @@ public final class Workers implements AutoCloseable {
     pool.allowCoreThreadTimeOut(true);
   }
 
+  /** Tables that map to the same number take turns and are limited as one. */
+  public void shareBy(IntUnaryOperator shares) {
+    shareOf = shares;
+  }
+
   /** False: the line is full, or the table's share of it. Never blocks. */
-  public boolean offer(int table, Runnable work) {
+  public boolean offer(int tableId, Runnable work) {
+    int table = shareOf.applyAsInt(tableId);
     synchronized (this) {
       Share share = tables.get(table);
       int own = share == null ? 0 : share.waiting.size();
@@ -73,7 +81,7 @@ public final class Workers implements AutoCloseable {
   /** For work that had its turn and could not go on: it goes before all others of its table. */
   void again(int table, Runnable work) {
     synchronized (this) {
-      share(table).waiting.addFirst(work);
+      share(shareOf.applyAsInt(table)).waiting.addFirst(work);
       waiting++;
     }
     startNext();

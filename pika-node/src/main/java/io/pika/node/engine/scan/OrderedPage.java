@@ -59,7 +59,7 @@ final class OrderedPage {
   }
 
   private Reply content(KeySpace keys, byte[] key, Entry entry) {
-    if (!query.pattern().test(key)) {
+    if (!query.pattern().test(key, keys)) {
       return Reply.NIL;
     }
     return switch (query.content()) {

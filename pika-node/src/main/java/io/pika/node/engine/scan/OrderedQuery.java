@@ -1,7 +1,8 @@
 package io.pika.node.engine.scan;
 
 import io.pika.node.store.api.KeyRange;
-import java.util.function.Predicate;
+import io.pika.node.store.api.KeySpace;
+import java.util.function.BiPredicate;
 
 /**
  * A page of the keys of one type in a range, in the order of their bytes over all slots.
@@ -11,7 +12,8 @@ import java.util.function.Predicate;
  * @param pattern what to give of them
  * @param content what to give of each
  */
-public record OrderedQuery(byte type, KeyRange range, int limit, Predicate<byte[]> pattern, Content content) {
+public record OrderedQuery(byte type, KeyRange range, int limit, BiPredicate<byte[], KeySpace> pattern,
+    Content content) {
   public enum Content {
     KEYS,
     /** Of strings. */

@@ -39,6 +39,16 @@ public interface KeySpace {
   /** Counts work that the store does not see, in its steps: about a microsecond each. */
   void work(int steps);
 
+  /** Lets a command that collects its changes first fail early, with {@link TooManyEffectsException}. */
+  default void requireRoomFor(long effects) {}
+
+  /** Counts steps of pattern matching, which take nanoseconds. Those of an ordinary name are not worth a look at the clock. */
+  default void patternWork(int steps) {
+    if (steps >= 1024) {
+      work(steps / 256);
+    }
+  }
+
   /** Null unless the command is being repeated after a {@link CacheMissException}. */
   default @Nullable Retry retry() {
     return null;

@@ -45,6 +45,11 @@ public abstract class WrappedKeySpace implements KeySpace {
   }
 
   @Override
+  public void requireRoomFor(long effects) {
+    keys.requireRoomFor(effects);
+  }
+
+  @Override
   public @Nullable Entry find(byte[] key) {
     return keys.find(key);
   }

@@ -15,6 +15,7 @@ final class CachingIterator implements EngineIterator {
   /** A long walk is not to fill the cache with what it passes. */
   private static final int MOST_READ = 2;
 
+  private final WorkMeter meter;
   private final SlotState slot;
   private final KeyReader engine;
   private final SlotCursor.Bounds bounds;
@@ -28,8 +29,9 @@ final class CachingIterator implements EngineIterator {
   private int end;
   private @Nullable EngineIterator rocks;
 
-  CachingIterator(SlotState slot, KeyReader engine, SlotCursor.Bounds bounds,
+  CachingIterator(WorkMeter meter, SlotState slot, KeyReader engine, SlotCursor.Bounds bounds,
       SlotRangeCache.Region region) {
+    this.meter = meter;
     this.slot = slot;
     this.engine = engine;
     this.bounds = bounds;
@@ -132,7 +134,14 @@ final class CachingIterator implements EngineIterator {
     if (range != null) {
       return range.value(place);
     }
-    return region.mostOfValue() == Integer.MAX_VALUE ? rocks().value() : rocks().value(region.mostOfValue());
+    if (region.mostOfValue() == Integer.MAX_VALUE) {
+      return rocks().value();
+    }
+    if (!(engine instanceof NonBlockingReader || engine instanceof DryRunReader)) {
+      // RocksDB has read the whole value, however little of it is copied.
+      meter.bytes(rocks().valueLength());
+    }
+    return rocks().value(region.mostOfValue());
   }
 
   @Override

@@ -45,7 +45,7 @@ public final class SlotCursor implements AutoCloseable {
   public static SlotCursor ofElements(WorkMeter meter, SlotState slot, KeyReader base, long collection,
       Bounds bounds) {
     return new SlotCursor(meter, slot, bounds.from, bounds.to, slot.mayStore(collection)
-        ? new CachingIterator(slot, base, bounds, SlotRangeCache.Region.elements(collection))
+        ? new CachingIterator(meter, slot, base, bounds, SlotRangeCache.Region.elements(collection))
         : EngineIterator.EMPTY);
   }
 
@@ -54,7 +54,7 @@ public final class SlotCursor implements AutoCloseable {
     Bounds all = new Bounds(Layout.META_FROM, Layout.META_TO);
     return new SlotCursor(meter, slot, all.from, all.to,
         slot.isStored()
-            ? new CachingIterator(slot, base, all, SlotRangeCache.Region.HEADS)
+            ? new CachingIterator(meter, slot, base, all, SlotRangeCache.Region.HEADS)
             : EngineIterator.EMPTY);
   }
 
@@ -134,7 +134,7 @@ public final class SlotCursor implements AutoCloseable {
     }
     key = least;
     value = found;
-    meter.bytes(found);
+    meter.bytes(found.length);
     return true;
   }
 
@@ -167,7 +167,7 @@ public final class SlotCursor implements AutoCloseable {
     byte[] newest = slot.find(found);
     key = found;
     value = newest == null ? base.value() : newest;
-    meter.bytes(value);
+    meter.bytes(value.length);
     return true;
   }
 

@@ -34,6 +34,7 @@ public final class SlotState {
   private final long life;
   private final FullSyncState copied;
   private final Slabs slabs;
+  private final HugeValues hugeValues = new HugeValues();
 
   /** Of the newest record, with what a batch has made and not yet appended. */
   private long epoch;
@@ -110,6 +111,10 @@ public final class SlotState {
     this.digest = header.digest();
     this.history = header.history();
     this.copied = header.copied();
+  }
+
+  public HugeValues hugeValues() {
+    return hugeValues;
   }
 
   public int table() {

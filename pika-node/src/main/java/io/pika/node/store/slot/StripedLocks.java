@@ -2,6 +2,7 @@ package io.pika.node.store.slot;
 
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 
@@ -11,42 +12,40 @@ import java.util.stream.IntStream;
  */
 public final class StripedLocks {
   /** A power of two. */
-  public static final int STRIPES = 1024;
-
-  private static final int[] ALL = IntStream.range(0, STRIPES).toArray();
+  public static final int GROUP_SIZE = 1024;
+  /** A table uses one group, so it can share a lock only with tables whose id differs by a multiple of this. */
+  static final int GROUPS = 256;
+  private static final int MAX_YIELDS = 20;
+  private static final long YIELD_NANOS = 50_000;
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int PATIENT_TRIES = 3;
   /** Nobody waits for who wants all, and everybody would while it insists. */
   private static final int PATIENT_TRIES_FOR_ALL = 100;
 
-  private final ReentrantLock[] locks = new ReentrantLock[STRIPES];
-
-  public StripedLocks() {
-    Arrays.setAll(locks, i -> new ReentrantLock());
-  }
+  private final StripeArray<ReentrantLock> locks = new StripeArray<>(ReentrantLock::new);
 
   /** The number of a slot's lock. Neighbouring slots have different ones. */
   public int stripe(int table, int slot) {
-    return (table * 0x9E3779B1 >>> 16) + slot & STRIPES - 1;
+    return (table & GROUPS - 1) * GROUP_SIZE + ((table * 0x9E3779B1 >>> 16) + slot & GROUP_SIZE - 1);
   }
 
   /** Waits only so long. False: it is not taken. */
   public boolean tryLock(int stripe, long nanos) {
     try {
-      return locks[stripe].tryLock() || locks[stripe].tryLock(nanos, TimeUnit.NANOSECONDS);
+      return locks.get(stripe).tryLock() || locks.get(stripe).tryLock(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      locks[stripe].lock();
+      locks.get(stripe).lock();
       return true;
     }
   }
 
   public void lock(int stripe) {
-    locks[stripe].lock();
+    locks.get(stripe).lock();
   }
 
   public void unlock(int stripe) {
-    locks[stripe].unlock();
+    locks.get(stripe).unlock();
   }
 
   /**
@@ -58,12 +57,26 @@ public final class StripedLocks {
     lock(stripes, stripes.length > 1 ? PATIENT_TRIES : 0);
   }
 
-  public void lockAll() {
-    lock(ALL, PATIENT_TRIES_FOR_ALL);
+  /** Lets waiting threads go first. The locks are unfair, so a thread that locks page after page would starve an event loop. */
+  public void lockAfterWaiters(int stripe) {
+    ReentrantLock lock = locks.get(stripe);
+    for (int i = 0; i < MAX_YIELDS && lock.hasQueuedThreads(); i++) {
+      LockSupport.parkNanos(YIELD_NANOS);
+    }
+    lock.lock();
   }
 
-  public void unlockAll() {
-    unlock(ALL);
+  public void lockTable(int table) {
+    lock(groupOf(table), PATIENT_TRIES_FOR_ALL);
+  }
+
+  public void unlockTable(int table) {
+    unlock(groupOf(table));
+  }
+
+  private static int[] groupOf(int table) {
+    int first = (table & GROUPS - 1) * GROUP_SIZE;
+    return IntStream.range(first, first + GROUP_SIZE).toArray();
   }
 
   private void lock(int[] stripes, int patientTries) {
@@ -93,7 +106,7 @@ public final class StripedLocks {
 
   public void unlock(int[] stripes) {
     for (int i = stripes.length - 1; i >= 0; i--) {
-      locks[stripes[i]].unlock();
+      locks.get(stripes[i]).unlock();
     }
   }
 
@@ -102,6 +115,6 @@ public final class StripedLocks {
   }
 
   public void unlock(SlotState slot) {
-    locks[stripe(slot.table(), slot.slot())].unlock();
+    locks.get(stripe(slot.table(), slot.slot())).unlock();
   }
 }

@@ -22,6 +22,7 @@ public final class WorkMeter {
   private long left = UNBOUNDED;
   private long untilMs = Long.MAX_VALUE;
   private int sinceLook;
+  private long spent;
 
   public WorkMeter(InstantSource clock) {
     this.clock = clock;
@@ -32,7 +33,22 @@ public final class WorkMeter {
     return new WorkMeter(InstantSource.system());
   }
 
+  /** The argument of {@link #bound} for a worker: any number of steps, within the given time. */
+  public static long within(long millis) {
+    return -millis;
+  }
+
+  /** All steps so far, with or without a bound. */
+  public long spent() {
+    return spent;
+  }
+
   public void bound(long steps) {
+    if (steps < 0) {
+      left = UNBOUNDED;
+      untilMs = clock.millis() - steps;
+      return;
+    }
     left = steps;
     untilMs = steps == UNBOUNDED ? Long.MAX_VALUE : clock.millis() + MOST_MS;
   }
@@ -57,8 +73,8 @@ public final class WorkMeter {
   }
 
   /** The bytes of a value, without the step to it. */
-  void bytes(byte[] value) {
-    spend(value.length / BYTES_PER_STEP);
+  void bytes(int length) {
+    spend(length / BYTES_PER_STEP);
   }
 
   public void step(byte[] value) {
@@ -83,11 +99,12 @@ public final class WorkMeter {
   }
 
   private void spend(int steps) {
-    if (left == UNBOUNDED) {
+    spent += steps;
+    if (untilMs == Long.MAX_VALUE) {
       return;
     }
-    left -= steps;
-    sinceLook++;
+    left -= left == UNBOUNDED ? 0 : steps;
+    sinceLook += Math.clamp(steps, 1, LOOK_EVERY);
     if (left < 0 || sinceLook >= LOOK_EVERY && isTimeUp()) {
       throw new TooMuchWorkException();
     }

@@ -245,7 +245,7 @@ public final class Lists {
     if (list == null) {
       return 0;
     }
-    List<Run> runs = equalRuns(list, from, most, value);
+    List<Run> runs = equalRuns(keys, list, from, most, value);
     long before = list.size();
     if (!runs.isEmpty()) {
       list.remove(from == ListEnd.LEFT ? runs : runs.reversed());
@@ -254,7 +254,7 @@ public final class Lists {
     return before - list.size();
   }
 
-  private static List<Run> equalRuns(OpenList list, ListEnd from, long most, byte[] value) {
+  private static List<Run> equalRuns(KeySpace keys, OpenList list, ListEnd from, long most, byte[] value) {
     List<Run> runs = new ArrayList<>();
     Run run = null;
     try (ElementWalk walk = list.walk(from, 0)) {
@@ -266,6 +266,7 @@ public final class Lists {
         } else if (run != null) {
           runs.add(run);
           run = null;
+          keys.requireRoomFor(runs.size());
         }
       }
     }

@@ -213,6 +213,34 @@ class LongCommandsTest {
   }
 
   @Test
+  void aCommandBeyondItsTimeLimitIsRolledBack() {
+    executor.limitTime(table -> 5000);
+    KeyHandler slow = (args, keys) -> {
+      EngineBench.SET.run(args, keys);
+      engine.bench.nowMs += 5001;
+      keys.work(1);
+      return Reply.OK;
+    };
+
+    executor.run(List.of(engine.task(HELD, slow, telling("slow"), "SET", "key", "slow"), get(HELD, "read")));
+
+    assertThat(told).hasSize(2).endsWith("read " + Reply.NIL);
+    assertThat(told.getFirst()).contains("exceeded the time limit");
+  }
+
+  @Test
+  void tablesWithOneShareLeaveAWorkerForOthers() {
+    workers.shareBy(table -> table <= 2 ? -1 : table);
+    hold(new Client());
+
+    workers.offer(2, () -> told.add("sibling"));
+    workers.offer(3, () -> told.add("stranger"));
+
+    await().until(() -> told.contains("stranger"));
+    assertThat(told).containsExactly("stranger");
+  }
+
+  @Test
   void callersThatMayWaitGetTheWholeAtOnce() {
     KeyHandler many = (args, keys) -> {
       for (int i = 0; i < 20_000; i++) {

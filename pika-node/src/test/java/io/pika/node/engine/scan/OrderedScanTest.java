@@ -76,7 +76,7 @@ class OrderedScanTest {
     KeyRange range = order == Order.UP
         ? new KeyRange(bytes(from), to == null ? null : bytes(to), order)
         : new KeyRange(bytes(to == null ? "" : to), from.isEmpty() ? null : bytes(from), order);
-    return new OrderedQuery(type, range, limit, key -> true, Content.KEYS);
+    return new OrderedQuery(type, range, limit, (key, _) -> true, Content.KEYS);
   }
 
   private List<String> walk(byte type, String from, @Nullable String to, Order order, int limit) {
@@ -159,7 +159,7 @@ class OrderedScanTest {
     }
     OrderedQuery all = query(Entry.STRING, "", null, Order.UP, 2);
     Page page = page(new OrderedQuery(all.type(), all.range(), 2,
-        key -> new String(key, StandardCharsets.US_ASCII).endsWith("1"), Content.KEYS_AND_VALUES));
+        (key, _) -> new String(key, StandardCharsets.US_ASCII).endsWith("1"), Content.KEYS_AND_VALUES));
     assertThat(page.keys).containsExactly("a1", "b2");
     assertThat(page.contents).containsExactly(Reply.bulk("value of a1"), Reply.NIL);
     assertThat(page.next).isEqualTo("c1");
@@ -174,7 +174,7 @@ class OrderedScanTest {
     }
     OrderedQuery all = query(Entry.STRING, "", null, Order.UP, 100);
     Page page = page(
-        new OrderedQuery(all.type(), all.range(), 100, key -> true, Content.KEYS_AND_VALUES));
+        new OrderedQuery(all.type(), all.range(), 100, (key, _) -> true, Content.KEYS_AND_VALUES));
     assertThat(page.keys).containsExactly("k0", "k1");
     assertThat(page.next).isEqualTo("k2");
   }

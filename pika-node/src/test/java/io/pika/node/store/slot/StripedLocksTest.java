@@ -17,8 +17,8 @@ class StripedLocksTest {
     CountDownLatch done = new CountDownLatch(1);
     locks.lock(HELD);
     Thread.ofVirtual().start(() -> {
-      locks.lockAll();
-      locks.unlockAll();
+      locks.lockTable(0);
+      locks.unlockTable(0);
       done.countDown();
     });
     for (int i = 0; i < 200; i++) {

@@ -1,0 +1,82 @@
+package io.pika.node.isolation;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pika.core.model.Table;
+import io.pika.core.topology.Topology;
+import io.pika.proxy.protocol.Glob;
+import io.pika.proxy.protocol.RefusalException;
+import java.util.function.IntConsumer;
+import java.util.function.IntUnaryOperator;
+import java.util.function.LongSupplier;
+
+/**
+ * Bounds the pattern matching that must run on event loops, for subscriptions and ACL rules. A limit per request would not stop a pipeline,
+ * so each tenant has a token bucket of matching steps. The default tenant has only a limit per request. Thread-safe.
+ */
+public final class PatternBudgets {
+  /** A step takes about 2 ns. */
+  static final long STEPS_PER_MS = 16_384;
+  static final long BURST_STEPS = 1 << 21;
+  /** An ordinary request stays below this and never touches the bucket. */
+  private static final int FREE_STEPS = 2048;
+  private static final long DEFAULT_TENANT_STEPS = 1 << 26;
+  private static final RefusalException EXHAUSTED = new RefusalException(
+      "ERR this tenant spends too much time matching patterns; use fewer or simpler patterns");
+
+  private final IntUnaryOperator tenantOfTable;
+  private final LongSupplier nowMs;
+  private final Cache<Integer, Bucket> buckets = Caffeine.newBuilder().maximumSize(10_000)
+      .executor(Runnable::run).build();
+
+  public PatternBudgets(Topology topology) {
+    this(id -> topology.table(id) instanceof Table table ? table.tenant() : 0,
+        () -> System.nanoTime() / 1_000_000);
+  }
+
+  PatternBudgets(IntUnaryOperator tenantOfTable, LongSupplier nowMs) {
+    this.tenantOfTable = tenantOfTable;
+    this.nowMs = nowMs;
+  }
+
+  /** For one request of the default tenant. Cheap matches are free, because a request may hold a million keys. */
+  public static IntConsumer ofDefaultTenant() {
+    IntConsumer budget = Glob.budget(DEFAULT_TENANT_STEPS);
+    return steps -> budget.accept(steps < FREE_STEPS ? 0 : steps);
+  }
+
+  /** The budget of one request, for {@link Glob}. Once it has thrown {@link RefusalException}, it throws on every call. */
+  public IntConsumer forRequest(int table) {
+    int tenant = tenantOfTable.applyAsInt(table);
+    if (tenant == 0) {
+      return ofDefaultTenant();
+    }
+    long[] unpaid = {0};
+    return steps -> {
+      unpaid[0] += steps;
+      if (unpaid[0] > FREE_STEPS) {
+        if (!buckets.get(tenant, _ -> new Bucket()).take(unpaid[0])) {
+          unpaid[0] = BURST_STEPS + 1;
+          throw EXHAUSTED;
+        }
+        unpaid[0] = 0;
+      }
+    };
+  }
+
+  private final class Bucket {
+    private long steps = BURST_STEPS;
+    private long filledMs = nowMs.getAsLong();
+
+    synchronized boolean take(long wanted) {
+      long now = nowMs.getAsLong();
+      steps = Math.min(BURST_STEPS, steps + (now - filledMs) * STEPS_PER_MS);
+      filledMs = now;
+      if (wanted > steps) {
+        return false;
+      }
+      steps -= wanted;
+      return true;
+    }
+  }
+}
