@@ -30,6 +30,7 @@
 # The certificate and key are PEM files, and are reloaded when they change.
 #tls-port: 0
 #tls-bind: ""
+#tenant-domain: ""                               # with example.com, the server name acme.example.com selects tenant acme
 #tls-cert-file: ""
 #tls-key-file: ""
 #peer-bind: 127.0.0.1
@@ -74,6 +75,7 @@
 
 # --- Client limits -----------------------------------------------------------------------------------------------
 #maxclients: 10000                               # (changeable)
+#connection-rate-limit: 0                        # new connections per second from one address; 0: no limit (changeable)
 #timeout: 0                                      # close idle clients after this many seconds; 0: never (changeable)
 #tcp-keepalive: 300                              # seconds; 0: no probes (changeable)
 #tcp-backlog: 511

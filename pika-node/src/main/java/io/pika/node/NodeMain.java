@@ -263,7 +263,8 @@ public final class NodeMain implements AutoCloseable {
     NodeServer server = new NodeServer(
         new ServerParts(self, settings, topology, served, engine,
             node.transport, peers, timer, clock, System::nanoTime, random, control.attachments(),
-            control.activation()::wake, settings.get(NodeSettings.WAKE_TIMEOUT)));
+            control.activation()::wake, settings.get(NodeSettings.WAKE_TIMEOUT),
+            control.activation()::createDatabase));
     PeerServer peerServer = closing(
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
             server.peerService(control.backing()), data == null ? RefusedStream::new : data.replication));

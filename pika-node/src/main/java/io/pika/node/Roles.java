@@ -140,6 +140,7 @@ final class Roles implements AutoCloseable {
 
   void start(Node node) throws IOException, StartException, InterruptedException {
     metrics.add(node.server().gatewayMetrics());
+    metrics.add(node.server().accessMetrics());
     metrics.add(node.server().observerMetrics());
     metrics.add(node.server().exportMetrics());
     if (isCompute() || profile.servicePort() != 0) {

@@ -28,6 +28,7 @@ class NodeSettingsTest {
         port: 9221
         tls-port: 0
         tls-bind:
+        tenant-domain:
         tls-cert-file:
         tls-key-file:
         peer-bind: 127.0.0.1
@@ -47,6 +48,7 @@ class NodeSettingsTest {
         admin-token-file:
         require-password: no
         maxclients: 10000
+        connection-rate-limit: 0
         timeout: 0
         tcp-keepalive: 300
         tcp-backlog: 511

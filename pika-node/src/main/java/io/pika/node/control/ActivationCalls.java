@@ -1,10 +1,13 @@
 package io.pika.node.control;
 
 import io.pika.core.rpc.ComputeReport;
+import io.pika.core.rpc.CreateDatabaseRequest;
+import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.WakeTableReply;
 import io.pika.core.rpc.WakeTableRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** The manager calls that wake and suspend serverless tables. None blocks; callers keep at most one of a kind in flight per table. */
 public final class ActivationCalls {
@@ -14,15 +17,25 @@ public final class ActivationCalls {
 
   private final ManagerClient manager;
   private final IdentityKeeper identity;
+  private final Supplier<Seen> seen;
 
-  ActivationCalls(ManagerClient manager, IdentityKeeper identity) {
+  ActivationCalls(ManagerClient manager, IdentityKeeper identity, Supplier<Seen> seen) {
     this.manager = manager;
     this.identity = identity;
+    this.seen = seen;
   }
 
   public CompletableFuture<WakeTableReply> wake(int table) {
     return start(self -> manager.wake(WakeTableRequest.newBuilder().setClusterId(self.clusterId())
         .setNodeId(self.nodeId()).setTable(table).build()));
+  }
+
+  /** Yields the manager's refusal, or an empty string. */
+  public CompletableFuture<String> createDatabase(int tenant, int database) {
+    return start(
+        self -> manager.createDatabase(CreateDatabaseRequest.newBuilder().setClusterId(self.clusterId())
+            .setNodeId(self.nodeId()).setSeen(seen.get()).setTenant(tenant).setDatabase(database).build())
+            .getRefusal());
   }
 
   /** Adds this node's identity. */

@@ -194,7 +194,7 @@ public final class ControlPlane implements AutoCloseable {
   }
 
   public ActivationCalls activation() {
-    return new ActivationCalls(manager, identity);
+    return new ActivationCalls(manager, identity, membership::seen);
   }
 
   public Attachments attachments() {

@@ -17,6 +17,8 @@ import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.rpc.ComputeReportReply;
+import io.pika.core.rpc.CreateDatabaseReply;
+import io.pika.core.rpc.CreateDatabaseRequest;
 import io.pika.core.rpc.HeartbeatReply;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.NodeDirectoryGrpc;
@@ -133,6 +135,11 @@ public final class ManagerClient implements AutoCloseable {
 
   WakeTableReply wake(WakeTableRequest request) throws ManagerRefusal, ManagerUnreachable {
     return call(channel -> stub(channel).wakeTable(request));
+  }
+
+  CreateDatabaseReply createDatabase(CreateDatabaseRequest request)
+      throws ManagerRefusal, ManagerUnreachable {
+    return call(channel -> stub(channel).createDatabase(request));
   }
 
   ComputeReportReply report(ComputeReport report) throws ManagerRefusal, ManagerUnreachable {

@@ -9,9 +9,10 @@ import io.pika.proxy.routing.SlotHash;
  * CLUSTER and ROLE. Every node serves every key, so a node describes itself as the only master of a cluster. Clients then never see a
  * redirect, a failover or the address of a compute node.
  *
+ * @param host the node's, or the tenant's endpoint, which the client must keep using
  * @param port the one that the client connected to, which may be the TLS port
  */
-public record ClusterView(NodeInfo node, int port) {
+public record ClusterView(NodeInfo node, String host, int port) {
   public static final Reply ROLE = Reply.array(Reply.bulk("master"), Reply.ZERO, Reply.EMPTY_ARRAY);
   private static final int SLOTS = 16384;
   private static final Reply LAST_SLOT = Reply.of(SLOTS - 1);
@@ -43,10 +44,10 @@ public record ClusterView(NodeInfo node, int port) {
       case CLUSTER_MYID -> Reply.bulk(id());
       case CLUSTER_KEYSLOT -> Reply.of(SlotHash.slot(request.arg(2), SLOTS));
       case CLUSTER_NODES -> Reply.verbatim("txt",
-          id() + " " + node.host() + ":" + port + "@0 myself,master - 0 0 1 connected 0-" + (SLOTS - 1)
+          id() + " " + host + ":" + port + "@0 myself,master - 0 0 1 connected 0-" + (SLOTS - 1)
               + "\n");
       case CLUSTER_SLOTS -> Reply.array(Reply.array(Reply.ZERO, LAST_SLOT,
-          Reply.array(Reply.bulk(node.host()), Reply.of(port), Reply.bulk(id()), Reply.map())));
+          Reply.array(Reply.bulk(host), Reply.of(port), Reply.bulk(id()), Reply.map())));
       case CLUSTER_SHARDS -> Reply.array(Reply.map(Reply.bulk("slots"), Reply.array(Reply.ZERO, LAST_SLOT),
           Reply.bulk("nodes"), Reply.array(shardMember())));
       case null, default -> throw new IllegalStateException(request.subCommand() + " is not served");
@@ -56,7 +57,7 @@ public record ClusterView(NodeInfo node, int port) {
   private Reply shardMember() {
     return Reply.map(Reply.bulk("id"), Reply.bulk(id()),
         Reply.bulk(port == node.tlsPort() ? "tls-port" : "port"), Reply.of(port),
-        Reply.bulk("ip"), Reply.bulk(node.host()), Reply.bulk("endpoint"), Reply.bulk(node.host()),
+        Reply.bulk("ip"), Reply.bulk(host), Reply.bulk("endpoint"), Reply.bulk(host),
         Reply.bulk("role"), Reply.bulk("master"), Reply.bulk("replication-offset"), Reply.ZERO,
         Reply.bulk("health"), Reply.bulk("online"));
   }

@@ -71,6 +71,12 @@ public final class EventSettings {
     return value(table).text;
   }
 
+  /** The number in the table's channel names. */
+  int database(int table) {
+    Table known = topology.table(table);
+    return known == null ? 0 : known.database();
+  }
+
   EventClasses classes(int table) {
     return value(table).classes;
   }

@@ -79,16 +79,18 @@ public final class KeyEvents {
     }
     byte[] name = event.name().getBytes(StandardCharsets.UTF_8);
     if (now.has(EventClasses.KEYSPACE)) {
-      pubSub.tell(event.table(), channel("__keyspace@", event.table(), event.key().array()), name);
+      pubSub.tell(event.table(),
+          channel("__keyspace@", settings.database(event.table()), event.key().array()), name);
     }
     if (now.has(EventClasses.KEYEVENT)) {
-      pubSub.tell(event.table(), channel("__keyevent@", event.table(), name), event.key().array());
+      pubSub.tell(event.table(), channel("__keyevent@", settings.database(event.table()), name),
+          event.key().array());
     }
   }
 
-  private static Bytes channel(String prefix, int table, byte[] last) {
+  private static Bytes channel(String prefix, int database, byte[] last) {
     ByteArrayOutputStream channel = new ByteArrayOutputStream();
-    channel.writeBytes((prefix + table + "__:").getBytes(StandardCharsets.UTF_8));
+    channel.writeBytes((prefix + database + "__:").getBytes(StandardCharsets.UTF_8));
     channel.writeBytes(last);
     return Bytes.of(channel.toByteArray());
   }

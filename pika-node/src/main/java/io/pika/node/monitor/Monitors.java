@@ -102,8 +102,9 @@ public final class Monitors implements Feed.Producers, MeterBinder {
   /** As in Redis, administrative commands are left out. */
   public void report(int table, String address, Request request, CommandSpec row) {
     FeedListener source = feed.source(table);
-    if (source != null && !row.has(Flag.ADMIN) && !HIDDEN.contains(request.command())) {
-      source.event(MonitorLine.of(clock.instant(), table, address, request));
+    Table known = topology.table(table);
+    if (source != null && known != null && !row.has(Flag.ADMIN) && !HIDDEN.contains(request.command())) {
+      source.event(MonitorLine.of(clock.instant(), known.database(), address, request));
     }
   }
 

@@ -10,7 +10,6 @@ import io.pika.core.model.Table;
 import io.pika.core.rpc.Load;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.TopologyChange;
-import io.pika.node.acl.Denial;
 import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.reply.LongReplies;
@@ -26,7 +25,6 @@ import io.pika.node.engine.scan.RangeExecutor;
 import io.pika.node.event.CountedReads;
 import io.pika.node.event.EventSettings;
 import io.pika.node.event.KeyEvents;
-import io.pika.node.gateway.ClientGate;
 import io.pika.node.gateway.GatewayMetrics;
 import io.pika.node.gateway.KeyCountProbe;
 import io.pika.node.idle.TableActivity;
@@ -36,7 +34,6 @@ import io.pika.node.script.ScriptCache;
 import io.pika.node.script.ScriptRunner;
 import io.pika.node.server.auth.AclLog;
 import io.pika.node.server.auth.CommandChecks;
-import io.pika.node.server.auth.PasswordChecks;
 import io.pika.node.server.auth.ScriptAuthorizer;
 import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.auth.TableUsers;
@@ -59,6 +56,7 @@ import io.pika.node.server.handler.ClientCommands;
 import io.pika.node.server.handler.CommandCommands;
 import io.pika.node.server.handler.ConfigCommands;
 import io.pika.node.server.handler.ConnectionCommands;
+import io.pika.node.server.handler.DatabaseCommands;
 import io.pika.node.server.handler.FunctionCommands;
 import io.pika.node.server.handler.InfoReport;
 import io.pika.node.server.handler.InfoSections;
@@ -112,6 +110,7 @@ import io.pika.proxy.routing.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -133,6 +132,7 @@ public final class NodeServer implements AutoCloseable {
   private final ServerParts parts;
   private final ThreadPools pools = new ThreadPools();
   private final Statistics statistics = new Statistics();
+  private final ClientAccess admission;
   private final ClientConnections connections;
   private final ClientPauses pauses;
   private final TableUsers users;
@@ -166,15 +166,17 @@ public final class NodeServer implements AutoCloseable {
   public NodeServer(ServerParts parts) {
     this.parts = parts;
     Settings settings = parts.settings();
-    this.connections = new ClientConnections(settings.get(NodeSettings.MAXCLIENTS));
     this.pauses = new ClientPauses(parts.nanoTime());
     this.users = new TableUsers(parts.topology());
-    this.userChanges = new UserChanges(connections, users);
     this.accessLog = new AclLog(parts.clock());
     this.slowLog = new SlowLog(settings.get(NodeSettings.SLOWLOG_LOG_SLOWER_THAN),
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));
     this.pubSub = new PubSub(parts.self(), parts.topology(), parts.upstream(),
         RouterOptions.DEFAULTS.maxReplyBytes());
+    this.admission = new ClientAccess(parts, users, pools.passwords, statistics, pubSub.subscriptions(),
+        accessLog);
+    this.connections = admission.connections;
+    this.userChanges = new UserChanges(connections, users);
     this.eventSettings = new EventSettings(settings, parts.topology(), parts.attachments(),
         on -> parts.engine().store().ifPresent(store -> store.tellExpired(on)));
     this.keyEvents = new KeyEvents(pubSub, eventSettings);
@@ -202,7 +204,8 @@ public final class NodeServer implements AutoCloseable {
         parts.wakeTimeout());
     this.activity = new TableActivity(parts.topology(), parts.engine());
     this.observers = new Observers(parts, connections, activity, session -> commands().admits(session));
-    this.clientCommands = new ClientCommands(connections, pauses, this::tableName, parts.nanoTime(),
+    this.clientCommands = new ClientCommands(connections, pauses, admission.tables::loginName,
+        parts.nanoTime(),
         observers);
     this.router = new Router(parts.self(), parts.topology(),
         new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
@@ -218,7 +221,8 @@ public final class NodeServer implements AutoCloseable {
         pubSub.subscriptions(),
         dispatcher(), new EventLoopBatcher(parts.engine(), streaks::get), limits(settings),
         parts.clock(), parts.nanoTime());
-    this.clients = new ClientServer(parts.transport().group(), context);
+    this.clients = new ClientServer(parts.transport().group(), context,
+        settings.get(NodeSettings.TENANT_DOMAIN));
     this.load = new LoadMeter(statistics, parts.nanoTime());
     this.requestTimes = new RequestTimes(statistics.node());
     follow(settings, budget);
@@ -296,21 +300,18 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private Dispatcher dispatcher() {
-    TableAccess access = new TableAccess(parts.topology(), users,
-        parts.settings().get(NodeSettings.REQUIRE_PASSWORD));
-    LoginCommands login = new LoginCommands(access, users,
-        new PasswordChecks(parts.random(), pools.passwords, parts.nanoTime()::getAsLong), statistics,
-        pubSub.subscriptions(), accessLog);
-    CommandChecks checks = new CommandChecks(access, users, this::denied,
-        new ClientGate(parts.self(), parts.topology()));
+    TableAccess access = admission.tables;
+    LoginCommands login = admission.login;
+    CommandChecks checks = admission.checks;
     ConnectionCommands basics = new ConnectionCommands(parts.clock(), router);
     InfoReport info = new InfoSections(parts, statistics, connections, pubSub.subscriptions())
-        .report(keyCounts, keyCountsByType);
+        .report(keyCounts, keyCountsByType, access);
     jobs.handlers().onNested(Command.INFO, info::inScript);
     SaveCommands saves = new SaveCommands(parts.topology(), parts.attachments(), pools.users);
     Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec,
         scripting::inTransaction);
-    Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics, this::route,
+    Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics,
+        new DatabaseCommands(access, router, this::route),
         transactions, new BlockingDispatcher(waits()), pubSub::isBusy, eventSettings::isOn, observers);
     dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
         .on(Command.WATCH, transactions::watch).on(Command.UNWATCH, transactions::unwatch)
@@ -349,12 +350,8 @@ public final class NodeServer implements AutoCloseable {
     int port = ((InetSocketAddress) connection.channel().localAddress()).getPort();
     reply.complete(node == null
         ? Reply.error("CLUSTERDOWN this node is not in the cluster")
-        : new ClusterView(node, port).answer(request));
-  }
-
-  private void denied(Session session, Request request, Denial denial) {
-    statistics.commandsDenied.increment();
-    accessLog.denied(session, request, denial);
+        : new ClusterView(node, Objects.requireNonNullElse(connection.session().serverName(), node.host()),
+            port).answer(request));
   }
 
   private Waits waits() {
@@ -363,11 +360,6 @@ public final class NodeServer implements AutoCloseable {
         parts.upstream(), parts.timer(), routerOptions(parts.settings()), router.stats(),
         parts.random().nextLong(),
         activator);
-  }
-
-  private String tableName(int id) {
-    Table table = parts.topology().table(id);
-    return table == null ? "" : table.name();
   }
 
   private void route(ClientConnection connection, Request request, PendingReply reply) {
@@ -429,7 +421,8 @@ public final class NodeServer implements AutoCloseable {
     recheckWaiting();
     userChanges.topologyChanged(change);
     change.removedTables().forEach(this::forget);
-    if (change.snapshot() || !change.tables().isEmpty() || !change.removedTables().isEmpty()) {
+    if (change.snapshot() || !change.tables().isEmpty() || !change.removedTables().isEmpty()
+        || !change.tenants().isEmpty()) {
       connections.all().stream().filter(each -> each.session().listens())
           .forEach(each -> each.channel().eventLoop().execute(each::checkSubscriber));
     }
@@ -442,7 +435,7 @@ public final class NodeServer implements AutoCloseable {
 
   private void forget(int table) {
     statistics.forget(table);
-    slowLog.reset(table);
+    slowLog.forget(table);
     accessLog.reset(table);
     keyCounts.forget(table);
     keyCountsByType.forget(table);
@@ -537,6 +530,10 @@ public final class NodeServer implements AutoCloseable {
 
   public MeterBinder exportMetrics() {
     return sync.metrics();
+  }
+
+  public MeterBinder accessMetrics() {
+    return admission;
   }
 
   public MeterBinder gatewayMetrics() {

@@ -29,6 +29,10 @@ public final class NodeSettings {
   public static final Setting<String> TLS_BIND = Setting.string("tls-bind", "",
       "Listen addresses for tls-port, separated by spaces; defaults to bind. A non-loopback address needs"
           + " require-password.");
+  public static final Setting<String> TENANT_DOMAIN = Setting.string("tenant-domain", "",
+      "Domain of tenant endpoints: with example.com, the TLS server name acme.example.com selects tenant acme.")
+      .check(domain -> domain.matches("([A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*)?"),
+          "a DNS name without a wildcard");
   public static final Setting<Path> TLS_CERT_FILE = Setting.path("tls-cert-file", "",
       "PEM certificate chain for tls-port, server certificate first. Reloaded when it changes.");
   public static final Setting<Path> TLS_KEY_FILE = Setting.path("tls-key-file", "",
@@ -70,6 +74,9 @@ public final class NodeSettings {
 
   public static final Setting<Integer> MAXCLIENTS = Setting.integer("maxclients", 10_000,
       "Maximum number of client connections.").between("1", "1000000").changeable();
+  public static final Setting<Integer> CONNECTION_RATE_LIMIT = Setting.integer("connection-rate-limit", 0,
+      "New client connections per second from one address; 0 disables the limit.").between("0", "1000000")
+      .changeable();
   public static final Setting<Integer> TIMEOUT = Setting.integer("timeout", 0,
       "Seconds after which an idle client is disconnected; 0 disables the timeout.").between("0", "2147483")
       .changeable();
@@ -196,12 +203,13 @@ public final class NodeSettings {
       "Log as plain text, or as one JSON object per line.");
 
   public static final SettingsSpec SPEC = SettingsSpec.of("pika-node", DIR, NAME, ROLES, BIND, PORT, TLS_PORT,
-      TLS_BIND,
+      TLS_BIND, TENANT_DOMAIN,
       TLS_CERT_FILE, TLS_KEY_FILE, PEER_BIND, PEER_PORT, SERVICE_PORT, RAFT_PORT,
       ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ZONE, MANAGER, MANAGER_CA_FILE, CLUSTER_SECRET_FILE,
       CLUSTER_CERT_FILE, CLUSTER_KEY_FILE, CLUSTER_CA_FILE, ADMIN_TOKEN_FILE,
       REQUIRE_PASSWORD,
-      MAXCLIENTS, TIMEOUT, TCP_KEEPALIVE, TCP_BACKLOG, IO_THREADS, IO_URING, LONG_COMMAND_THREADS,
+      MAXCLIENTS, CONNECTION_RATE_LIMIT, TIMEOUT, TCP_KEEPALIVE, TCP_BACKLOG, IO_THREADS, IO_URING,
+      LONG_COMMAND_THREADS,
       LONG_COMMAND_QUEUE,
       PROTO_MAX_BULK_LEN,
       CLIENT_QUERY_BUFFER_LIMIT,

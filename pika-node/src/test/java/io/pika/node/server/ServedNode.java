@@ -30,10 +30,12 @@ import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogOptions;
 import io.pika.node.server.local.ForwardedBatches;
+import io.pika.node.server.spi.DatabaseCreator;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.StoreOptions;
+import io.pika.proxy.activation.Waker;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
@@ -74,6 +76,7 @@ public final class ServedNode implements AutoCloseable {
   final Settings settings;
   public final NodeServer server;
   public volatile long peerDelayMs = 20;
+  volatile DatabaseCreator databases = DatabaseCreator.NONE;
   private final Store store;
   private final SlotExecutor executor;
   private final DiskReaders readers = new DiskReaders();
@@ -110,7 +113,8 @@ public final class ServedNode implements AutoCloseable {
         transport, upstream == null ? new SlowPeer() : upstream, timer,
         Clock.systemUTC(),
         System::nanoTime,
-        RANDOM, attachments));
+        RANDOM, attachments, Waker.NONE, Duration.ofSeconds(30),
+        (tenant, number) -> databases.create(tenant, number)));
     address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     server.start();
   }

@@ -30,7 +30,8 @@ public final class RespConnection implements AutoCloseable {
   /** Bytes of the reply that is being read. */
   private final ByteArrayOutputStream raw = new ByteArrayOutputStream();
 
-  private RespConnection(Socket socket) throws IOException {
+  /** Takes over a connected socket, with its timeout. */
+  public RespConnection(Socket socket) throws IOException {
     this.socket = socket;
     this.in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
     this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);

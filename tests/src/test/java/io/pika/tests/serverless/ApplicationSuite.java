@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.Executable;
 
 /** Client libraries, job queues and tools against a one-slot table, through the gateway. {@link GatewayIT} runs it for each kind of table. */
-final class ApplicationSuite {
+public final class ApplicationSuite {
   private final ServerlessCluster cluster;
   private final String table;
   private final String password;
@@ -88,6 +88,16 @@ final class ApplicationSuite {
       runJobsAcrossASuspend(app);
     }
     assertThat(call("ZCARD bull:squares:completed").number()).isEqualTo(2);
+  }
+
+  /** Runs one job at any URL. */
+  public static void runBullMq(String url, Path logs) throws IOException {
+    Application.assumeInstalled("node");
+    assumeTrue(Files.isDirectory(Application.DIRECTORY.resolve("node_modules/bullmq")),
+        "run tests/apps/prepare.sh");
+    try (Application app = new Application(logs.resolve("bullmq"), url, "node", "bullmq-app.js")) {
+      app.assertSquares(3);
+    }
   }
 
   private void celeryRunsTasks() throws IOException {

@@ -1,9 +1,11 @@
 package io.pika.node.server.auth;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.Table;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.UserReplies;
 import io.pika.node.command.script.UserScript;
+import io.pika.node.server.session.Addresses;
 import io.pika.node.server.session.Session;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -67,8 +69,12 @@ public final class AclLog {
   }
 
   /** @param table where the password did not fit */
-  public void loginRefused(Session session, int table, String user) {
-    add(table, fact("auth", context(session), user, new byte[]{'A', 'U', 'T', 'H'}), session.clientInfo());
+  public void loginRefused(Session session, Table table, String user) {
+    // The description of another tenant's connection would name its table and user.
+    String client = table.tenant() == session.tenant()
+        ? session.clientInfo()
+        : "addr=" + Addresses.text(session.address());
+    add(table.id(), fact("auth", context(session), user, new byte[]{'A', 'U', 'T', 'H'}), client);
   }
 
   private void add(int table, Fact fact, String client) {

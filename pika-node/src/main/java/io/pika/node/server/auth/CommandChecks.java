@@ -45,17 +45,20 @@ public final class CommandChecks {
   private final TableUsers users;
   private final Denials denials;
   private final ClientGate gate;
+  private final Databases databases;
 
   /** Is told what was refused to users. */
   public interface Denials {
     void denied(Session session, Request request, Denial denial);
   }
 
-  public CommandChecks(TableAccess access, TableUsers users, Denials denials, ClientGate gate) {
+  public CommandChecks(TableAccess access, TableUsers users, Denials denials, ClientGate gate,
+      Databases databases) {
     this.access = access;
     this.users = users;
     this.denials = denials;
     this.gate = gate;
+    this.databases = databases;
   }
 
   public boolean admits(Session session) {
@@ -84,7 +87,27 @@ public final class CommandChecks {
     refusal = refusal == null ? permitted(session, request) : refusal;
     refusal = refusal == null ? subscriber(session, command, row) : refusal;
     refusal = refusal == null ? served(row) : refusal;
+    refusal = refusal == null ? opened(session, request, command) : refusal;
     return refusal == null ? maySort(session, request) : refusal;
+  }
+
+  /** Whether a request that has passed the checks must be offered again, because its database is being created. */
+  public boolean awaitsDatabase(Session session, Request request) {
+    return session.table() == Session.NO_TABLE && session.ownerHash() != null
+        && Databases.needsTable(session, request);
+  }
+
+  private Reply.@Nullable Err opened(Session session, Request request, Command command) {
+    if (session.table() != Session.NO_TABLE || session.ownerHash() == null
+        || (needsNoLogin(command) && !Databases.needsTable(session, request))) {
+      return null;
+    }
+    Reply.Err refusal = access.refusal(session);
+    return refusal == null ? databases.open(session, request) : refusal;
+  }
+
+  private static boolean needsNoLogin(Command command) {
+    return command == Command.SELECT || command.has(Flag.NO_AUTH);
   }
 
   private static Reply.@Nullable Err known(Request request, @Nullable Command command,
@@ -121,7 +144,7 @@ public final class CommandChecks {
   }
 
   private Reply.@Nullable Err admitted(Session session, Command command, CommandSpec row) {
-    boolean always = command == Command.SELECT || command.has(Flag.NO_AUTH);
+    boolean always = needsNoLogin(command);
     boolean handshake = session.isUnproven() && session.queue() == null
         && HANDSHAKE.contains(row.redisName());
     return always || handshake ? null : access.refusal(session);

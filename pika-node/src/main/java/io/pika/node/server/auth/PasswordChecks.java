@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.PasswordHash;
 import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import io.pika.node.acl.User;
 import io.pika.node.acl.UserDraft;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +47,8 @@ public final class PasswordChecks {
   /** Slow hashes that one address may have asked for at a time: others have theirs within seconds. */
   static final int MOST_OF_AN_ADDRESS = 64;
 
-  private static final int REMEMBERED_FAILURES = 10_000;
+  /** Longer than any valid name. */
+  private static final int MAX_NAME_LENGTH = 512;
   private static final int REMEMBERED_PASSWORDS = 100_000;
   private static final String ALGORITHM = "HmacSHA256";
 
@@ -66,7 +68,16 @@ public final class PasswordChecks {
    * @param table as the client wrote it: wrong passwords are rationed by it
    * @param secret null: there is nothing of that name, or nothing that takes a password
    */
-  public record Candidate(String table, @Nullable Secret secret) {}
+  public record Candidate(String table, @Nullable Secret secret) {
+    public Candidate {
+      table = table.substring(0, Math.min(table.length(), MAX_NAME_LENGTH));
+    }
+
+    /** The tenant of a qualified name, or else the name. */
+    String target() {
+      return table.split("/", 2)[0];
+    }
+  }
 
   /**
    * @param owner whose it is
@@ -77,6 +88,10 @@ public final class PasswordChecks {
     /** What was hashed slowly. */
     public enum Form {
       ITSELF, SHA_256
+    }
+
+    public static Secret of(Tenant tenant) {
+      return new Secret("tenant " + tenant.id(), false, Form.ITSELF, List.of(tenant.passwordHash()));
     }
 
     public static Secret of(Table table) {
@@ -99,22 +114,22 @@ public final class PasswordChecks {
   /** @param asked the fast hash of candidates and password */
   private record Login(Bytes asked, String address) {}
 
-  /** Each wrong password moves the instant on by an interval; how far it is ahead of now is how many there were. */
-  private record Failures(long paidUntilNanos) {}
-
   private final SecretKeySpec key;
   /** Stands for the hash of a table that does not exist. */
   private final String hashOfNobody;
-  private final Executor pool;
+  private final HashQueue queue;
   private final Ticker nanoTime;
   /** Which candidate a password was found right for, by a fast hash of them all and the password. */
   private final Cache<Bytes, Integer> right = Caffeine.newBuilder().maximumSize(REMEMBERED_PASSWORDS)
       .executor(Runnable::run).build();
   private final Cache<Login, Integer> proven = Caffeine.newBuilder().maximumSize(REMEMBERED_PASSWORDS)
       .executor(Runnable::run).build();
-  private final Cache<Asker, Failures> failures;
+  /** See {@link #checkTentatively}. */
+  private final Cache<Login, Verdict> missed = Caffeine.newBuilder().maximumSize(REMEMBERED_PASSWORDS)
+      .executor(Runnable::run).build();
+  private final LeakyBuckets<Asker> failures;
   /** Who waits for slow hashes, by address and what was asked: a pool of connections asks the same many times. Guarded by itself. */
-  private final Map<String, Map<Bytes, List<Answer>>> waiting = new HashMap<>();
+  private final Map<Login, List<Answer>> waiting = new HashMap<>();
 
   /**
    * @param random makes what only this process knows
@@ -125,12 +140,9 @@ public final class PasswordChecks {
     random.nextBytes(keyBytes);
     this.key = new SecretKeySpec(keyBytes, ALGORITHM);
     this.hashOfNobody = PasswordHash.ofNobody(random, PasswordHash.ITERATIONS);
-    this.pool = pool;
+    this.queue = new HashQueue(pool, nanoTime);
     this.nanoTime = nanoTime;
-    this.failures = Caffeine.newBuilder().maximumSize(REMEMBERED_FAILURES)
-        .expireAfterAccess(FAILURE_INTERVAL.multipliedBy(FREE_FAILURES)).ticker(nanoTime)
-        .executor(Runnable::run)
-        .build();
+    this.failures = new LeakyBuckets<>(nanoTime);
   }
 
   /**
@@ -140,13 +152,14 @@ public final class PasswordChecks {
    */
   public void check(List<Candidate> candidates, byte[] password, String address, Answer answer) {
     Login login = new Login(Bytes.of(fastHash(candidates, password)), address);
+    String target = candidates.getFirst().target();
     Integer known = proven.getIfPresent(login);
     // Both before the fast hash answers: else it would tell who guesses which one is right.
     if (known == null && !candidates.stream().allMatch(each -> mayTry(new Asker(each.table, address)))) {
       answer.checked(Verdict.RATIONED, -1);
       return;
     }
-    if (known == null && !hasRoom(login)) {
+    if (known == null && !hasRoom(login, target)) {
       answer.checked(Verdict.BUSY, -1);
       return;
     }
@@ -157,40 +170,52 @@ public final class PasswordChecks {
       return;
     }
     if (lineUp(login, answer)) {
-      try {
-        pool.execute(() -> checkSlowly(login, candidates, password));
-      } catch (RejectedExecutionException full) {
+      queue.submit(new HashQueue.Job(address, target, () -> checkSlowly(login, candidates, password), () -> {
         // It has learned that this is none that others have given.
         candidates.forEach(candidate -> failed(new Asker(candidate.table, address), 0));
         tell(login, Verdict.BUSY, -1);
-      }
+      }));
     }
   }
 
-  private boolean hasRoom(Login login) {
+  /** For a password that may be meant for the next SELECT. Every connection of such a client misses, so a repeated miss is free. */
+  public void checkTentatively(List<Candidate> candidates, byte[] password, String address, Answer answer) {
+    Login login = new Login(Bytes.of(fastHash(candidates, password)), address);
+    if (missed.getIfPresent(login) != null) {
+      answer.checked(Verdict.REFUSED, -1);
+      return;
+    }
+    check(candidates, password, address, (verdict, found) -> {
+      if (verdict == Verdict.REFUSED) {
+        missed.put(login, verdict);
+      }
+      answer.checked(verdict, found);
+    });
+  }
+
+  public int waiting() {
+    return queue.size();
+  }
+
+  private boolean hasRoom(Login login, String target) {
     synchronized (waiting) {
-      Map<Bytes, List<Answer>> own = waiting.getOrDefault(login.address, Map.of());
-      return own.size() < MOST_OF_AN_ADDRESS || own.containsKey(login.asked);
+      return waiting.containsKey(login) || queue.hasRoom(login.address, target, MOST_OF_AN_ADDRESS);
     }
   }
 
   /** Whether it is the first that waits for this. */
   private boolean lineUp(Login login, Answer answer) {
     synchronized (waiting) {
-      List<Answer> line = waiting.computeIfAbsent(login.address, _ -> new HashMap<>())
-          .computeIfAbsent(login.asked, _ -> new ArrayList<>(1));
+      List<Answer> line = waiting.computeIfAbsent(login, _ -> new ArrayList<>(1));
       line.add(answer);
       return line.size() == 1;
     }
   }
 
   private void tell(Login login, Verdict verdict, int candidate) {
-    List<Answer> line = new ArrayList<>();
+    List<Answer> line;
     synchronized (waiting) {
-      waiting.computeIfPresent(login.address, (_, own) -> {
-        line.addAll(Objects.requireNonNull(own.remove(login.asked)));
-        return own.isEmpty() ? null : own;
-      });
+      line = Objects.requireNonNull(waiting.remove(login));
     }
     line.forEach(answer -> answer.checked(verdict, candidate));
   }
@@ -205,6 +230,8 @@ public final class PasswordChecks {
     if (found >= 0) {
       right.put(login.asked, found);
       proven.put(login, found);
+    } else {
+      queue.failed(login.address, candidates.getFirst().target());
     }
     tell(login, found < 0 ? Verdict.REFUSED : Verdict.FITS, found);
   }
@@ -235,17 +262,11 @@ public final class PasswordChecks {
   }
 
   private boolean mayTry(Asker asker) {
-    Failures so = failures.getIfPresent(asker);
-    return so == null
-        || so.paidUntilNanos - nanoTime.read() <= FAILURE_INTERVAL.toNanos() * (FREE_FAILURES - 1);
+    return failures.levelNanos(asker) <= FAILURE_INTERVAL.toNanos() * (FREE_FAILURES - 1);
   }
 
   private void failed(Asker asker, long priceNanos) {
-    failures.asMap().compute(asker, (any, so) -> {
-      long now = nanoTime.read();
-      long from = so == null || so.paidUntilNanos - now < 0 ? now : so.paidUntilNanos;
-      return new Failures(from + Math.max(priceNanos, FAILURE_INTERVAL.toNanos()));
-    });
+    failures.add(asker, Math.max(priceNanos, FAILURE_INTERVAL.toNanos()));
   }
 
   private byte[] fastHash(List<Candidate> candidates, byte[] password) {

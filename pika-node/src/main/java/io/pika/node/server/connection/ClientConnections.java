@@ -1,5 +1,7 @@
 package io.pika.node.server.connection;
 
+import io.pika.node.server.auth.ConnectionQuotas;
+import io.pika.node.server.session.Session;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +18,19 @@ public final class ClientConnections {
   private final Map<Long, ClientConnection> byId = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
   private final AtomicInteger count = new AtomicInteger();
+  private final ConnectionGuard guard;
+  private final ConnectionQuotas quotas;
+  private final LongSupplier nanoTime;
+  private final long startedNanos;
   private volatile int most;
 
   /** @param most connections at a time (maxclients) */
-  public ClientConnections(int most) {
+  public ClientConnections(int most, ConnectionGuard guard, ConnectionQuotas quotas, LongSupplier nanoTime) {
     this.most = most;
+    this.guard = guard;
+    this.quotas = quotas;
+    this.nanoTime = nanoTime;
+    this.startedNanos = nanoTime.getAsLong();
   }
 
   public void most(int connections) {
@@ -30,22 +41,36 @@ public final class ClientConnections {
     return most;
   }
 
+  ConnectionGuard guard() {
+    return guard;
+  }
+
+  /** Ids follow the clock. With a counter, the gaps would tell a tenant how often the others connect. */
   long nextId() {
-    return lastId.incrementAndGet();
+    long micros = (nanoTime.getAsLong() - startedNanos) / 1000;
+    return lastId.updateAndGet(last -> Math.max(last + 1, micros));
   }
 
   /** False when there are too many already; the connection is then not counted. */
   boolean add(ClientConnection connection) {
     if (count.incrementAndGet() > most) {
-      count.decrementAndGet();
-      return false;
+      ClientConnection evicted = guard.evictFor(connection);
+      if (evicted == null) {
+        count.decrementAndGet();
+        return false;
+      }
+      remove(evicted);
+      evicted.cut();
     }
     byId.put(connection.id(), connection);
+    guard.awaitLogin(connection);
     return true;
   }
 
   /** Does nothing for one that was not added. */
   void remove(ClientConnection connection) {
+    guard.forget(connection);
+    quotas.release(connection.session());
     if (byId.remove(connection.id()) != null) {
       count.decrementAndGet();
     }
@@ -72,6 +97,9 @@ public final class ClientConnections {
 
   /** Those that are on a table, the oldest first. */
   public List<ClientConnection> on(int table) {
+    if (table == Session.NO_TABLE) {
+      return List.of();
+    }
     return byId.values().stream().filter(connection -> connection.session().table() == table)
         .sorted(Comparator.comparingLong(ClientConnection::id)).toList();
   }

@@ -1,18 +1,22 @@
 package io.pika.node.server.connection;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.util.internal.PlatformDependent;
+import io.pika.node.server.session.Addresses;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Probes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,16 +30,19 @@ public final class ClientServer {
   /** Bytes of replies in a socket's queue at which the connection is not read any more, and is read again. */
   private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
   private static final long SWEEP_MS = 1_000;
+  private static final String THROTTLED = "-ERR too many new connections from your address; try again in a second\r\n";
 
   private final EventLoopGroup loops;
   private final ServerContext context;
+  private final String tenantDomain;
   private final ReadBuffers reads = new ReadBuffers(PlatformDependent.maxDirectMemory() / 16);
   private final List<Channel> listeners = new ArrayList<>();
   private volatile boolean stopped;
 
-  public ClientServer(EventLoopGroup loops, ServerContext context) {
+  public ClientServer(EventLoopGroup loops, ServerContext context, String tenantDomain) {
     this.loops = loops;
     this.context = context;
+    this.tenantDomain = tenantDomain;
   }
 
   /**
@@ -55,12 +62,22 @@ public final class ClientServer {
         .childHandler(new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel channel) {
+            if (!context.connections().guard().accepts(Addresses.source(channel.remoteAddress()))) {
+              // Without a reply over TLS: the handshake is the cost that the limit saves.
+              channel
+                  .writeAndFlush(
+                      Unpooled.copiedBuffer(tls == null ? THROTTLED : "", StandardCharsets.US_ASCII))
+                  .addListener(ChannelFutureListener.CLOSE);
+              return;
+            }
             keepAlive(channel, keepAliveSeconds.getAsInt());
             reads.serve(channel);
+            ClientConnection client = connections.apply(channel);
+            client.session().address((InetSocketAddress) channel.remoteAddress());
             if (tls != null) {
               tls.add(channel, context.inputBudget());
+              ClientTls.findTenant(channel, tenantDomain, client.session());
             }
-            ClientConnection client = connections.apply(channel);
             channel.pipeline().addLast(new TrafficMeter(context.statistics(), client.session()), client);
           }
         });

@@ -9,7 +9,11 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.node.server.session.Addresses;
+import io.pika.node.server.session.Session;
 import java.io.IOException;
+import java.util.Locale;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +34,20 @@ public final class ClientTls {
   /** @param budget counts what is held of records that have not come whole */
   void add(Channel channel, InputBudget budget) {
     channel.pipeline().addLast(new CountedHandler(context.newEngine(channel.alloc()), budget));
+  }
+
+  /** Confines the session to a tenant if the client asks for the server name {@code <tenant>.<domain>}. */
+  static void findTenant(Channel channel, String domain, Session session) {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    tls.handshakeFuture().addListener(handshake -> {
+      if (handshake.isSuccess() && tls.engine().getSession() instanceof ExtendedSSLSession negotiated) {
+        negotiated.getRequestedServerNames().stream().filter(SNIHostName.class::isInstance)
+            .map(name -> ((SNIHostName) name).getAsciiName().toLowerCase(Locale.ROOT))
+            .filter(
+                host -> host.contains(".") && host.substring(host.indexOf('.') + 1).equalsIgnoreCase(domain))
+            .findFirst().ifPresent(session::serverName);
+      }
+    });
   }
 
   /** Also a connection without TLS. With it, to close would wait for seconds to say goodbye to a client that takes nothing. Any thread. */

@@ -150,7 +150,7 @@ public final class Dispatcher {
           transactions.rejected(session, command, refusal == null ? FAILED : refusal));
       return Next.GO_ON;
     }
-    if (isHeldByPause(session, request, command)) {
+    if (isHeldByPause(session, request, command) || checks.awaitsDatabase(session, request)) {
       return Next.WHEN_NOT_PAUSED;
     }
     if (Transactions.queues(session, command)) {

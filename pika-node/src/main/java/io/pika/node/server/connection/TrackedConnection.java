@@ -79,7 +79,7 @@ public final class TrackedConnection {
 
   /** Tracking follows the session to another table. Keys of the old one are no longer tracked, so the cache is flushed. */
   public void followTable() {
-    if (tracker.table() != connection.session().table()) {
+    if (tracker.table() != connection.session().table() && connection.session().table() != Session.NO_TABLE) {
       tracker.close();
       tracker = tracking.open(connection.session().table(), options, connection.replies()::drainSoon);
       tracker.start(options);
@@ -93,6 +93,8 @@ public final class TrackedConnection {
 
   /** Before a command is routed. A transaction's commands come here just before their EXEC. */
   void observe(Request request, CommandSpec row) {
+    // This command may have opened the session's database.
+    followTable();
     long number = connection.replies().newestRequest();
     Command command = request.command();
     boolean inTransaction = connection.session().queue() != null && command != Command.EXEC

@@ -174,6 +174,9 @@ public final class AclCommands {
       return users.find(table, name);
     }
     Table known = access.find(table);
+    if (known != null && !known.isOpen() && known.passwordHash().isEmpty()) {
+      return User.unlimited(List.of(access.tenantPasswordHash(known)));
+    }
     return known == null || known.isOpen()
         ? User.unlimited(List.of())
         : User.unlimited(List.of(known.passwordHash()));

@@ -49,7 +49,7 @@ public final class ClientCommands {
 
   /** Names of tables for what people read. */
   public interface TableNames {
-    String name(int table);
+    String name(Session session);
   }
 
   public ClientCommands(ClientConnections connections, ClientPauses pauses, TableNames names,
@@ -297,7 +297,7 @@ public final class ClientCommands {
     return "id=" + each.id() + " addr=" + each.address() + " laddr="
         + Addresses.text(each.channel().localAddress()) + " fd=-1 name="
         + session.name() + " age=" + seconds(now - each.connectedAtNanos()) + " idle="
-        + seconds(now - each.lastActiveNanos()) + " flags=" + flags(each) + " db=" + session.table()
+        + seconds(now - each.lastActiveNanos()) + " flags=" + flags(each) + " db=" + session.database()
         + " sub="
         + session.channels().size(ChannelKind.CHANNEL) + " psub="
         + session.channels().size(ChannelKind.PATTERN)
@@ -319,7 +319,7 @@ public final class ClientCommands {
 
   private String user(Session session) {
     String user = session.user();
-    return user == null ? names.name(session.table()) : user;
+    return user == null ? names.name(session) : user;
   }
 
   private static String flags(ClientConnection each) {

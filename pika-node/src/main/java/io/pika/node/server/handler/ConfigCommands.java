@@ -1,6 +1,7 @@
 package io.pika.node.server.handler;
 
 import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.core.settings.SettingsException;
@@ -106,7 +107,8 @@ public final class ConfigCommands {
   private Map<String, String> readable(Session session) {
     Map<String, String> all = new TreeMap<>(FIXED);
     // The smallest count that includes the session's own index. It reveals nothing about other tables.
-    all.put("databases", Long.toString(session.table() + 1L));
+    all.put("databases",
+        Long.toString(Math.max(session.ownerHash() == null ? 0 : Tenant.DATABASES, session.database() + 1L)));
     for (Setting<?> row : settings.spec().rows()) {
       if (!row.isSecret() && (row.isChangeable() || isOperator(session))) {
         all.put(row.name(), text(row));

@@ -2,6 +2,7 @@ package io.pika.node.server.handler;
 
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
+import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.session.Session;
@@ -19,6 +20,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** INFO: sections with Redis's names and fields where they mean the same, about the session's own table. */
 public final class InfoReport {
@@ -28,12 +33,16 @@ public final class InfoReport {
 
   private record Section(String title, boolean byDefault, InfoSection.Source source) {}
 
+  private record Counted(Table table, KeyCounts.Figures figures) {}
+
   private final List<Section> sections = new ArrayList<>();
   private final Topology topology;
+  private final TableAccess access;
   private final KeyCounts keys;
   private final KeyCountsByType byType;
 
-  InfoReport(KeyCounts keys, KeyCountsByType byType, Topology topology) {
+  InfoReport(KeyCounts keys, KeyCountsByType byType, Topology topology, TableAccess access) {
+    this.access = access;
     this.topology = topology;
     this.keys = keys;
     this.byType = byType;
@@ -74,12 +83,16 @@ public final class InfoReport {
     Table table = topology.table(slot.table());
     return table == null
         ? RouteErrors.DROPPED
-        : report(table, asked(args), keys.last(table.id(), slot.keys()));
+        : report(table, asked(args), List.of(new Counted(table, keys.last(table.id(), slot.keys()))));
   }
 
-  private Reply report(Table table, Set<String> asked, KeyCounts.Figures figures) {
-    return Reply.verbatim("txt", text(sections, table.id(), asked, figures)
-        + (isShown(KEYSPACE, true, asked) ? keyspace(table, figures, asked) : ""));
+  private Reply report(@Nullable Table table, Set<String> asked, List<Counted> databases) {
+    int id = table == null ? Session.NO_TABLE : table.id();
+    KeyCounts.Figures own = databases.stream().filter(each -> each.table.id() == id).map(Counted::figures)
+        .findFirst()
+        .orElse(KeyCounts.Figures.NONE);
+    return Reply.verbatim("txt", text(sections, id, asked, own)
+        + (isShown(KEYSPACE, true, asked) ? keyspace(table, databases, asked) : ""));
   }
 
   public void run(ClientConnection connection, Request request, PendingReply reply) {
@@ -90,27 +103,42 @@ public final class InfoReport {
       return;
     }
     Table table = connection.table();
-    if (table == null || !isShown(KEYSPACE, true, asked) && !isShown(STATS, true, asked)) {
+    if (!isShown(KEYSPACE, true, asked) && !isShown(STATS, true, asked)) {
       reply.complete(Reply.verbatim("txt", text(connection.session().table(), asked)));
       return;
     }
     if (request.size() == 3 && request.argIs(1, "KEYSPACE") && request.argIs(2, "1")) {
-      if (!Activator.isInactive(table)) {
+      if (table != null && !Activator.isInactive(table)) {
         byType.start(table);
       }
       asked.remove("1");
     }
-    keys.get(table, figures -> reply.complete(report(table, asked, figures)));
+    Session session = connection.session();
+    List<CompletableFuture<Counted>> counts = (session.spansDatabases()
+        ? access.databases(session.tenant()).stream()
+        : Stream.ofNullable(table))
+        .map(this::count).toList();
+    var _ = CompletableFuture.allOf(counts.toArray(CompletableFuture<?>[]::new))
+        .thenRun(() -> reply
+            .complete(report(table, asked, counts.stream().map(CompletableFuture::join).toList())));
+  }
+
+  private CompletableFuture<Counted> count(Table table) {
+    CompletableFuture<Counted> counted = new CompletableFuture<>();
+    keys.get(table, figures -> counted.complete(new Counted(table, figures)));
+    return counted;
   }
 
   /** The last section: counting keys takes a while. Counts of types are for who asks for this section alone. */
-  private String keyspace(Table table, KeyCounts.Figures figures, Set<String> asked) {
-    String lines = figures.keys() <= 0
-        ? ""
-        : "db" + table.id() + ":keys=" + figures.keys() + ",expires=" + figures.expiring() + ",avg_ttl="
-            + figures.averageTtlMs() + "\r\n";
+  private String keyspace(@Nullable Table table, List<Counted> databases, Set<String> asked) {
+    String lines = databases.stream().filter(each -> each.figures.keys() > 0)
+        .map(each -> "db" + each.table.database() + ":keys=" + each.figures.keys() + ",expires="
+            + each.figures.expiring()
+            + ",avg_ttl=" + each.figures.averageTtlMs() + "\r\n")
+        .collect(Collectors.joining());
     boolean alone = asked.size() == 1 && asked.contains(KEYSPACE);
-    return (alone ? "" : "\r\n") + "# Keyspace\r\n" + lines + (alone ? byType.lines(table) : "");
+    return (alone ? "" : "\r\n") + "# Keyspace\r\n" + lines
+        + (alone && table != null ? byType.lines(table) : "");
   }
 
   private static boolean isShown(String section, boolean byDefault, Set<String> asked) {

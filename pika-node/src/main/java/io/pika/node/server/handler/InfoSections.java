@@ -2,13 +2,16 @@ package io.pika.node.server.handler;
 
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import io.pika.core.settings.NodeMemory;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.log.LogStats;
 import io.pika.node.pubsub.ChannelKind;
 import io.pika.node.pubsub.Subscriptions;
+import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.ClientConnections;
+import io.pika.node.server.session.Session;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.Counters;
 import io.pika.node.server.stats.InfoSection;
@@ -51,14 +54,29 @@ public final class InfoSections {
     this.runId = HexFormat.of().formatHex(id);
   }
 
-  public InfoReport report(KeyCounts keys, KeyCountsByType byType) {
-    return new InfoReport(keys, byType, parts.topology()).section("Server", this::server)
+  public InfoReport report(KeyCounts keys, KeyCountsByType byType, TableAccess access) {
+    return new InfoReport(keys, byType, parts.topology(), access).section("Server", this::server)
         .section("Clients", this::clients)
         .section("Memory", this::memory).section("Persistence", this::persistence)
         .section("Stats", this::stats)
         .section("Replication", (table, lines) -> lines.put("role", "master").put("connected_slaves", 0))
-        .section("CPU", (table, lines) -> cpu(lines)).section("Cluster", this::cluster)
+        .section("CPU", this::cpu).section("Cluster", this::cluster)
         .detail("Commandstats", this::commandStats).section("Errorstats", this::errorStats);
+  }
+
+  /** Figures of the whole node would show a tenant the activity of the others. */
+  private boolean showsNode(int tableId) {
+    Table table = parts.topology().table(tableId);
+    return table != null && table.tenant() == Tenant.DEFAULT_ID;
+  }
+
+  /** The sessions without a table belong to many tenants, so their shared counters are not shown. */
+  private Counters counters(int table) {
+    return (table == Session.NO_TABLE ? new Statistics() : statistics).of(table);
+  }
+
+  private long clientBytes(int table) {
+    return connections.on(table).stream().mapToLong(each -> each.inputBytes() + each.outputBytes()).sum();
   }
 
   private void server(int table, InfoSection lines) {
@@ -86,6 +104,15 @@ public final class InfoSections {
   }
 
   private void memory(int table, InfoSection lines) {
+    if (!showsNode(table)) {
+      long bytes = clientBytes(table);
+      for (String field : List.of("used_memory", "used_memory_rss", "used_memory_peak")) {
+        lines.put(field, bytes).put(field + "_human", human(bytes));
+      }
+      lines.put("mem_clients_normal", bytes).put("maxmemory", 0).put("maxmemory_human", "0B")
+          .put("maxmemory_policy", "noeviction");
+      return;
+    }
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     NodeMemory shares = ProcessMemory.shares(parts.settings());
     StoreStats store = parts.engine().stats();
@@ -94,8 +121,7 @@ public final class InfoSections {
     lines.put("used_memory", heap.getUsed()).put("used_memory_human", human(heap.getUsed()))
         .put("used_memory_rss", resident).put("used_memory_rss_human", human(resident))
         .put("used_memory_peak", peak).put("used_memory_peak_human", human(peak))
-        .put("mem_clients_normal",
-            connections.on(table).stream().mapToLong(each -> each.inputBytes() + each.outputBytes()).sum())
+        .put("mem_clients_normal", clientBytes(table))
         .put("total_system_memory", ProcessMemory.machineBytes())
         .put("memory_budget_bytes", shares.budgetBytes()).put("memory_heap_limit_bytes", shares.heapBytes())
         .put("memory_direct_limit_bytes", shares.directBytes())
@@ -124,14 +150,15 @@ public final class InfoSections {
         .put("aof_last_bgrewrite_status", "ok")
         .put("aof_last_write_status", log.broken() ? "err" : "ok")
         .put("log_fsync", fsync.name().toLowerCase(Locale.ROOT))
-        .put("log_bytes_not_synced", log.endPosition() - log.syncedPosition());
+        .put("log_bytes_not_synced", showsNode(table) ? log.endPosition() - log.syncedPosition() : 0);
     SaveCommands.addInfo(parts.topology(), table, lines);
   }
 
   private void stats(int table, InfoSection lines) {
-    Counters counters = statistics.of(table);
+    Counters counters = counters(table);
     counters.traffic.report(parts.nanoTime().getAsLong(), counters.totalCalls(), lines);
-    lines.put("rejected_connections", statistics.connectionsRejected.sum()).put("total_forks", 0)
+    lines.put("rejected_connections", showsNode(table) ? statistics.connectionsRejected.sum() : 0)
+        .put("total_forks", 0)
         .put("latest_fork_usec", 0)
         .put("sync_full", 0).put("sync_partial_ok", 0).put("sync_partial_err", 0);
     lines.put("total_commands_processed", counters.totalCalls())
@@ -141,8 +168,8 @@ public final class InfoSections {
         .put("pubsubshard_channels", subscriptions.size(table, ChannelKind.SHARD));
   }
 
-  private static void cpu(InfoSection lines) {
-    double seconds = ManagementFactory
+  private void cpu(int table, InfoSection lines) {
+    double seconds = showsNode(table) && ManagementFactory
         .getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean os
             ? os.getProcessCpuTime() / 1e9
             : 0;
@@ -155,14 +182,17 @@ public final class InfoSections {
     if (table != null) {
       long here = table.ranges().stream().filter(range -> range.leader() == parts.self())
           .mapToLong(SlotRange::slots).sum();
-      lines.put("table", table.name()).put("table_id", table.id()).put("table_slots", table.slots())
+      lines.put("table", table.localName()).put("table_id", table.database())
+          .put("table_slots", table.slots())
           .put("table_slots_led_by_this_node", here);
     }
-    lines.put("node_id", parts.self()).put("topology_version", parts.topology().version());
+    if (showsNode(tableId)) {
+      lines.put("node_id", parts.self()).put("topology_version", parts.topology().version());
+    }
   }
 
   private void commandStats(int table, InfoSection lines) {
-    statistics.of(table).forEach((command, of) -> {
+    counters(table).forEach((command, of) -> {
       long calls = of.calls.sum();
       long micros = of.micros.sum();
       lines.put("cmdstat_" + command.redisName(),
@@ -173,6 +203,6 @@ public final class InfoSections {
   }
 
   private void errorStats(int table, InfoSection lines) {
-    statistics.of(table).errors().forEach((code, count) -> lines.put("errorstat_" + code, "count=" + count));
+    counters(table).errors().forEach((code, count) -> lines.put("errorstat_" + code, "count=" + count));
   }
 }

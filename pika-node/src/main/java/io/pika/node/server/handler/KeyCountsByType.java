@@ -94,7 +94,8 @@ public final class KeyCountsByType {
         .append("# Duration: ").append(duration(scan)).append("\r\n");
     long[] counts = scan.counts;
     for (int type = 0; counts != null && type < TYPES.size(); type++) {
-      lines.append(table.name()).append(' ').append(TYPES.get(type)).append("_keys=").append(counts[2 * type])
+      lines.append(table.localName()).append(' ').append(TYPES.get(type)).append("_keys=")
+          .append(counts[2 * type])
           .append(", expires=").append(counts[2 * type + 1]).append(", invalid_keys=0\r\n");
     }
     return lines.toString();

@@ -1,15 +1,14 @@
 package io.pika.node.server.handler;
 
 import io.pika.core.model.Table;
-import io.pika.node.acl.User;
-import io.pika.node.pubsub.Subscriptions;
+import io.pika.core.model.Tenant;
 import io.pika.node.server.auth.AclLog;
+import io.pika.node.server.auth.LoginNames;
 import io.pika.node.server.auth.PasswordChecks;
 import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.auth.TableUsers;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
-import io.pika.node.server.connection.TrackedConnection;
 import io.pika.node.server.session.Addresses;
 import io.pika.node.server.session.ClientNames;
 import io.pika.node.server.session.Session;
@@ -22,6 +21,8 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,34 +52,23 @@ public final class LoginCommands {
   private final TableUsers users;
   private final PasswordChecks passwords;
   private final Statistics statistics;
-  private final Subscriptions subscriptions;
+  private final SessionMoves moves;
+  private final LoginNames names;
+  private final LongAdder throttled = new LongAdder();
   private final AclLog log;
 
   public LoginCommands(TableAccess access, TableUsers users, PasswordChecks passwords, Statistics statistics,
-      Subscriptions subscriptions, AclLog log) {
+      SessionMoves moves, AclLog log) {
     this.access = access;
     this.users = users;
     this.log = log;
     this.passwords = passwords;
     this.statistics = statistics;
-    this.subscriptions = subscriptions;
+    this.moves = moves;
+    this.names = new LoginNames(access, users);
   }
 
   private record Credentials(String user, byte[] password) {}
-
-  /**
-   * One meaning that a name may have.
-   *
-   * @param table null: there is no such table
-   * @param user null: the table's own password
-   */
-  private record Way(@Nullable Table table, @Nullable String user, PasswordChecks.Candidate candidate) {
-    void logRefusal(Session session, AclLog log) {
-      if (table != null) {
-        log.loginRefused(session, table.id(), user == null ? TableUsers.DEFAULT : user);
-      }
-    }
-  }
 
   public void auth(ClientConnection connection, Request request, PendingReply reply) {
     if (request.size() > 3) {
@@ -92,7 +82,7 @@ public final class LoginCommands {
 
   /** @param done told on the connection's event loop, with an error or null */
   private void login(ClientConnection connection, Credentials given, Consumer<Reply.@Nullable Err> done) {
-    if (given.user.equals(TableUsers.DEFAULT)) {
+    if (given.user.equals(TableUsers.DEFAULT) && TableAccess.usesDefaultTenant(connection.session())) {
       loginToCurrentTable(connection, given.password, done);
     } else {
       loginTo(connection, given, done);
@@ -110,7 +100,7 @@ public final class LoginCommands {
       done.accept(null);
       return;
     }
-    check(connection, List.of(way(table, table.name(), null)), password,
+    check(connection, List.of(names.tableUser(session, table, table.name(), null)), password,
         (verdict, found) -> {
           if (verdict == PasswordChecks.Verdict.RATIONED || verdict == PasswordChecks.Verdict.BUSY) {
             done.accept(error(verdict));
@@ -118,90 +108,115 @@ public final class LoginCommands {
           }
           session.keep(password, null);
           if (verdict == PasswordChecks.Verdict.FITS) {
-            enter(connection, table, null);
+            done.accept(moves.enter(connection, table, null));
           } else {
             session.lock();
+            done.accept(null);
           }
-          done.accept(null);
         });
   }
 
   private void loginTo(ClientConnection connection, Credentials given, Consumer<Reply.@Nullable Err> done) {
-    List<Way> ways = ways(connection.session(), given.user);
-    check(connection, ways, given.password, (verdict, found) -> {
-      if (verdict != PasswordChecks.Verdict.FITS) {
-        done.accept(verdict == PasswordChecks.Verdict.REFUSED ? WRONG_PASSWORD : error(verdict));
-        return;
-      }
-      Way way = ways.get(found);
-      if (way.table != null) {
-        connection.session().keep(given.password, way.user);
-        connection.session().databaseZero(way.table.isServerless() ? way.table.id() : Session.FIRST_TABLE);
-        enter(connection, way.table, way.user);
-      }
-      done.accept(null);
-    });
+    Session session = connection.session();
+    List<LoginNames.Principal> principals = names.resolve(session, given.user);
+    PasswordChecks.Answer conclude = (verdict, found) -> done.accept(
+        verdict == PasswordChecks.Verdict.FITS
+            ? enter(connection, principals.get(found), given)
+            : error(verdict));
+    if (!LoginNames.mayPrecedeSelect(session, given.user)) {
+      check(connection, principals, given.password, conclude);
+      return;
+    }
+    passwords.checkTentatively(candidates(principals), given.password, Addresses.source(session.address()),
+        onLoop(connection, (verdict, found) -> {
+          if (verdict == PasswordChecks.Verdict.REFUSED) {
+            session.keep(given.password, given.user);
+            session.lock();
+            done.accept(null);
+          } else {
+            conclude.checked(verdict, found);
+          }
+        }));
   }
 
-  /**
-   * {@code table} is the table's own password, {@code user@table} a user of it; and a name is a user of the table that the
-   * connection is on, whenever that has users: how long an answer takes does not depend on the name. The table comes
-   * first, so that nobody's user stands before another table.
-   */
-  private List<Way> ways(Session session, String name) {
-    List<Way> ways = new ArrayList<>();
-    int at = name.lastIndexOf('@');
-    String tableName = name.substring(at + 1);
-    String user = at < 0 ? TableUsers.DEFAULT : name.substring(0, at);
-    Table named = access.find(tableName);
-    Table exactly = named != null && named.name().equals(tableName) ? named : null;
-    ways.add(way(exactly, tableName, user.equals(TableUsers.DEFAULT) ? null : user));
-    Table current = access.find(session.table());
-    if (current != null && !users.set(current.id()).all().isEmpty()) {
-      ways.add(way(current, current.name(), name));
-    }
-    return ways;
+  private Reply.@Nullable Err enter(ClientConnection connection, LoginNames.Principal principal,
+      Credentials given) {
+    return switch (principal) {
+      case LoginNames.Owner owner ->
+        enterAsOwner(connection, Objects.requireNonNull(owner.tenant()), owner.table());
+      case LoginNames.TableUser user ->
+        enterTable(connection, Objects.requireNonNull(user.table()), user.user(), given);
+    };
   }
 
-  /** @param name of the table as the client wrote it */
-  private Way way(@Nullable Table table, String name, @Nullable String user) {
-    PasswordChecks.Secret secret = null;
-    if (table != null && user == null) {
-      secret = table.isOpen() ? null : PasswordChecks.Secret.of(table);
-    } else if (table != null && user != null) {
-      User known = users.find(table.id(), user);
-      secret = known == null || !known.isEnabled() ? null : PasswordChecks.Secret.of(table, user, known);
+  /** As in Redis, logging in again keeps the selected database. */
+  private Reply.@Nullable Err enterAsOwner(ClientConnection connection, Tenant tenant,
+      @Nullable String table) {
+    Session session = connection.session();
+    if (table != null) {
+      Table named = access.find(tenant, table);
+      if (named == null) {
+        return SessionMoves.NO_NAME;
+      }
+      session.databaseZero(named.id());
+      return moves.enterAsOwner(connection, tenant, table);
     }
-    return new Way(table, user, new PasswordChecks.Candidate(name, secret));
+    boolean again = session.tenant() == tenant.id();
+    if (!again) {
+      session.databaseZero(Session.FIRST_TABLE);
+    }
+    return moves.enterAsOwner(connection, tenant, Integer.toString(again ? session.database() : 0));
+  }
+
+  private Reply.@Nullable Err enterTable(ClientConnection connection, Table table, @Nullable String user,
+      Credentials given) {
+    Session session = connection.session();
+    session.keep(given.password, user);
+    if (table.tenant() == Tenant.DEFAULT_ID) {
+      session.databaseZero(table.isServerless() ? table.id() : Session.FIRST_TABLE);
+    } else if (!given.user.equals(Objects.requireNonNullElse(user, TableUsers.DEFAULT))) {
+      // The user name has named the table.
+      session.databaseZero(table.id());
+    }
+    return moves.enter(connection, table, user);
   }
 
   public void select(ClientConnection connection, Request request, PendingReply reply) {
+    Consumer<Reply.@Nullable Err> done = error -> reply.complete(error == null ? Reply.OK : error);
     Session session = connection.session();
     String name = request.text(1);
     Table table = access.selected(session, name);
-    if (table != null && isProvenFor(session, table)) {
-      reply.complete(Reply.OK);
-      return;
-    }
-    if (table != null && table.isOpen() && access.servesOpenTables(session)) {
-      enter(connection, table, null);
-      reply.complete(Reply.OK);
-      return;
-    }
     byte[] password = session.keptPassword();
-    if (password == null) {
-      reply.complete(Numbers.isLong(request.arg(1)) ? NO_INDEX : NO_TABLE);
-      return;
+    if (session.ownerHash() != null) {
+      done.accept(selectAsOwner(connection, table, name));
+    } else if (table != null && isProvenFor(session, table)) {
+      done.accept(null);
+    } else if (table != null && table.isOpen() && access.servesOpenTables(session)) {
+      done.accept(moves.enter(connection, table, null));
+    } else if (password == null) {
+      done.accept(Numbers.isLong(request.arg(1)) ? NO_INDEX : NO_TABLE);
+    } else {
+      LoginNames.TableUser user = names.selected(session, name);
+      check(connection, List.of(user), password, (verdict, _) -> done.accept(switch (verdict) {
+        case FITS -> moves.enter(connection, Objects.requireNonNull(user.table()), user.user());
+        case REFUSED -> NO_TABLE;
+        case RATIONED, BUSY -> error(verdict);
+      }));
     }
-    Way way = way(table, name, session.keptUser());
-    check(connection, List.of(way), password, (verdict, found) -> {
-      if (verdict == PasswordChecks.Verdict.FITS && way.table != null) {
-        enter(connection, way.table, way.user);
-        reply.complete(Reply.OK);
-      } else {
-        reply.complete(verdict == PasswordChecks.Verdict.REFUSED ? NO_TABLE : error(verdict));
-      }
-    });
+  }
+
+  private Reply.@Nullable Err selectAsOwner(ClientConnection connection, @Nullable Table table, String name) {
+    Session session = connection.session();
+    // Read before the check, so that the session cannot adopt a newer password.
+    Tenant tenant = access.tenant(session);
+    Reply.Err refusal = access.tenantRefusal(session);
+    if (refusal != null || tenant == null) {
+      return Objects.requireNonNullElse(refusal, TableAccess.NO_AUTH);
+    }
+    if (table == null && name.equals("0") && session.databaseZero() != Session.FIRST_TABLE) {
+      return SessionMoves.NO_NAME;
+    }
+    return moves.enterAsOwner(connection, tenant, table == null ? name : Integer.toString(table.database()));
   }
 
   /** It is on that table already, and stays who it is. */
@@ -214,23 +229,6 @@ public final class LoginCommands {
         : table.passwordHash().equals(session.provenHash());
   }
 
-  /** The channels of another table, or of another user, stay behind. */
-  private void enter(ClientConnection connection, Table table, @Nullable String user) {
-    Session session = connection.session();
-    if (table.id() != session.table() || user != null && !user.equals(session.user())) {
-      connection.session().unsubscribeAll(subscriptions, connection);
-    }
-    if (user == null) {
-      session.enter(table.id(), table.isOpen() ? null : table.passwordHash());
-    } else {
-      session.enterAs(table.id(), user);
-    }
-    TrackedConnection tracked = TrackedConnection.of(connection);
-    if (tracked != null) {
-      tracked.followTable();
-    }
-  }
-
   private static Reply.Err error(PasswordChecks.Verdict verdict) {
     return switch (verdict) {
       case RATIONED -> RATIONED;
@@ -239,19 +237,40 @@ public final class LoginCommands {
     };
   }
 
-  private void check(ClientConnection connection, List<Way> ways, byte[] password,
+  private void check(ClientConnection connection, List<LoginNames.Principal> principals, byte[] password,
       PasswordChecks.Answer then) {
-    String address = Addresses.host(connection.channel().remoteAddress());
-    passwords.check(ways.stream().map(Way::candidate).toList(), password, address,
-        (verdict, found) -> connection.onLoop(() -> {
+    Session session = connection.session();
+    passwords.check(candidates(principals), password, Addresses.source(session.address()),
+        onLoop(connection, (verdict, found) -> {
           if (verdict != PasswordChecks.Verdict.FITS) {
             statistics.passwordsRefused.increment();
           }
-          if (verdict == PasswordChecks.Verdict.REFUSED) {
-            ways.forEach(way -> way.logRefusal(connection.session(), log));
+          for (LoginNames.Principal principal : principals) {
+            if (verdict == PasswordChecks.Verdict.REFUSED && principal instanceof LoginNames.TableUser user
+                && user.table() != null) {
+              log.loginRefused(session, user.table(),
+                  Objects.requireNonNullElse(user.user(), TableUsers.DEFAULT));
+            }
           }
           then.checked(verdict, found);
         }));
+  }
+
+  private static List<PasswordChecks.Candidate> candidates(List<LoginNames.Principal> principals) {
+    return principals.stream().map(LoginNames.Principal::candidate).toList();
+  }
+
+  private PasswordChecks.Answer onLoop(ClientConnection connection, PasswordChecks.Answer then) {
+    return (verdict, found) -> {
+      if (verdict == PasswordChecks.Verdict.RATIONED || verdict == PasswordChecks.Verdict.BUSY) {
+        throttled.increment();
+      }
+      connection.onLoop(() -> then.checked(verdict, found));
+    };
+  }
+
+  public long throttled() {
+    return throttled.sum();
   }
 
   /** HELLO [protocol [AUTH user password] [SETNAME name]], as helloCommand of Redis 7.0. */
@@ -316,8 +335,7 @@ public final class LoginCommands {
   }
 
   public void reset(ClientConnection connection, Request request, PendingReply reply) {
-    connection.session().unsubscribeAll(subscriptions, connection);
-    connection.session().reset();
+    moves.reset(connection);
     reply.complete(Reply.simple("RESET"));
   }
 }

@@ -21,6 +21,7 @@ import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.routing.SlotHash;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,12 +72,12 @@ public final class PubSubCommands {
       throw new RefusalException(TOO_MANY);
     }
     connection.writeMessages();
-    ByteBuf out = connection.channel().alloc().buffer();
-    for (Bytes name : names) {
-      subscriptions.subscribe(session.table(), kind, name, connection, own);
-      announce(kind.subscribed(), kind, name, session, out);
-    }
-    answer(reply, out);
+    answer(connection, reply, out -> {
+      for (Bytes name : names) {
+        subscriptions.subscribe(session.table(), kind, name, connection, own);
+        announce(kind.subscribed(), kind, name, session, out);
+      }
+    });
   }
 
   private void unsubscribe(ChannelKind kind, ClientConnection connection, Request request,
@@ -86,15 +87,15 @@ public final class PubSubCommands {
     List<Bytes> names = request.size() == 1 ? own.names(kind) : names(request);
     refuseSeveralSlots(kind, connection, request.size() == 1 ? List.of() : names);
     connection.writeMessages();
-    ByteBuf out = connection.channel().alloc().buffer();
-    for (Bytes name : names) {
-      subscriptions.unsubscribe(session.table(), kind, name, connection, own);
-      announce(kind.unsubscribed(), kind, name, session, out);
-    }
-    if (names.isEmpty()) {
-      announce(kind.unsubscribed(), kind, null, session, out);
-    }
-    answer(reply, out);
+    answer(connection, reply, out -> {
+      for (Bytes name : names) {
+        subscriptions.unsubscribe(session.table(), kind, name, connection, own);
+        announce(kind.unsubscribed(), kind, name, session, out);
+      }
+      if (names.isEmpty()) {
+        announce(kind.unsubscribed(), kind, null, session, out);
+      }
+    });
   }
 
   private static List<Bytes> names(Request request) {
@@ -126,7 +127,14 @@ public final class PubSubCommands {
   }
 
   /** These are pushes: CLIENT REPLY OFF does not keep them back. */
-  private static void answer(PendingReply reply, ByteBuf out) {
+  private static void answer(ClientConnection connection, PendingReply reply, Consumer<ByteBuf> write) {
+    ByteBuf out = connection.channel().alloc().buffer();
+    try {
+      write.accept(out);
+    } catch (RuntimeException | OutOfMemoryError failure) {
+      out.release();
+      throw failure;
+    }
     reply.silent(false);
     reply.complete(Reply.raw(out));
   }

@@ -1,7 +1,9 @@
 package io.pika.node.server.session;
 
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Addresses as Redis writes them. */
@@ -16,11 +18,14 @@ public final class Addresses {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + socket.getPort();
   }
 
-  /** Without the port. */
-  public static String host(@Nullable SocketAddress address) {
-    return address instanceof InetSocketAddress socket && socket.getAddress() != null
-        ? socket.getAddress().getHostAddress()
-        : "?";
+  /** What limits per address count by: an IPv4 address, or an IPv6 /64, because one host can use all of that. */
+  public static String source(@Nullable SocketAddress address) {
+    if (!(address instanceof InetSocketAddress socket) || socket.getAddress() == null) {
+      return "?";
+    }
+    return socket.getAddress() instanceof Inet6Address ipv6
+        ? HexFormat.of().formatHex(ipv6.getAddress(), 0, 8)
+        : socket.getAddress().getHostAddress();
   }
 
   public static boolean isLoopback(SocketAddress address) {

@@ -1,10 +1,13 @@
 package io.pika.node.server.session;
 
 import io.pika.core.model.AttachmentSet;
+import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import io.pika.node.acl.User;
 import io.pika.node.pubsub.OwnChannels;
 import io.pika.node.pubsub.Subscriber;
 import io.pika.node.pubsub.Subscriptions;
+import java.net.InetSocketAddress;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class Session {
   /** The table that a new connection is on. */
   public static final int FIRST_TABLE = 0;
+  /** The table of a session whose database is not open yet, or that has not logged in at a tenant's endpoint. */
+  public static final int NO_TABLE = -1;
 
   /** What CLIENT LIST shows of a session outside MULTI. */
   private static final int NOT_QUEUEING = -1;
@@ -27,7 +32,17 @@ public final class Session {
   }
 
   private final boolean loopback;
+  private @Nullable InetSocketAddress address;
+  /** The TLS server name, if it is a tenant's. */
+  private @Nullable String serverName;
   private volatile int table = FIRST_TABLE;
+  private volatile int tenant;
+  /** The table's number within its tenant. */
+  private volatile int database;
+  /** The tenant's password hash that the login matched; null for a login to one table. */
+  private @Nullable String ownerHash;
+  /** The last version of the tenant that admitted this session. */
+  private @Nullable Tenant admittedBy;
   private volatile int protocol = 2;
   private volatile String name = "";
   /** The table's password hash that this session's password fitted; a change of the table's ends it. */
@@ -72,7 +87,10 @@ public final class Session {
   /** As when the connection was made; its name goes too. Its channels are left before, see {@link #unsubscribeAll}. */
   public void reset() {
     databaseZero = FIRST_TABLE;
-    table = FIRST_TABLE;
+    table = serverName == null ? FIRST_TABLE : NO_TABLE;
+    tenant = Tenant.DEFAULT_ID;
+    database = 0;
+    ownerHash = null;
     protocol = 2;
     name = "";
     provenHash = null;
@@ -197,8 +215,81 @@ public final class Session {
   public void enter(int newTable, @Nullable String passwordHash) {
     table = newTable;
     provenHash = passwordHash;
+    ownerHash = null;
     user = null;
     unproven = false;
+  }
+
+  /** The session has the tenant's password, which opens all its tables. */
+  public void enterAsOwner(Tenant owner, int newDatabase, int newTable) {
+    enter(newTable, null);
+    locate(owner.id(), newDatabase);
+    ownerHash = owner.passwordHash();
+    keptPassword = null;
+    keptUser = null;
+  }
+
+  /** Changes the table and keeps the credentials. */
+  public void select(Table selected) {
+    table = selected.id();
+    locate(selected.tenant(), selected.database());
+  }
+
+  private void locate(int newTenant, int newDatabase) {
+    if (tenant != newTenant) {
+      stopTracking();
+    }
+    tenant = newTenant;
+    database = newDatabase;
+  }
+
+  public int tenant() {
+    return tenant;
+  }
+
+  public int database() {
+    return database;
+  }
+
+  public @Nullable String ownerHash() {
+    return ownerHash;
+  }
+
+  /** Whether FLUSHALL and INFO cover all numbered databases. A login that names a table stays within it. */
+  public boolean spansDatabases() {
+    return ownerHash != null && databaseZero == FIRST_TABLE && database < Tenant.DATABASES;
+  }
+
+  /** Scans the allow list only when the tenant has changed. A hot path. */
+  @SuppressWarnings("ReferenceEquality") // Each change makes a new object.
+  public boolean isAllowedBy(Tenant current) {
+    if (admittedBy != current && address != null && current.allows(address.getAddress())) {
+      admittedBy = current;
+    }
+    return admittedBy == current;
+  }
+
+  public void address(InetSocketAddress remote) {
+    address = remote;
+  }
+
+  public @Nullable InetSocketAddress address() {
+    return address;
+  }
+
+  /** Confines the session to the tenant that the first label names. Called before the first command. */
+  public void serverName(String host) {
+    serverName = host;
+    table = NO_TABLE;
+  }
+
+  public @Nullable String serverName() {
+    return serverName;
+  }
+
+  /** The name of the tenant that the client has connected to, which need not exist; null if it named none. */
+  public @Nullable String endpoint() {
+    return serverName == null ? null : serverName.substring(0, serverName.indexOf('.'));
   }
 
   /** The session is a user of a table. */
@@ -206,6 +297,7 @@ public final class Session {
     table = newTable;
     provenHash = null;
     user = newUser;
+    ownerHash = null;
     unproven = false;
     judge(null, null);
   }
@@ -252,6 +344,7 @@ public final class Session {
 
   /** The kept password did not fit the table that the session is on. */
   public void lock() {
+    ownerHash = null;
     provenHash = null;
     user = null;
     unproven = true;

@@ -25,11 +25,14 @@ public final class SlowLog {
   private static final int MAX_ARGUMENTS = 32;
   private static final int MAX_ARGUMENT_BYTES = 128;
 
-  private record Entry(long id, long atSeconds, long micros, List<byte[]> arguments, String address,
+  /** Clients see {@code idInTable}, which does not count the entries of other tables. */
+  private record Entry(long id, long idInTable, long atSeconds, long micros, List<byte[]> arguments,
+      String address,
       String name) {}
 
   private final Map<Integer, Deque<Entry>> byTable = new ConcurrentHashMap<>();
   private final AtomicLong nextId = new AtomicLong();
+  private final Map<Integer, Long> added = new ConcurrentHashMap<>();
   private volatile long thresholdMicros;
   private volatile int maxLength;
 
@@ -52,7 +55,11 @@ public final class SlowLog {
   }
 
   public void add(int table, Request request, long micros, long nowMs, String address, String clientName) {
-    Entry entry = new Entry(nextId.getAndIncrement(), nowMs / 1000, micros, shorten(request), address,
+    if (table < 0) {
+      return;
+    }
+    Entry entry = new Entry(nextId.getAndIncrement(), added.merge(table, 1L, Long::sum) - 1, nowMs / 1000,
+        micros, shorten(request), address,
         clientName);
     byTable.compute(table, (any, entries) -> {
       Deque<Entry> log = entries == null ? new ArrayDeque<>() : entries;
@@ -100,7 +107,7 @@ public final class SlowLog {
   }
 
   private static Reply toReply(Entry entry) {
-    return Reply.array(Reply.of(entry.id), Reply.of(entry.atSeconds), Reply.of(entry.micros),
+    return Reply.array(Reply.of(entry.idInTable), Reply.of(entry.atSeconds), Reply.of(entry.micros),
         Reply.array(entry.arguments.stream().map(Reply::bulk).toList()), Reply.bulk(entry.address),
         Reply.bulk(entry.name));
   }
@@ -135,5 +142,10 @@ public final class SlowLog {
 
   public void reset(int table) {
     byTable.remove(table);
+  }
+
+  public void forget(int table) {
+    reset(table);
+    added.remove(table);
   }
 }

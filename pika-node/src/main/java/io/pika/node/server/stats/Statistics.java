@@ -54,7 +54,12 @@ public final class Statistics {
   }
 
   public void forEachTable(BiConsumer<Integer, Counters> visitor) {
-    tables.forEach(visitor);
+    tables.forEach((table, counters) -> {
+      // Sessions without a table count under a negative id.
+      if (table >= 0) {
+        visitor.accept(table, counters);
+      }
+    });
   }
 
   /** The table is gone. */
