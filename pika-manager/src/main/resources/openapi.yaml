@@ -6,6 +6,7 @@ info:
     Manages one cluster. A route needs a bearer token or session with at least its `x-role`: viewer, operator or admin, in rising order.
     Most changes to tables and nodes return 202 with a job, or 200 if the job ends within `wait` seconds. An `Idempotency-Key` makes
     them safe to retry. Errors are `{"code", "message", "hint"}`. Refer to a table by name or id.
+    A tenant's tables, tokens and accounts are named `tenant/name`, with `%2F` in paths. Its tokens and accounts see only what it owns.
 security: [{token: []}, {session: []}]
 paths:
   /api/v1/cluster:
@@ -109,6 +110,7 @@ paths:
         - {name: after, in: query, description: The `next` value of the previous page, schema: {type: string}}
         - {name: prefix, in: query, description: Name prefix, schema: {type: string}}
         - {name: state, in: query, schema: {type: string, enum: [creating, ready, dropping]}}
+        - {name: tenant, in: query, description: Only this tenant's tables, schema: {type: string}}
         - {name: order, in: query, description: "busiest sorts by throughput, combines only with limit, and returns one page", schema: {type: string, enum: [name, busiest], default: name}}
       responses: {"200": {description: "{tables: [Table], next}; the last page has no `next`"}, default: {$ref: "#/components/responses/Error"}}
     post:
@@ -662,6 +664,7 @@ paths:
               properties:
                 name: {type: string}
                 role: {type: string, enum: [admin, operator, viewer]}
+                tenant: {type: string, description: Confines the token to a tenant; the same as the name tenant/name}
                 days: {type: integer, minimum: 1, maximum: 3650, description: Lifetime in days}
                 expiresAt: {type: string, format: date-time, description: Instead of days}
       responses: {"201": {description: The token}, default: {$ref: "#/components/responses/Error"}}
@@ -790,6 +793,7 @@ components:
         id: {type: integer, description: Shown to operators only}
         name: {type: string}
         state: {type: string, enum: [active, deleting]}
+        url: {type: string, description: For Redis clients; replace PASSWORD}
         password: {type: boolean}
         tables: {type: integer}
         limits: {$ref: "#/components/schemas/TenantLimits"}

@@ -22,6 +22,10 @@ public record Tenant(int id, String name, String passwordHash, Limits limits, Li
     allowList = List.copyOf(allowList);
   }
 
+  public Tenant withPasswordHash(String hash) {
+    return new Tenant(id, name, hash, limits, allowList);
+  }
+
   public boolean allows(InetAddress client) {
     return allowList.isEmpty() || allowList.stream().anyMatch(network -> network.contains(client));
   }

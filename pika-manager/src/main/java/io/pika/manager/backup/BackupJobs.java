@@ -56,7 +56,7 @@ public final class BackupJobs {
   }
 
   /** Time 0 restores the image without its archive. */
-  public static Request.Order restore(Backup backup, long atMs, Request.Creation table, Origin origin,
+  public static Request.RestoreTable restore(Backup backup, long atMs, Request.Creation table, Origin origin,
       long nowMs) {
     Lineage lineage = new Lineage(Lineage.Kind.BACKUP, backup.getTableName(), backup.getTable(),
         backup.getId(), atMs);

@@ -2,6 +2,7 @@ package io.pika.manager.backup;
 
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.Tenant;
 import io.pika.core.rpc.BackupProto.Backup;
 import io.pika.core.rpc.BackupProto.Backup.Trigger;
 import io.pika.core.rpc.BackupProto.BackupAnswer.State;
@@ -12,15 +13,18 @@ import io.pika.core.rpc.BackupProto.Commit;
 import io.pika.core.rpc.BackupProto.SlotSet;
 import io.pika.core.rpc.TableDescriptor;
 import io.pika.core.topology.BackupAttachments;
+import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.JobKind;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.JobRecord.Origin;
 import io.pika.manager.state.JobStatus;
 import io.pika.manager.state.TableRecord;
 import io.pika.manager.state.TaskState;
+import io.pika.manager.state.TenantRecord;
 import io.pika.manager.task.Descriptors;
 import io.pika.manager.task.NodeChannels;
 import io.pika.manager.task.TaskContext;
+import io.pika.manager.task.TaskFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -51,6 +55,7 @@ final class CreateBackup {
     if (doubling != null && doubling.status() != JobStatus.PAUSED) {
       throw NodeChannels.unavailable("job " + doubling.id() + " is doubling the table's slots");
     }
+    checkQuota(table);
     Backup backup = commit(table, capture(table));
     job.save(Map.of(TaskState.RESULT + "keys", Long.toString(backup.getKeys()), TaskState.RESULT + "bytes",
         Long.toString(backup.getBytes())));
@@ -58,6 +63,21 @@ final class CreateBackup {
     Archiver.catchUp(backups, nodes);
     announce(backup);
     applyRetention(backup);
+  }
+
+  /** Without this, a tenant could collect backups without bound: create a table, BGSAVE, drop it. The API checks manual backups. */
+  private void checkQuota(TableRecord table) throws InterruptedException {
+    ClusterState state = job.term().state();
+    TenantRecord tenant = state.tenant(table.tenant());
+    if (tenant == null || tenant.id() == Tenant.DEFAULT_ID
+        || Trigger.valueOf(job.value(BackupJobs.TRIGGER)) == Trigger.MANUAL
+        || !backups.status().getNewest().isEmpty()) {
+      return;
+    }
+    if (BackupQuota.isReached(state,
+        new BackupCatalog(nodes).list().ownedBy(tenant, state.cluster().clusterId()).backups())) {
+      throw new TaskFailure(BackupQuota.REFUSAL.message());
+    }
   }
 
   /** Returns the manifests' keys. A part is saved as {@code part.SLOTCOUNT.KEY = bitmap of its slots}. */

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 public record TableBackups(Term term, int table) {
   /** The ready tables that ever had a policy, a backup or a BGSAVE. */
   public static List<TableBackups> all(Term term) {
-    return term.state().tables().values().stream()
+    return term.state().tablesWithBackups().stream()
         .filter(
-            table -> table.attachedVersion(AttachmentKind.BACKUP) != 0 && table.state() == TableState.READY)
+            table -> table.state() == TableState.READY)
         .map(table -> new TableBackups(term, table.id())).toList();
   }
 

@@ -6,6 +6,7 @@ import io.pika.core.rpc.HistoryProto.BranchRequest;
 import io.pika.core.rpc.HistoryProto.StoredState;
 import io.pika.core.rpc.HistoryProto.Window;
 import io.pika.core.rpc.TableDescriptor;
+import io.pika.core.topology.TenantCodec;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.JobKind;
@@ -50,7 +51,7 @@ public final class BranchTasks {
     Lineage lineage = new Lineage(Lineage.Kind.BRANCH, source.name(), source.id(),
         source.asServerless().storage().prefix(), atMs);
     return new Request.RestoreTable(JobKind.BRANCH_TABLE, branch, lineage, Map.of(AT_MS, Long.toString(atMs)),
-        origin);
+        origin).withLimits(source.limits());
   }
 
   public static Request.Order recoveryOrder(Term term, Catalog.Entry source, String name, Origin origin) {
@@ -59,7 +60,7 @@ public final class BranchTasks {
     Lineage lineage = new Lineage(Lineage.Kind.RECOVERY, source.name(), source.settings().getTable(),
         source.prefix(), source.data().getTimeMs());
     return new Request.RestoreTable(JobKind.RECOVER_TABLE, table, lineage, Map.of(PAGE, source.page()),
-        origin);
+        origin, TenantCodec.decode(source.settings().getTenancy()));
   }
 
   public static Request.Order deletionOrder(Catalog.Entry entry, Origin origin) {

@@ -1,13 +1,17 @@
 package io.pika.manager.branch;
 
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.Tenant;
+import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.HistoryProto.BucketTable;
 import io.pika.core.rpc.HistoryProto.ListTablesReply;
 import io.pika.core.rpc.HistoryProto.StoredState;
 import io.pika.core.rpc.TableDescriptor;
+import io.pika.core.topology.TenantCodec;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Lineage;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TenantRecord;
 import io.pika.manager.task.Descriptors;
 import io.pika.manager.task.TaskFailure;
 import java.util.ArrayList;
@@ -18,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /** The tables in the object store that do not belong to this cluster, and whether each can be recovered. */
@@ -37,9 +42,11 @@ public final class Catalog {
    *
    * @param page the position in the listing from which it is found again
    * @param settings its descriptor without the attachments, which may take megabytes
+   * @param version of the descriptor
    * @param error empty unless an object cannot be read
    */
-  public record Entry(String prefix, String page, TableDescriptor settings, int users, int libraries,
+  public record Entry(String prefix, String page, TableDescriptor settings, long version, int users,
+      int libraries,
       StoredState data, boolean superseded, String error) {
     public String name() {
       return settings.getName();
@@ -49,6 +56,8 @@ public final class Catalog {
   private final ClusterState state;
   private final List<Entry> entries;
   private final Map<String, Long> candidatesByName;
+  /** By tenant name and creation time: the entry with that tenant's newest settings. */
+  private final Map<String, Map<Long, Entry>> newestOfTenant = new HashMap<>();
   private final Map<String, TableRecord> recoveredByPrefix = new HashMap<>();
 
   private Catalog(ClusterState state, List<Entry> entries) {
@@ -56,6 +65,10 @@ public final class Catalog {
     this.entries = List.copyOf(entries);
     this.candidatesByName = entries.stream().filter(entry -> !entry.superseded())
         .collect(Collectors.groupingBy(Entry::name, Collectors.counting()));
+    entries.stream().filter(entry -> entry.settings().hasTenant()).forEach(entry -> newestOfTenant
+        .computeIfAbsent(TenantNames.tenantOf(entry.name()), _ -> new HashMap<>())
+        .merge(entry.settings().getTenantCreatedMs(), entry,
+            BinaryOperator.maxBy(Comparator.comparingLong(Entry::version))));
     for (TableRecord table : state.tablesByName().values()) {
       Lineage lineage = table.details().lineage();
       if (lineage != null && lineage.kind() == Lineage.Kind.RECOVERY) {
@@ -96,6 +109,7 @@ public final class Catalog {
       error = error.isEmpty() ? table.getPrefix() + ": " + unreadable.getMessage() : error;
     }
     return new Entry(table.getPrefix(), page, descriptor.toBuilder().clearAttachments().build(),
+        table.getTableDescriptor().getVersion(),
         Descriptors.attachments(descriptor, AttachmentKind.USER).size(),
         Descriptors.attachments(descriptor, AttachmentKind.LIBRARY).size(), table.getState(),
         table.getRecoveredAsCount() > 0, error);
@@ -141,6 +155,25 @@ public final class Catalog {
     return Optional.ofNullable(recoveredByPrefix.get(entry.prefix()));
   }
 
+  /** The newest settings of an entry's tenant in any descriptor. Not for the default tenant. */
+  public Tenant tenantOf(Entry entry) {
+    return TenantCodec.decode(
+        namesakes(entry).getOrDefault(entry.settings().getTenantCreatedMs(), entry).settings().getTenant());
+  }
+
+  private Map<Long, Entry> namesakes(Entry entry) {
+    return newestOfTenant.getOrDefault(TenantNames.tenantOf(entry.name()), Map.of());
+  }
+
+  /** Whether the name of the entry's tenant stands for something else too, so that a stranger could get the table. */
+  public boolean hasAmbiguousTenant(Entry entry) {
+    String name = TenantNames.tenantOf(entry.name());
+    TenantRecord tenant = state.tenant(name);
+    return tenant == null
+        ? namesakes(entry).size() > 1 || state.table(name) != null
+        : tenant.createdAtMs() != entry.settings().getTenantCreatedMs();
+  }
+
   public Status status(Entry entry) {
     if (recoveredAs(entry).isPresent()) {
       return Status.RECOVERED;
@@ -152,12 +185,17 @@ public final class Catalog {
       return Status.DAMAGED;
     }
     return state.table(entry.name()) != null || candidatesByName.getOrDefault(entry.name(), 0L) > 1
-        ? Status.NAME_TAKEN
-        : Status.RECOVERABLE;
+        || hasAmbiguousTenant(entry)
+            ? Status.NAME_TAKEN
+            : Status.RECOVERABLE;
   }
 
   /** Why recovering all tables skips an entry; empty if it is recoverable or recovered. */
   public String obstacle(Entry entry) {
+    if (status(entry) == Status.NAME_TAKEN && hasAmbiguousTenant(entry)) {
+      return "another tenant or table is also named " + TenantNames.tenantOf(entry.name())
+          + "; choose the owner with a new name TENANT/TABLE";
+    }
     return switch (status(entry)) {
       case RECOVERABLE, RECOVERED -> "";
       case DAMAGED -> entry.error();

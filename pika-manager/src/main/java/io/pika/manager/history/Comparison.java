@@ -142,7 +142,7 @@ final class Comparison {
         : job.status() == JobStatus.CANCELLED
             ? Occurrence.of(Kind.JOB_DONE, Severity.INFO, what + " was cancelled")
             : Occurrence.of(done(job.kind()), Severity.INFO, what + " is done");
-    Occurrence ofJob = occurrence.ofJob(job.id());
+    Occurrence ofJob = occurrence.ofJob(job.id()).ofTenant(job.origin().owner().tenant());
     return job.kind().isAboutATable() ? ofJob.ofTable(job.name()) : ofJob.ofNode(job.subject());
   }
 

@@ -14,7 +14,9 @@ import tools.jackson.databind.json.JsonMapper;
 public final class Occurrences implements Closeable {
   private static final int KEPT = 10_000;
   private static final JsonMapper JSON = JsonMapper.builder()
-      .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+      .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+          DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+      .build();
 
   private final ConcurrentSkipListMap<Long, Occurrence> byId = new ConcurrentSkipListMap<>();
   private final RollingFile file;

@@ -118,6 +118,7 @@ final class ServerlessEvents {
   }
 
   private static Occurrence event(Kind kind, Severity severity, Table table, String text) {
-    return Occurrence.of(kind, severity, "table " + table.name() + " " + text).ofTable(table.name());
+    return Occurrence.of(kind, severity, "table " + table.name() + " " + text).ofTable(table.name())
+        .ofTenant(table.tenant());
   }
 }

@@ -1,5 +1,7 @@
 package io.pika.manager.rest;
 
+import io.pika.core.model.TenantNames;
+import io.pika.manager.state.AccessState;
 import io.pika.manager.state.AccountRecord;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
@@ -21,15 +23,19 @@ final class AccountsApi {
   }
 
   List<Route> routes() {
-    return List.of(Route.get(ACCOUNTS, Role.ADMIN, AccountsApi::list),
-        Route.get(ACCOUNT, Role.ADMIN, AccountsApi::show), Route.put(ACCOUNT, Role.ADMIN, this::put),
-        Route.delete(ACCOUNT, Role.ADMIN, AccountsApi::delete),
-        Route.delete(ACCOUNT + "/sessions", Role.ADMIN, AccountsApi::logOut));
+    return List.of(Route.get(ACCOUNTS, Role.ADMIN, AccountsApi::list).forTenants(),
+        Route.get(ACCOUNT, Role.ADMIN, AccountsApi::show).forTenants(),
+        Route.put(ACCOUNT, Role.ADMIN, this::put).forTenants(),
+        Route.delete(ACCOUNT, Role.ADMIN, AccountsApi::delete).forTenants(),
+        Route.delete(ACCOUNT + "/sessions", Role.ADMIN, AccountsApi::logOut).forTenants());
   }
 
   private static void list(Call call) {
-    Pages.byName(call, "accounts", call.term().state().access().accounts(), AccountRecord::name,
-        AccountsApi::view);
+    AccessState access = call.term().state().access();
+    Caller caller = call.caller();
+    Pages.byName(call, "accounts",
+        caller.isTenant() ? access.accountsOf(caller.tenantName()) : access.accounts(),
+        account -> caller.visibleName(account.name()), account -> view(call, account));
   }
 
   private static void show(Call call) {
@@ -39,18 +45,19 @@ final class AccountsApi {
 
   private static void answer(Call call, AccountRecord account) {
     call.answerVersion(account.changedAtMs());
-    call.answer(200, view(account));
+    call.answer(200, view(call, account));
   }
 
-  private static ObjectNode view(AccountRecord account) {
-    return Call.object().put("name", account.name()).put("role", Views.word(account.role()))
+  private static ObjectNode view(Call call, AccountRecord account) {
+    return Views.withTenant(Call.object(), account.name())
+        .put("name", call.caller().visibleName(account.name())).put("role", Views.word(account.role()))
         .put("createdAt", Views.time(account.createdAtMs()))
         .put("changedAt", Views.time(account.changedAtMs()))
         .put("etag", Call.etag(account.changedAtMs()));
   }
 
   private static AccountRecord find(Call call) {
-    String name = call.path("account");
+    String name = call.caller().qualify(call.path("account"));
     AccountRecord account = call.term().state().access().account(name);
     if (account == null) {
       throw new ApiError(404, "account_not_found", "there is no account " + Call.printable(name), "");
@@ -61,7 +68,7 @@ final class AccountsApi {
   /** What is not given stays as it is. */
   private void put(Call call) throws InterruptedException {
     call.allowQuery();
-    String name = call.path("account");
+    String name = call.caller().qualify(call.path("account"));
     JsonFields body = call.body();
     Role role = TokensApi.role(body.text("role"));
     String password = body.optionalText("password");
@@ -79,7 +86,7 @@ final class AccountsApi {
     call.refuseBody();
     AccountRecord account = find(call);
     Orders.decide(call, new Request.RemoveAccount(account.name(), call.expected()));
-    call.answer(200, Call.object().put("deleted", account.name()));
+    call.answer(200, Call.object().put("deleted", call.caller().visibleName(account.name())));
   }
 
   private static void logOut(Call call) throws InterruptedException {
@@ -87,11 +94,12 @@ final class AccountsApi {
     call.refuseBody();
     AccountRecord account = find(call);
     Orders.decide(call, new Request.EndLogins(account.name()));
-    call.answer(200, Call.object().put("loggedOut", account.name()));
+    call.answer(200, Call.object().put("loggedOut", call.caller().visibleName(account.name())));
   }
 
   /** Length is what counts; the rest keeps out what is tried first. */
-  static void refuseWeak(String account, String password) {
+  static void refuseWeak(String qualifiedName, String password) {
+    String account = TenantNames.localOf(qualifiedName);
     boolean hasName = account.length() >= 4
         && password.toLowerCase(Locale.ROOT).contains(account.toLowerCase(Locale.ROOT));
     if (password.length() < LEAST_PASSWORD_CHARS

@@ -32,9 +32,9 @@ final class BackupPolicyApi {
   }
 
   List<Route> routes() {
-    return List.of(Route.get(POLICY, Role.VIEWER, this::show),
-        Route.put(POLICY, Role.OPERATOR, BackupsApi.checked(this::set)),
-        Route.delete(POLICY, Role.OPERATOR, BackupsApi.checked(this::remove)));
+    return List.of(Route.get(POLICY, Role.VIEWER, this::show).forTenants(),
+        Route.put(POLICY, Role.OPERATOR, BackupsApi.checked(this::set)).forTenants(),
+        Route.delete(POLICY, Role.OPERATOR, BackupsApi.checked(this::remove)).forTenants());
   }
 
   private void show(Call call) throws InterruptedException {
@@ -58,7 +58,7 @@ final class BackupPolicyApi {
         error = String.valueOf(e.getMessage());
       }
     }
-    call.answer(200, error.isEmpty() ? json : json.put("error", error));
+    call.answer(200, error.isEmpty() ? json : json.put("error", call.views().error(error)));
   }
 
   private void set(Call call) throws InterruptedException {
@@ -71,6 +71,7 @@ final class BackupPolicyApi {
     if (policy.getKeep() < 1 || policy.getKeep() > MAX_KEEP) {
       throw ApiError.badRequest("invalid_field", "keep must be from 1 to " + MAX_KEEP, "");
     }
+    SelfService.checkBackupPolicy(call.caller(), policy);
     TableRecord table = BackupsApi.readyTable(call);
     if (policy.getArchive() && table.isServerless()) {
       throw ApiError.badRequest("invalid_field", "archive is for classic tables only",

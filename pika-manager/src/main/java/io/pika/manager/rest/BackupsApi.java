@@ -1,18 +1,22 @@
 package io.pika.manager.rest;
 
 import io.grpc.StatusRuntimeException;
+import io.pika.core.model.Limits;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.BackupProto.Backup;
 import io.pika.core.rpc.BackupProto.Backup.Trigger;
 import io.pika.core.rpc.TableDescriptor;
+import io.pika.core.topology.TenantCodec;
 import io.pika.manager.backup.Archiver;
 import io.pika.manager.backup.BackupCatalog;
 import io.pika.manager.backup.BackupJobs;
 import io.pika.manager.backup.BackupNodes;
+import io.pika.manager.backup.BackupQuota;
 import io.pika.manager.backup.TableBackups;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.JobRecord.Origin;
 import io.pika.manager.state.Refusal;
+import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
 import io.pika.manager.state.TableRecord;
 import io.pika.manager.task.Descriptors;
@@ -27,7 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Creates, lists, verifies, restores and deletes backups. */
 final class BackupsApi {
-  private static final String BACKUPS = "/api/v1/backups";
+  static final String BACKUPS = "/api/v1/backups";
   private static final String BACKUP = BACKUPS + "/{backup}";
   private static final int PAGE_SIZE = 1000;
 
@@ -40,12 +44,13 @@ final class BackupsApi {
   }
 
   List<Route> routes() {
-    return List.of(Route.post("/api/v1/tables/{table}/backups", Role.OPERATOR, checked(this::create)),
-        Route.get(BACKUPS, Role.VIEWER, checked(BackupsApi::list)),
-        Route.get(BACKUP, Role.VIEWER, checked(BackupsApi::show)),
-        Route.post(BACKUP + "/verify", Role.OPERATOR, checked(BackupsApi::verify)),
-        Route.post(BACKUP + "/restore", Role.OPERATOR, checked(this::restore)),
-        Route.delete(BACKUP, Role.OPERATOR, checked(BackupsApi::delete)));
+    return List.of(
+        Route.post("/api/v1/tables/{table}/backups", Role.OPERATOR, checked(this::create)).forTenants(),
+        Route.get(BACKUPS, Role.VIEWER, checked(BackupsApi::list)).forTenants(),
+        Route.get(BACKUP, Role.VIEWER, checked(BackupsApi::show)).forTenants(),
+        Route.post(BACKUP + "/verify", Role.OPERATOR, checked(BackupsApi::verify)).forTenants(),
+        Route.post(BACKUP + "/restore", Role.OPERATOR, checked(this::restore)).forTenants(),
+        Route.delete(BACKUP, Role.OPERATOR, checked(BackupsApi::delete)).forTenants());
   }
 
   /** Turns the errors of nodes into API errors. */
@@ -97,6 +102,9 @@ final class BackupsApi {
     if (!Orders.answerRepeated(call, origin)) {
       TableRecord table = readyTable(call);
       requireCatalog(call);
+      if (call.caller().isTenant() && BackupQuota.isReached(call.term().state(), visible(call).backups())) {
+        throw ApiError.of(BackupQuota.REFUSAL);
+      }
       Orders.carryOut(call, BackupJobs.create(table, Trigger.MANUAL, origin, nowMs.getAsLong()));
     }
   }
@@ -108,10 +116,10 @@ final class BackupsApi {
     int limit = call.query("limit", PAGE_SIZE, 1, PAGE_SIZE);
     BackupCatalog.Listing listing = listing(call);
     List<Backup> rest = listing.backups().stream()
-        .filter(each -> table == null || each.getTableName().equals(table))
+        .filter(each -> table == null || each.getTableName().equals(call.caller().qualify(table)))
         .filter(each -> after == null || cursor(each).compareTo(after) < 0).toList();
     ObjectNode json = Call.object();
-    json.putArray("backups").addAll(rest.stream().limit(limit).map(BackupsApi::view).toList());
+    json.putArray("backups").addAll(rest.stream().limit(limit).map(each -> view(call, each)).toList());
     listing.problems().forEach(json.putArray("problems")::add);
     call.answer(200, rest.size() > limit ? json.put("next", cursor(rest.get(limit - 1))) : json);
   }
@@ -120,9 +128,16 @@ final class BackupsApi {
     return backup.getFinishedMs() + "-" + backup.getId();
   }
 
+  private static BackupCatalog.Listing visible(Call call) throws InterruptedException {
+    BackupCatalog.Listing all = requireCatalog(call).list();
+    return call.caller().isTenant()
+        ? all.ownedBy(TenantsApi.ofCaller(call), call.term().state().cluster().clusterId())
+        : all;
+  }
+
   /** Backups of a renamed table appear under its current name. */
   private static BackupCatalog.Listing listing(Call call) throws InterruptedException {
-    BackupCatalog.Listing stored = requireCatalog(call).list();
+    BackupCatalog.Listing stored = visible(call);
     return new BackupCatalog.Listing(stored.backups().stream()
         .map(each -> liveTable(call, each).map(table -> each.toBuilder().setTableName(table.name()).build())
             .orElse(each))
@@ -137,7 +152,8 @@ final class BackupsApi {
 
   /** Newest first, and not empty. */
   private static List<Backup> candidates(Call call) throws InterruptedException {
-    String source = call.path("backup");
+    String given = call.path("backup");
+    String source = BackupJobs.isBackupId(given) ? given : call.caller().qualify(given);
     BackupCatalog.Listing listing = listing(call);
     for (String problem : listing.problems()) {
       // An unreadable entry could be the newest backup of any table.
@@ -151,12 +167,13 @@ final class BackupsApi {
 
   private static void show(Call call) throws InterruptedException {
     call.allowQuery();
-    call.answer(200, view(candidates(call).getFirst()));
+    call.answer(200, view(call, candidates(call).getFirst()));
   }
 
-  private static ObjectNode view(Backup backup) {
-    ObjectNode json = Call.object().put("id", backup.getId()).put("table", backup.getTableName())
-        .put("tableId", backup.getTable())
+  private static ObjectNode view(Call call, Backup backup) {
+    ObjectNode json = Call.object().put("id", backup.getId())
+        .put("table", call.caller().visibleName(backup.getTableName()))
+        .put("tableId", call.views().tableId(backup.getTable()))
         .put("clusterId", backup.getClusterId()).put("serverless", backup.getServerless())
         .put("slots", backup.getSlotCount())
         .put("trigger", Views.word(backup.getTrigger())).put("startedAt", Views.time(backup.getStartedMs()))
@@ -189,7 +206,7 @@ final class BackupsApi {
       throw ApiError.badRequest("invalid_parameter", Call.printable(id) + " is not a backup id",
           "pika backup list shows the ids");
     }
-    BackupCatalog.Listing listing = requireCatalog(call).list();
+    BackupCatalog.Listing listing = visible(call);
     if (Stream.concat(listing.backups().stream().map(Backup::getId), listing.problems().stream())
         .noneMatch(text -> text.contains(id))) {
       throw notFound(id);
@@ -217,12 +234,17 @@ final class BackupsApi {
     BackupCatalog.Described source = requireCatalog(call).find(backup.getId(), point.atMs())
         .orElseThrow(() -> notFound(backup.getId()));
     TableDescriptor.Builder table = Descriptors.parse(source.descriptor()).toBuilder()
-        .setSlots(backup.getSlotCount());
+        .setSlots(backup.getSlotCount())
+        .setName(call.caller().qualifyBeside(backup.getTableName(), options.name()));
     if (options.password() != null) {
       table.setPasswordHash(passwords.hash(options.password()));
     }
-    Orders.carryOut(call, BackupJobs.restore(backup, point.atMs(), options.creation(call.term(), table),
-        origin, nowMs.getAsLong()));
+    Request.Creation creation = options.creation(call.term(), table);
+    SelfService.checkCreation(call.caller(), creation);
+    Limits limits = liveTable(call, backup).map(TableRecord::limits)
+        .orElse(TenantCodec.decode(table.getTenancy()).limits());
+    Orders.carryOut(call,
+        BackupJobs.restore(backup, point.atMs(), creation, origin, nowMs.getAsLong()).withLimits(limits));
   }
 
   /** A time that the archive has not reached yet makes it catch up first. */

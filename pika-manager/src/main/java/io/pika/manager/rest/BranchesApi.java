@@ -31,9 +31,9 @@ final class BranchesApi {
   }
 
   List<Route> routes() {
-    return List.of(Route.post(TABLE + "/branches", Role.OPERATOR, this::create),
-        Route.get(TABLE + "/branches", Role.VIEWER, BranchesApi::tree),
-        Route.get(TABLE + "/timeline", Role.VIEWER, this::timeline));
+    return List.of(Route.post(TABLE + "/branches", Role.OPERATOR, this::create).forTenants(),
+        Route.get(TABLE + "/branches", Role.VIEWER, BranchesApi::tree).forTenants(),
+        Route.get(TABLE + "/timeline", Role.VIEWER, this::timeline).forTenants());
   }
 
   private void create(Call call) throws InterruptedException {
@@ -51,7 +51,8 @@ final class BranchesApi {
     }
     TableRecord source = source(call);
     atMs.ifPresent(ms -> requireInWindow(call, source, ms));
-    Request.Creation branch = new Request.CreateServerlessTable(name, source.slots(),
+    Request.Creation branch = new Request.CreateServerlessTable(
+        call.caller().qualifyBeside(source.name(), name), source.slots(),
         password == null ? source.passwordHash() : passwords.hash(password), source.crossSlot(),
         source.asServerless().suspendAfterMs(), source.asServerless().retentionMs(),
         call.term().serverless().backends(), origin);
@@ -70,7 +71,8 @@ final class BranchesApi {
   private static void tree(Call call) {
     call.allowQuery();
     call.answer(200,
-        Call.object().set("tables", LineageViews.family(call.term().state(), TablesApi.find(call))));
+        Call.object().set("tables",
+            call.views().branches(LineageViews.family(call.term().state(), TablesApi.find(call)))));
   }
 
   private void timeline(Call call) {
@@ -78,7 +80,8 @@ final class BranchesApi {
     TableRecord table = source(call);
     Window window = new StorageCalls(call.term(), channels).window(table);
     long retentionMs = table.asServerless().retentionMs();
-    ObjectNode json = Call.object().put("table", table.name()).put("retention", Durations.format(retentionMs))
+    ObjectNode json = Call.object().put("table", call.caller().visibleName(table.name()))
+        .put("retention", Durations.format(retentionMs))
         .put("retentionMs", retentionMs).put("earliest", Views.time(window.getFromMs()))
         .put("latest", Views.time(window.getToMs())).put("storedBytes", window.getUploaded().getBytes());
     if (window.getUploaded().getTimeMs() != 0) {
@@ -87,7 +90,8 @@ final class BranchesApi {
     ArrayNode points = json.putArray("points");
     window.getTimelineList().forEach(point -> points.addObject().put("at", Views.time(point.getTimeMs()))
         .put("writtenBytes", point.getWrittenBytes()));
-    call.answer(200, json.set("branches", LineageViews.children(call.term().state(), table)));
+    call.answer(200,
+        json.set("branches", call.views().branches(LineageViews.children(call.term().state(), table))));
   }
 
   private static TableRecord source(Call call) {

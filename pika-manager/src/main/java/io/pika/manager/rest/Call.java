@@ -42,6 +42,10 @@ final class Call {
     return caller;
   }
 
+  CallerViews views() {
+    return new CallerViews(term, caller);
+  }
+
   String path(String name) {
     return context.pathParam(name);
   }

@@ -6,6 +6,7 @@ import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.LoginRecord;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
+import io.pika.manager.state.TenantRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,14 +31,14 @@ record Caller(String name, Role role, int token, @Nullable LoginRecord login, St
 
   /** Whether nobody has logged them out or revoked their token since; for answers that go on for long. */
   boolean isStillLetIn(ClusterState state) {
-    return login == null
-        ? state.token(token) != null
-        : state.access().login(login.id()) != null;
+    TenantRecord owner = state.tenant(tenant);
+    return owner != null && !owner.deleting()
+        && (login == null ? state.token(token) != null : state.access().login(login.id()) != null);
   }
 
   /** Different for all that there are, whatever they are called. */
   String key() {
-    return token == 0 ? "account " + name : Integer.toString(token);
+    return token == 0 ? "account " + name + (isTenant() ? " " + tenant : "") : Integer.toString(token);
   }
 
   boolean isTenant() { return tenant != Tenant.DEFAULT_ID; }
@@ -60,5 +61,12 @@ record Caller(String name, Role role, int token, @Nullable LoginRecord login, St
     String prefix = tenantName() + "/";
     return TenantNames.qualify(tenantName(),
         given.startsWith(prefix) ? given.substring(prefix.length()) : given);
+  }
+
+  /** The name for a copy or a renaming of a table. Without a prefix it stays in that table's tenant. */
+  String qualifyBeside(String sourceName, String given) {
+    return qualify(TenantNames.isQualified(given)
+        ? given
+        : TenantNames.qualify(TenantNames.tenantOf(sourceName), given));
   }
 }

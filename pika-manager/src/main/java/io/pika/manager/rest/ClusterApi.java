@@ -24,7 +24,7 @@ final class ClusterApi {
 
   List<Route> routes() {
     return List.of(Route.get("/api/v1/cluster", Role.VIEWER, this::show),
-        Route.get("/api/v1/version", Role.VIEWER, this::version));
+        Route.get("/api/v1/version", Role.VIEWER, this::version).forTenants());
   }
 
   private void show(Call call) {

@@ -1,6 +1,7 @@
 package io.pika.manager.rest;
 
 import io.pika.manager.control.Term;
+import io.pika.manager.history.Occurrence;
 import io.pika.manager.state.Role;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -8,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,8 @@ final class EventsApi implements AutoCloseable {
 
   private final Supplier<@Nullable Term> terms;
   private final HistoryApi history;
-  private final Semaphore streams = new Semaphore(MOST_STREAMS);
+  private final TenantPermits operatorStreams = new TenantPermits(MOST_STREAMS, MOST_STREAMS);
+  private final TenantPermits tenantStreams = new TenantPermits(8, 1024);
   private final CountDownLatch closing = new CountDownLatch(1);
 
   EventsApi(Supplier<@Nullable Term> terms, HistoryApi history) {
@@ -35,37 +36,46 @@ final class EventsApi implements AutoCloseable {
   }
 
   List<Route> routes(ClusterApi cluster) {
-    return List.of(Route.get("/api/v1/events", Role.VIEWER, call -> stream(call, cluster)));
+    return List.of(Route.get("/api/v1/events", Role.VIEWER, call -> stream(call, cluster)).forTenants());
   }
 
   private void stream(Call call, ClusterApi cluster) throws InterruptedException {
     call.allowQuery();
-    if (!streams.tryAcquire()) {
+    TenantPermits streams = call.caller().isTenant() ? tenantStreams : operatorStreams;
+    if (!streams.tryAcquire(call.caller().tenant())) {
       throw new ApiError(503, "too_many_streams", "there are " + MOST_STREAMS + " streams of events already",
           "close one, or read the other routes");
     }
     try {
-      write(call, call.events(), new LivePicture(call.term(), cluster::view, history,
-          toldUpTo(call.header("Last-Event-ID"))));
+      Supplier<List<LivePicture.Event>> source = call.caller().isTenant()
+          ? new TenantEvents(call.views(), history, toldUpTo(call))::poll
+          : new LivePicture(call.views(), cluster::view, history, toldUpTo(call))::look;
+      write(call, call.events(), source);
     } catch (IOException left) {
       // the client is gone, which is how most streams end
     } finally {
-      streams.release();
+      streams.release(call.caller().tenant());
     }
   }
 
   /** Browsers say it when they come back. Who is new has read what there was, or does so now. */
-  private long toldUpTo(String lastEventId) {
-    return lastEventId.matches("\\d{1,18}") ? Long.parseLong(lastEventId) : history.newestOccurrence();
+  private long toldUpTo(Call call) {
+    String lastEventId = call.header("Last-Event-ID");
+    if (lastEventId.matches("\\d{1,18}")) {
+      return Long.parseLong(lastEventId);
+    }
+    return call.caller().isTenant()
+        ? history.timelineOfTenant(call.views()).stream().mapToLong(Occurrence::id).max().orElse(0)
+        : history.newestOccurrence();
   }
 
-  private void write(Call call, OutputStream out, LivePicture picture)
+  private void write(Call call, OutputStream out, Supplier<List<LivePicture.Event>> source)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
     long written = begun;
     out.write(bytes("retry: 1000\n\n"));
     do {
-      List<LivePicture.Event> events = picture.look();
+      List<LivePicture.Event> events = source.get();
       for (LivePicture.Event event : events) {
         out.write(
             bytes("event: " + event.name() + "\nid: " + event.id() + "\ndata: " + event.data() + "\n\n"));

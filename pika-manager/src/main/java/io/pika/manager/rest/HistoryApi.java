@@ -1,6 +1,6 @@
 package io.pika.manager.rest;
 
-import io.pika.manager.control.Term;
+import io.pika.core.model.Tenant;
 import io.pika.manager.history.AlertBook;
 import io.pika.manager.history.History;
 import io.pika.manager.history.Occurrence;
@@ -39,12 +39,12 @@ final class HistoryApi {
   }
 
   List<Route> routes() {
-    return List.of(Route.get("/api/v1/history", Role.VIEWER, this::history),
-        Route.get("/api/v1/occurrences", Role.VIEWER, this::occurrences),
+    return List.of(Route.get("/api/v1/history", Role.VIEWER, this::history).forTenants(),
+        Route.get("/api/v1/occurrences", Role.VIEWER, this::occurrences).forTenants(),
         Route.get("/api/v1/alerts", Role.VIEWER, call -> {
           call.allowQuery();
-          call.answer(200, alerts(call.term()));
-        }));
+          call.answer(200, alerts(call.views()));
+        }).forTenants());
   }
 
   private void history(Call call) {
@@ -78,13 +78,16 @@ final class HistoryApi {
   private static Subject subject(Call call) {
     String node = call.query("node");
     String table = call.query("table");
+    if (call.caller().isTenant() && table == null) {
+      throw ApiError.operatorsOnly();
+    }
     if (node != null && table != null) {
       throw ApiError.badRequest("invalid_parameter", "figures are of a node or of a table, not of both", "");
     }
     if (node != null) {
       return Subject.node(call.query("node", 0, 1, Integer.MAX_VALUE));
     }
-    return table == null ? Subject.CLUSTER : Subject.table(TablesApi.find(call.term(), table).id());
+    return table == null ? Subject.CLUSTER : Subject.table(TablesApi.find(call, table).id());
   }
 
   private static Set<Series> series(@Nullable String names) {
@@ -120,8 +123,10 @@ final class HistoryApi {
   private void occurrences(Call call) {
     call.allowQuery("limit", "before");
     int limit = call.query("limit", USUAL_A_PAGE, 1, MOST_A_PAGE);
-    List<Occurrence> page = recorder.occurrences().before(call.query("before", Integer.MAX_VALUE, 1,
-        Integer.MAX_VALUE), limit + 1);
+    List<Occurrence> page = call.caller().isTenant()
+        ? olderOfTenant(call)
+        : recorder.occurrences().before(call.query("before", Integer.MAX_VALUE, 1,
+            Integer.MAX_VALUE), limit + 1);
     ObjectNode json = Call.object();
     ArrayNode list = json.putArray("occurrences");
     page.stream().limit(limit).forEach(each -> list.add(view(each)));
@@ -129,6 +134,20 @@ final class HistoryApi {
       json.put("next", page.get(limit - 1).id());
     }
     call.answer(200, json);
+  }
+
+  private List<Occurrence> olderOfTenant(Call call) {
+    String before = call.query("before");
+    if (before != null && !before.matches("\\d{1,18}")) {
+      throw ApiError.badRequest("invalid_parameter", "before is not the id of an occurrence", "");
+    }
+    return timelineOfTenant(call.views()).reversed().stream()
+        .filter(each -> before == null || each.id() < Long.parseLong(before)).toList();
+  }
+
+  /** The oldest first. */
+  List<Occurrence> timelineOfTenant(CallerViews views) {
+    return TenantTimeline.of(views, occurrencesAfter(0));
   }
 
   static ObjectNode view(Occurrence occurrence) {
@@ -157,11 +176,14 @@ final class HistoryApi {
     return recorder.occurrences().newest();
   }
 
-  ObjectNode alerts(Term term) {
+  ObjectNode alerts(CallerViews views) {
     ObjectNode json = Call.object();
     ArrayNode list = json.putArray("alerts");
     for (AlertBook.Standing standing : recorder.alerts()) {
       Alert alert = standing.alert();
+      if (!views.caller().maySee(Tenant.DEFAULT_ID)) {
+        continue;
+      }
       ObjectNode one = list.addObject().put("code", Views.word(alert.code()))
           .put("severity", Views.word(alert.code().severity())).put("text", alert.text())
           .put("hint", alert.hint())
@@ -169,9 +191,9 @@ final class HistoryApi {
       if (alert.node() != 0) {
         one.put("node", alert.node());
       }
-      TableRecord table = term.state().table(alert.table());
+      TableRecord table = views.term().state().table(alert.table());
       if (table != null) {
-        one.put("table", table.name());
+        one.put("table", views.caller().visibleName(table.name()));
       }
     }
     return json;

@@ -17,8 +17,8 @@ final class JobsApi {
   private static final int USUAL_A_PAGE = 1000;
 
   List<Route> routes() {
-    return List.of(Route.get("/api/v1/jobs", Role.VIEWER, JobsApi::list),
-        Route.get("/api/v1/jobs/{job}", Role.VIEWER, JobsApi::show));
+    return List.of(Route.get("/api/v1/jobs", Role.VIEWER, JobsApi::list).forTenants(),
+        Route.get("/api/v1/jobs/{job}", Role.VIEWER, JobsApi::show).forTenants());
   }
 
   /** The newest first. */
@@ -32,14 +32,15 @@ final class JobsApi {
         ? new ArrayList<>(call.term().state().runningJobs()).reversed()
         : call.term().state().jobs();
     List<JobRecord> page = jobs.stream()
-        .filter(job -> job.id() < before && (status == null || job.status() == status)
+        .filter(job -> call.views().isVisible(job) && call.views().jobId(job) < before
+            && (status == null || job.status() == status)
             && (table == null || isAbout(call, job, table)))
         .limit(limit + 1L).toList();
     ObjectNode json = Call.object();
     ArrayNode list = json.putArray("jobs");
-    page.stream().limit(limit).forEach(job -> list.add(Views.job(call.term(), job)));
+    page.stream().limit(limit).forEach(job -> list.add(call.views().job(job)));
     if (page.size() > limit) {
-      json.put("next", page.get(limit - 1).id());
+      json.put("next", call.views().jobId(page.get(limit - 1)));
     }
     call.answer(200, json);
   }
@@ -48,22 +49,32 @@ final class JobsApi {
     if (!job.kind().isAboutATable()) {
       return false;
     }
-    TableRecord table = call.term().state().table(nameOrId);
-    return job.name().equals(nameOrId) || Integer.toString(job.subject()).equals(nameOrId)
+    String name = call.caller().qualify(nameOrId);
+    TableRecord table = call.term().state().table(name);
+    return job.name().equals(name) || Integer.toString(call.views().subject(job)).equals(nameOrId)
         || table != null && table.id() == job.subject();
   }
 
   private static void show(Call call) throws InterruptedException {
     call.allowQuery("wait");
     String id = call.path("job");
-    JobRecord job = id.matches("\\d{1,18}")
-        ? call.term().controller().await(Long.parseLong(id), call.patience())
-        : null;
+    JobRecord job = call.term().controller().await(idInPath(call), call.patience());
     if (job == null) {
       throw new ApiError(404, "job_not_found", "there is no job " + Call.printable(id),
           "of jobs that are over, only the newest are kept");
     }
-    call.answer(200, Views.job(call.term(), job));
+    call.answer(200, call.views().job(job));
+  }
+
+  /** The cluster-wide id of the job in the path; -1 if the caller has no such job. */
+  static long idInPath(Call call) {
+    String text = call.path("job");
+    long number = text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
+    CallerViews views = call.views();
+    return call.caller().isTenant()
+        ? views.jobs().filter(job -> views.jobId(job) == number).mapToLong(JobRecord::id).findFirst()
+            .orElse(-1)
+        : number;
   }
 
   private static @Nullable JobStatus status(@Nullable String word) {

@@ -4,6 +4,8 @@ import io.pika.core.model.TableState;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Lineage;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TenantTables;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,7 +43,7 @@ final class LineageViews {
         ? node(oldest)
         : Call.object().put("id", rootId).put("name", lineageOf(oldest).sourceName()).put("dropped", true));
     Set<Integer> ids = new HashSet<>(Set.of(rootId));
-    for (TableRecord table : state.tables().tailMap(rootId, false).values()) {
+    for (TableRecord table : state.tablesOf(member.tenant())) {
       if (table.state() != TableState.DROPPING && ids.contains(parentId(table))) {
         ids.add(table.id());
         tables.add(node(table));
@@ -51,8 +53,9 @@ final class LineageViews {
   }
 
   static ArrayNode children(ClusterState state, TableRecord parent) {
-    return Call.object().arrayNode().addAll(state.tablesByName().values().stream()
-        .filter(table -> parentId(table) == parent.id()).map(LineageViews::node).toList());
+    return Call.object().arrayNode().addAll(TenantTables.live(state, parent.tenant()).stream()
+        .filter(table -> parentId(table) == parent.id()).sorted(Comparator.comparing(TableRecord::name))
+        .map(LineageViews::node).toList());
   }
 
   private static ObjectNode node(TableRecord table) {

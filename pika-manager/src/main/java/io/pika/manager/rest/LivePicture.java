@@ -27,9 +27,10 @@ final class LivePicture {
   private static final int FIRST_TABLES = 1000;
   /** Tables whose figures are sent with each look: the busiest. */
   private static final int BUSY_TABLES = 100;
-  private static final int NEW_JOBS = 200;
+  static final int NEW_JOBS = 200;
 
   private final Term term;
+  private final CallerViews views;
   private final Function<Term, ObjectNode> cluster;
   private final HistoryApi history;
   private long toldUpTo;
@@ -52,8 +53,9 @@ final class LivePicture {
   record Event(String name, String data, long id) {}
 
   /** @param toldUpTo id of the newest occurrence that the reader knows */
-  LivePicture(Term term, Function<Term, ObjectNode> cluster, HistoryApi history, long toldUpTo) {
-    this.term = term;
+  LivePicture(CallerViews views, Function<Term, ObjectNode> cluster, HistoryApi history, long toldUpTo) {
+    this.term = views.term();
+    this.views = views;
     this.cluster = cluster;
     this.history = history;
     this.toldUpTo = toldUpTo;
@@ -66,7 +68,7 @@ final class LivePicture {
       events.add(new Event("occurrence", HistoryApi.view(occurrence).toString(), toldUpTo));
     }
     add(events, "cluster", 0, cluster.apply(term));
-    add(events, "alert", 0, history.alerts(term));
+    add(events, "alert", 0, history.alerts(views));
     lookAtNodes(events);
     lookAtJobs(events);
     lookAtTables(events);

@@ -36,6 +36,7 @@ final class ManagerMetrics {
     Gauge.builder("pika_manager_leading", () -> terms.get() == null ? 0 : 1)
         .description("1 while this manager leads").register(registry);
     gauge("pika_tables", "Tables, including those being dropped", term -> term.state().tables().size());
+    gauge("pika_tenants", "Tenants, without the default one", term -> term.state().tenants().size());
     gauge("pika_jobs_running", "Unfinished jobs", term -> term.state().runningJobs().size());
     gauge("pika_topology_version", "Version of the newest topology change",
         term -> term.state().counters().topologyVersion());

@@ -39,7 +39,8 @@ final class MovesApi {
         Route.post("/api/v1/nodes/{node}/undrain", Role.OPERATOR, MovesApi::undrain),
         Route.post("/api/v1/jobs/{job}/pause", Role.OPERATOR, call -> hold(call, Request.Hold.PAUSE)),
         Route.post("/api/v1/jobs/{job}/resume", Role.OPERATOR, call -> hold(call, Request.Hold.RESUME)),
-        Route.post("/api/v1/jobs/{job}/cancel", Role.OPERATOR, call -> hold(call, Request.Hold.CANCEL)));
+        Route.post("/api/v1/jobs/{job}/cancel", Role.OPERATOR, call -> hold(call, Request.Hold.CANCEL))
+            .forTenants());
   }
 
   private static void move(Call call) throws InterruptedException {
@@ -191,8 +192,7 @@ final class MovesApi {
   private static void hold(Call call, Request.Hold hold) throws InterruptedException {
     call.allowQuery("wait");
     call.refuseFields();
-    String id = call.path("job");
-    long job = id.matches("\\d{1,18}") ? Long.parseLong(id) : -1;
+    long job = JobsApi.idInPath(call);
     Orders.awaitJob(call, Orders.decide(call, new Request.HoldJob(job, hold)));
   }
 

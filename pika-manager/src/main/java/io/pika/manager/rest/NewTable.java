@@ -20,9 +20,9 @@ record NewTable(String name, int slots, @Nullable String password, CrossSlot cro
     @Nullable Long suspendAfterMs, long retentionMs) {
   private static final int DEFAULT_CLASSIC_SLOTS = 64;
 
-  static NewTable parse(JsonFields body) {
-    String name = body.text("name");
-    boolean serverless = body.flag("serverless", false);
+  static NewTable parse(JsonFields body, Caller caller) {
+    String name = caller.qualify(body.text("name"));
+    boolean serverless = body.flag("serverless", caller.isTenant());
     int slots = body.integer("slots", serverless ? 1 : DEFAULT_CLASSIC_SLOTS);
     String password = body.optionalText("password");
     CrossSlot crossSlot = TablesApi.crossSlot(body.optionalText("crossSlot"));

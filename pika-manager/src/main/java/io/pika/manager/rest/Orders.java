@@ -76,8 +76,8 @@ final class Orders {
     if (job == null) {
       throw new ApiError(404, "job_not_found", "job " + id + " is over and no longer kept", "");
     }
-    call.answerHeader("Location", "/api/v1/jobs/" + id);
-    call.answer(job.isRunning() ? 202 : 200, Views.job(call.term(), job));
+    call.answerHeader("Location", "/api/v1/jobs/" + call.views().jobId(job));
+    call.answer(job.isRunning() ? 202 : 200, call.views().job(job));
   }
 
   /** Waits until the decision is durable; gives what it is about. */

@@ -6,21 +6,15 @@ import io.pika.manager.branch.Catalog.Entry;
 import io.pika.manager.branch.Catalog.Status;
 import io.pika.manager.branch.StorageCalls;
 import io.pika.manager.control.Term;
-import io.pika.manager.state.Decision;
 import io.pika.manager.state.JobRecord.Origin;
 import io.pika.manager.state.Lineage;
-import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
 import io.pika.manager.state.TableRecord;
 import io.pika.manager.task.NodeChannels;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -65,9 +59,9 @@ final class RecoveryApi {
     List<Entry> chosen = names.isEmpty()
         ? before.entries()
         : names.stream().map(name -> choose(before, name)).distinct().toList();
-    Map<String, Long> jobs = start(call, chosen.stream().filter(entry -> names.isEmpty()
+    Map<String, Long> jobs = new RecoveryPlan(call, before, chosen.stream().filter(entry -> names.isEmpty()
         ? before.status(entry) == Status.RECOVERABLE
-        : before.status(entry) != Status.RECOVERED).toList(), newName);
+        : before.status(entry) != Status.RECOVERED).toList(), newName).start();
     chosen.forEach(entry -> before.recoveredAs(entry).map(table -> term.state().lifeJob(table.id()))
         .ifPresent(job -> jobs.put(entry.prefix(), job.id())));
     boolean done = term.controller().await(() -> jobs.values().stream()
@@ -81,25 +75,6 @@ final class RecoveryApi {
       tables.add(view);
     }
     call.answer(done ? 200 : 202, json);
-  }
-
-  /** Starts no job unless each would be accepted. Returns the job ids by prefix. */
-  private static Map<String, Long> start(Call call, List<Entry> entries, @Nullable String newName)
-      throws InterruptedException {
-    // The lineage of recovered tables makes the request repeatable, so it needs no idempotency key.
-    Origin origin = new Origin(call.caller().name(), "", "");
-    Function<Entry, Request.Order> order = entry -> BranchTasks.recoveryOrder(call.term(), entry,
-        Objects.requireNonNullElse(newName, entry.name()), origin);
-    for (Entry entry : entries) {
-      if (call.term().controller().tryOut(order.apply(entry)) instanceof Decision.Rejected rejected) {
-        throw ApiError.of(rejected.refusal());
-      }
-    }
-    Map<String, Long> jobs = new HashMap<>();
-    for (Entry entry : entries) {
-      jobs.put(entry.prefix(), Orders.decide(call, order.apply(entry)));
-    }
-    return jobs;
   }
 
   private static Entry choose(Catalog catalog, String nameOrPrefix) {

@@ -41,6 +41,7 @@ public final class RestServer implements AutoCloseable {
   private final Console console = new Console("/console");
   private final HistoryApi history;
   private final EventsApi events;
+  private final TenantGate tenants;
   private final List<Route> routes;
   private final Javalin server;
 
@@ -85,6 +86,7 @@ public final class RestServer implements AutoCloseable {
     this.garbageCollection = metrics.bindGarbageCollection();
     this.history = new HistoryApi(recorder, nowMs);
     this.events = new EventsApi(terms, history);
+    this.tenants = new TenantGate(random, nowMs);
     this.routes = List.copyOf(table(options, channels, random));
     this.server = Javalin.create(config -> configure(config, options));
     server.start();
@@ -169,16 +171,18 @@ public final class RestServer implements AutoCloseable {
       Caller caller = role == null
           ? Caller.nobody(Entrance.address(context))
           : Callers.of(context, term, nowMs.getAsLong());
-      if (caller.isTenant() && route.audience() == Route.Audience.OPERATORS) {
-        throw ApiError.operatorsOnly();
-      }
       if (role != null && !caller.role().includes(role)) {
         LOG.warn("{} from {} may not {} {}", caller.author().by(), caller.address(), route.method(),
             route.path());
         throw new ApiError(403, "forbidden", "the role " + Views.word(caller.role()) + " may not do this",
             "it takes the role " + Views.word(role));
       }
-      route.handler().handle(new Call(context, term, caller));
+      Call call = new Call(context, term, caller);
+      if (caller.isTenant()) {
+        tenants.handle(route, call);
+      } else {
+        route.handler().handle(call);
+      }
     };
   }
 

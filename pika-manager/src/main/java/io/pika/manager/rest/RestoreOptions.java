@@ -24,7 +24,6 @@ record RestoreOptions(String name, @Nullable String at, @Nullable String passwor
   }
 
   Request.Creation creation(Term term, TableDescriptor.Builder table) {
-    table.setName(name);
     if (Objects.requireNonNullElse(serverless, table.getServerless())) {
       if (replicas != null || acks != null) {
         throw ApiError.badRequest("invalid_field", "a serverless table takes neither replicas nor acks",

@@ -15,10 +15,10 @@ final class ServerlessApi {
 
   List<Route> routes() {
     return List.of(Route.get("/api/v1/serverless", Role.VIEWER, ServerlessApi::status),
-        Route.post(TABLE + "/suspend", Role.OPERATOR, ServerlessApi::suspend),
-        Route.post(TABLE + "/wake", Role.OPERATOR, ServerlessApi::wake),
-        Route.put(TABLE + "/suspend-after", Role.OPERATOR, ServerlessApi::setSuspendAfter),
-        Route.put(TABLE + "/retention", Role.OPERATOR, ServerlessApi::setRetention));
+        Route.post(TABLE + "/suspend", Role.OPERATOR, ServerlessApi::suspend).forTenants(),
+        Route.post(TABLE + "/wake", Role.OPERATOR, ServerlessApi::wake).forTenants(),
+        Route.put(TABLE + "/suspend-after", Role.OPERATOR, ServerlessApi::setSuspendAfter).forTenants(),
+        Route.put(TABLE + "/retention", Role.OPERATOR, ServerlessApi::setRetention).forTenants());
   }
 
   private static void status(Call call) {
@@ -94,6 +94,7 @@ final class ServerlessApi {
     JsonFields body = call.body();
     long retentionMs = Durations.fieldMs("retention", body.text("retention"));
     body.end();
+    SelfService.checkRetention(call.caller(), retentionMs);
     change(call, new Request.SetRetention(TablesApi.find(call).id(), retentionMs));
   }
 
@@ -101,7 +102,7 @@ final class ServerlessApi {
     Orders.decideIfUnchanged(call, setting, setting.table());
     TableRecord table = current(call, setting.table());
     call.answerVersion(table.settingsVersion());
-    call.answer(200, Views.wholeTable(call.term(), table));
+    call.answer(200, call.views().wholeTable(table));
   }
 
   /** Returns the table when the condition holds or the time is over. */
@@ -132,6 +133,7 @@ final class ServerlessApi {
   /** @param waiting empty if the change is complete */
   private static void answer(Call call, TableRecord table, String waiting) {
     call.answer(waiting.isEmpty() ? 200 : 202,
-        Views.wholeTable(call.term(), table).put("done", waiting.isEmpty()).put("waiting", waiting));
+        call.views().wholeTable(table).put("done", waiting.isEmpty()).put("waiting",
+            call.views().waiting(waiting)));
   }
 }

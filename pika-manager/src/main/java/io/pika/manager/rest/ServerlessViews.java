@@ -3,6 +3,8 @@ package io.pika.manager.rest;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless;
+import io.pika.core.model.Tenant;
+import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.TableTiering;
 import io.pika.core.rpc.TieringStatus;
 import io.pika.core.settings.HostPort;
@@ -57,14 +59,24 @@ final class ServerlessViews {
             .thenComparing(node -> !term.reports().of(node.id()).isAlive()));
   }
 
-  /** The placeholder is needed because redis-cli reads a lone name before the {@code @} as the password. */
+  /** The URL for a login as the tenant. */
+  static Optional<String> tenantUrl(Term term, String tenant) {
+    return endpoint(term).map(node -> origin(node, tenant));
+  }
+
   private static String url(NodeInfo node, TableRecord table) {
+    if (!table.passwordHash().isEmpty()) {
+      return origin(node, table.name().replace("/", "%2F"));
+    }
+    return origin(node, table.tenant() == Tenant.DEFAULT_ID ? "" : TenantNames.tenantOf(table.name())) + "/"
+        + table.database();
+  }
+
+  /** The placeholder is needed because redis-cli reads a lone name before the {@code @} as the password. */
+  private static String origin(NodeInfo node, String login) {
     boolean tls = node.tlsPort() != 0;
-    String scheme = tls ? "rediss://" : "redis://";
-    HostPort address = new HostPort(node.host(), tls ? node.tlsPort() : node.clientPort());
-    return table.passwordHash().isEmpty()
-        ? scheme + address + "/" + table.id()
-        : scheme + table.name() + ":PASSWORD@" + address;
+    return (tls ? "rediss://" : "redis://") + (login.isEmpty() ? "" : login + ":PASSWORD@")
+        + new HostPort(node.host(), tls ? node.tlsPort() : node.clientPort());
   }
 
   static ObjectNode status(Term term) {

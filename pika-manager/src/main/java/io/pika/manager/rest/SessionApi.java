@@ -1,5 +1,6 @@
 package io.pika.manager.rest;
 
+import io.pika.core.model.TenantNames;
 import io.pika.manager.state.AccountRecord;
 import io.pika.manager.state.LoginRecord;
 import io.pika.manager.state.Request;
@@ -48,9 +49,9 @@ final class SessionApi {
   }
 
   List<Route> routes() {
-    return List.of(Route.open(SESSION, this::begin), Route.get(SESSION, Role.VIEWER, this::show),
-        Route.delete(SESSION, Role.VIEWER, SessionApi::end),
-        Route.put(SESSION + "/password", Role.VIEWER, this::changePassword));
+    return List.of(Route.open(SESSION, this::begin), Route.get(SESSION, Role.VIEWER, this::show).forTenants(),
+        Route.delete(SESSION, Role.VIEWER, SessionApi::end).forTenants(),
+        Route.put(SESSION + "/password", Role.VIEWER, this::changePassword).forTenants());
   }
 
   private void begin(Call call) throws InterruptedException {
@@ -169,9 +170,11 @@ final class SessionApi {
       @Nullable LoginRecord login) {
     ObjectNode json = Call.object();
     if (account != null) {
-      json.put("account", account.name()).put("role", Views.word(account.role()));
+      Views.withTenant(json, account.name()).put("account", TenantNames.localOf(account.name())).put("role",
+          Views.word(account.role()));
     } else if (token != null) {
-      json.put("token", token.name()).put("role", Views.word(token.role()));
+      Views.withTenant(json, token.name()).put("token", TenantNames.localOf(token.name())).put("role",
+          Views.word(token.role()));
     }
     long expiresAtMs = login != null ? login.expiresAtMs() : token != null ? token.expiresAtMs() : 0;
     if (expiresAtMs != 0) {
@@ -209,6 +212,6 @@ final class SessionApi {
     String before = verified(call, name, password);
     Orders.decide(call,
         new Request.SetAccountPassword(name, before, passwords.hash(newPassword), login.id()));
-    call.answer(200, Call.object().put("account", name));
+    call.answer(200, Call.object().put("account", call.caller().visibleName(name)));
   }
 }

@@ -4,6 +4,7 @@ import io.pika.core.model.Acks;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.TableState;
+import io.pika.core.model.TenantNames;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.control.Activities;
 import io.pika.manager.control.Activity;
@@ -18,6 +19,7 @@ import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
 import io.pika.manager.state.ServerlessTables;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TenantRecord;
 import io.pika.manager.state.TenantTables;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
@@ -44,15 +47,15 @@ final class TablesApi {
   }
 
   List<Route> routes() {
-    return List.of(Route.get("/api/v1/tables", Role.VIEWER, TablesApi::list),
-        Route.post("/api/v1/tables", Role.OPERATOR, this::create),
-        Route.get(TABLE, Role.VIEWER, TablesApi::show),
+    return List.of(Route.get("/api/v1/tables", Role.VIEWER, TablesApi::list).forTenants(),
+        Route.post("/api/v1/tables", Role.OPERATOR, this::create).forTenants(),
+        Route.get(TABLE, Role.VIEWER, TablesApi::show).forTenants(),
         Route.get(TABLE + "/slots", Role.VIEWER, TablesApi::slots),
-        Route.delete(TABLE, Role.OPERATOR, TablesApi::drop),
-        Route.post(TABLE + "/rename", Role.OPERATOR, TablesApi::rename),
-        Route.put(TABLE + "/password", Role.OPERATOR, this::setPassword),
-        Route.delete(TABLE + "/password", Role.OPERATOR, TablesApi::removePassword),
-        Route.put(TABLE + "/cross-slot", Role.OPERATOR, TablesApi::setCrossSlot),
+        Route.delete(TABLE, Role.OPERATOR, TablesApi::drop).forTenants(),
+        Route.post(TABLE + "/rename", Role.OPERATOR, TablesApi::rename).forTenants(),
+        Route.put(TABLE + "/password", Role.OPERATOR, this::setPassword).forTenants(),
+        Route.delete(TABLE + "/password", Role.OPERATOR, TablesApi::removePassword).forTenants(),
+        Route.put(TABLE + "/cross-slot", Role.OPERATOR, TablesApi::setCrossSlot).forTenants(),
         Route.put(TABLE + "/replication", Role.OPERATOR, TablesApi::setReplication),
         Route.post(TABLE + "/double", Role.OPERATOR, TablesApi::doubleSlots),
         Route.post(TABLE + "/block", Role.OPERATOR, TablesApi::block),
@@ -61,8 +64,13 @@ final class TablesApi {
 
   /** By name; those that are being dropped have none any more and are listed by id with state=dropping. */
   private static void list(Call call) {
-    call.allowQuery("limit", "after", "prefix", "state", "order");
+    call.allowQuery("limit", "after", "prefix", "state", "order", "tenant");
     int limit = call.query("limit", USUAL_A_PAGE, 1, MOST_A_PAGE);
+    String tenant = call.query("tenant");
+    if (tenant != null || call.caller().isTenant()) {
+      listOfTenant(call, tenant == null ? TenantsApi.ofCaller(call) : TenantsApi.find(call, tenant), limit);
+      return;
+    }
     if (isBusiestFirst(call)) {
       busiest(call, limit);
       return;
@@ -87,12 +95,35 @@ final class TablesApi {
     }
     ObjectNode json = Call.object();
     ArrayNode tables = json.putArray("tables");
-    page.stream().limit(limit).forEach(table -> tables.add(Views.table(call.term(), table)));
+    page.stream().limit(limit).forEach(table -> tables.add(call.views().table(table)));
     if (page.size() > limit) {
       TableRecord last = page.get(limit - 1);
       json.put("next", wanted == TableState.DROPPING ? Integer.toString(last.id()) : last.name());
     }
     call.answer(200, json);
+  }
+
+  /** Here prefix and after may be local or qualified names. */
+  private static void listOfTenant(Call call, TenantRecord tenant, int limit) {
+    UnaryOperator<String> qualified = name -> TenantNames.isQualified(name)
+        ? name
+        : TenantNames.qualify(tenant.name(), name);
+    String prefix = qualified.apply(text(call.query("prefix")));
+    String after = qualified.apply(text(call.query("after")));
+    TableState wanted = state(call.query("state"));
+    Stream<TableRecord> tables = call.term().state().tablesOf(tenant.id()).stream()
+        .filter(table -> wanted == null ? table.state() != TableState.DROPPING : table.state() == wanted)
+        .filter(table -> table.name().startsWith(prefix) && table.name().compareTo(after) > 0)
+        .sorted(Comparator.comparing(TableRecord::name));
+    if (isBusiestFirst(call)) {
+      Map<Integer, Activity> busy = call.term().reports().activities().tables();
+      tables = tables
+          .sorted(
+              Comparator.comparingDouble(table -> -busy.getOrDefault(table.id(), Activity.NONE).perSecond()))
+          .limit(limit);
+    }
+    Pages.answer(call, "tables", tables.toList(), table -> call.caller().visibleName(table.name()),
+        call.views()::table);
   }
 
   private static boolean isBusiestFirst(Call call) {
@@ -118,16 +149,23 @@ final class TablesApi {
     Stream<TableRecord> others = state.tablesByName().values().stream()
         .filter(table -> !activities.containsKey(table.id()));
     ArrayNode tables = Call.object().putArray("tables");
-    Stream.concat(used, others).limit(limit).forEach(table -> tables.add(Views.table(call.term(), table)));
+    Stream.concat(used, others).limit(limit).forEach(table -> tables.add(call.views().table(table)));
     call.answer(200, Call.object().set("tables", tables));
   }
 
   private void create(Call call) throws InterruptedException {
     call.allowQuery("wait", "dry-run");
-    NewTable table = NewTable.parse(call.body());
+    NewTable table = NewTable.parse(call.body(), call.caller());
+    SelfService.checkCreation(call.caller(), table.order(call.term(), "", Origin.MANAGER));
+    SelfService.checkRetention(call.caller(), table.retentionMs());
     call.patience();
     if (call.flag("dry-run")) {
-      call.answer(200, TablePreview.of(call.term(), table));
+      ObjectNode preview = TablePreview.of(call.term(), table).put("table",
+          call.caller().visibleName(table.name()));
+      if (call.caller().isTenant()) {
+        preview.putArray("nodes");
+      }
+      call.answer(200, preview);
       return;
     }
     if (answeredForTheSame(call, table)) {
@@ -142,7 +180,8 @@ final class TablesApi {
     String name = wanted.name();
     String password = wanted.password();
     TableRecord known = call.term().state().table(name);
-    if (known == null || !call.header("Idempotency-Key").isEmpty() || !wanted.hasSettingsOf(known)
+    if (known == null || !call.caller().maySee(known.tenant()) || !call.header("Idempotency-Key").isEmpty()
+        || !wanted.hasSettingsOf(known)
         || password != null && (password.length() > Passwords.MAX_CHARS
             || !passwords.matches(password, known.passwordHash()))) {
       return false;
@@ -151,8 +190,8 @@ final class TablesApi {
         .filter(job -> job.kind() == JobKind.CREATE_TABLE && job.subject() == known.id()).findFirst()
         .orElse(null);
     if (creating == null) {
-      call.answer(200, Call.object().put("kind", "create-table").put("status", "done").put("table", name)
-          .put("tableId", known.id()));
+      call.answer(200, Call.object().put("kind", "create-table").put("status", "done")
+          .put("table", call.caller().visibleName(name)).put("tableId", call.views().tableId(known.id())));
     } else {
       Orders.awaitJob(call, creating.id());
     }
@@ -163,7 +202,7 @@ final class TablesApi {
     call.allowQuery();
     TableRecord table = find(call);
     call.answerVersion(table.settingsVersion());
-    call.answer(200, Views.wholeTable(call.term(), table));
+    call.answer(200, call.views().wholeTable(table));
   }
 
   private static void slots(Call call) {
@@ -207,7 +246,8 @@ final class TablesApi {
     JsonFields body = call.body();
     String name = body.text("name");
     body.end();
-    order(call, "rename to " + name, (table, origin) -> new Request.RenameTable(table, name, origin));
+    order(call, "rename to " + name, (table, origin) -> new Request.RenameTable(table,
+        call.caller().qualifyBeside(find(call).name(), name), origin));
   }
 
   private void setPassword(Call call) throws InterruptedException {

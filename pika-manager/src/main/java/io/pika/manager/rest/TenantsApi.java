@@ -157,7 +157,7 @@ final class TenantsApi {
     awaitNodes(call);
     TableRecord table = TablesApi.find(call, Integer.toString(id));
     call.answerVersion(table.settingsVersion());
-    call.answer(200, Views.wholeTable(call.term(), table));
+    call.answer(200, call.views().wholeTable(table));
   }
 
   private static void awaitNodes(Call call) throws InterruptedException {
@@ -209,6 +209,9 @@ final class TenantsApi {
             Views.time(
                 tenant.id() == Tenant.DEFAULT_ID ? state.cluster().createdAtMs() : tenant.createdAtMs()))
         .put("etag", Call.etag(tenant.settingsVersion()));
+    if (tenant.id() != Tenant.DEFAULT_ID) {
+      ServerlessViews.tenantUrl(call.term(), tenant.name()).ifPresent(url -> json.put("url", url));
+    }
     tenant.limits().byName().forEach(json.putObject("limits")::put);
     tenant.tenant().allowList().stream().map(Cidr::toString).forEach(json.putArray("allowList")::add);
     return json;

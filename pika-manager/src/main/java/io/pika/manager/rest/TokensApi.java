@@ -6,10 +6,13 @@ import io.pika.manager.state.TokenRecord;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tokens: made, listed and revoked by administrators. A token is shown once, when it is made. */
 final class TokensApi {
@@ -24,20 +27,37 @@ final class TokensApi {
   }
 
   List<Route> routes() {
-    return List.of(Route.get("/api/v1/tokens", Role.ADMIN, this::list),
-        Route.post("/api/v1/tokens", Role.ADMIN, this::create),
-        Route.delete("/api/v1/tokens/{token}", Role.ADMIN, TokensApi::revoke));
+    return List.of(Route.get("/api/v1/tokens", Role.ADMIN, this::list).forTenants(),
+        Route.post("/api/v1/tokens", Role.ADMIN, this::create).forTenants(),
+        Route.delete("/api/v1/tokens/{token}", Role.ADMIN, TokensApi::revoke).forTenants());
   }
 
   private void list(Call call) {
-    Pages.byId(call, "tokens", call.term().state().tokens(), TokenRecord::id,
-        token -> Views.token(token, nowMs.getAsLong()));
+    Pages.byId(call, "tokens", visible(call), token -> id(call, token), token -> view(call, token));
+  }
+
+  private static List<TokenRecord> visible(Call call) {
+    return call.caller().isTenant()
+        ? call.term().state().tokensOf(TenantsApi.ofCaller(call).name()).stream()
+            .sorted(Comparator.comparingInt(token -> id(call, token))).toList()
+        : call.term().state().tokens();
+  }
+
+  /** Ids count the tokens of the whole cluster, so a tenant sees the first 28 bits of the token's hash instead. */
+  private static int id(Call call, TokenRecord token) {
+    return call.caller().isTenant() ? HexFormat.fromHexDigits(token.sha256(), 0, 7) : token.id();
+  }
+
+  private ObjectNode view(Call call, TokenRecord token) {
+    return Views.token(token, nowMs.getAsLong()).put("id", id(call, token)).put("name",
+        call.caller().visibleName(token.name()));
   }
 
   private void create(Call call) throws InterruptedException {
     call.allowQuery();
     JsonFields body = call.body();
-    String name = body.text("name");
+    String tenant = body.optionalText("tenant");
+    String name = call.caller().qualify((tenant == null ? "" : tenant + "/") + body.text("name"));
     Role role = role(body.text("role"));
     long expiresAtMs = instant(body.optionalText("expiresAt"));
     int days = body.integer("days", 0);
@@ -56,7 +76,7 @@ final class TokensApi {
     if (made == null) {
       throw new ApiError(404, "token_not_found", "the token was revoked at once", "");
     }
-    call.answer(201, Views.token(made, nowMs.getAsLong()).put("token", token));
+    call.answer(201, view(call, made).put("token", token));
   }
 
   /** The token in use may revoke itself. */
@@ -64,12 +84,15 @@ final class TokensApi {
     call.allowQuery();
     call.refuseBody();
     String id = call.path("token");
-    TokenRecord token = id.matches("\\d{1,9}") ? call.term().state().token(Integer.parseInt(id)) : null;
+    TokenRecord token = id.matches("\\d{1,9}")
+        ? visible(call).stream().filter(each -> id(call, each) == Integer.parseInt(id)).findFirst()
+            .orElse(null)
+        : null;
     if (token == null) {
       throw new ApiError(404, "token_not_found", "there is no token " + Call.printable(id), "");
     }
     Orders.decide(call, new Request.RevokeToken(token.id()));
-    call.answer(200, Call.object().put("revoked", token.id()));
+    call.answer(200, Call.object().put("revoked", id(call, token)));
   }
 
   static Role role(String word) {

@@ -12,6 +12,7 @@ import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
 import io.pika.manager.state.TableRecord;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
@@ -35,15 +36,16 @@ final class UsersApi {
   }
 
   List<Route> routes() {
-    return List.of(Route.get(USERS, Role.VIEWER, UsersApi::list),
-        Route.get(USER, Role.VIEWER, UsersApi::show),
-        Route.put(USER, Role.OPERATOR, this::put), Route.delete(USER, Role.OPERATOR, UsersApi::delete));
+    return List.of(Route.get(USERS, Role.VIEWER, UsersApi::list).forTenants(),
+        Route.get(USER, Role.VIEWER, UsersApi::show).forTenants(),
+        Route.put(USER, Role.OPERATOR, this::put).forTenants(),
+        Route.delete(USER, Role.OPERATOR, UsersApi::delete).forTenants());
   }
 
   private static void list(Call call) {
     TableRecord table = TablesApi.find(call);
     Pages.byName(call, "users", call.term().state().attachments(table.id(), AttachmentKind.USER).values(),
-        Attachment::name, UsersApi::view);
+        Attachment::name, user -> view(call, user));
   }
 
   private static void show(Call call) {
@@ -56,16 +58,23 @@ final class UsersApi {
   }
 
   private static void answer(Call call, Attachment user) {
-    call.answerVersion(user.version());
-    call.answer(200, view(user));
+    call.answerVersion(version(call, user));
+    call.answer(200, view(call, user));
+  }
+
+  /** The topology version would tell a tenant how much the others change. */
+  private static long version(Call call, Attachment user) {
+    return call.caller().isTenant()
+        ? 1 + Expected.versionOf(HexFormat.of().formatHex(user.content().array()))
+        : user.version();
   }
 
   /** Passwords never go out, nor do their hashes. */
-  private static ObjectNode view(Attachment attachment) {
+  private static ObjectNode view(Call call, Attachment attachment) {
     StoredUser user = StoredUser.decode(attachment.content());
     ObjectNode json = Call.object().put("name", attachment.name()).put("enabled", user.enabled())
         .put("anyPassword", user.anyPassword()).put("passwords", user.passwordHashes().size())
-        .put("etag", Call.etag(attachment.version()));
+        .put("etag", Call.etag(version(call, attachment)));
     ArrayNode rules = json.putArray("rules");
     user.rules().forEach(rule -> rules.add(rule.utf8()));
     return json;
@@ -79,7 +88,7 @@ final class UsersApi {
   /** As the caller has seen it, if they say what they have seen. */
   private static @Nullable Attachment unchanged(Call call, TableRecord table) {
     Attachment now = find(call, table);
-    if (!call.expected().allows(now == null ? 0 : now.version())) {
+    if (!call.expected().allows(now == null ? 0 : version(call, now))) {
       throw new ApiError(412, Expected.CHANGED, "the user has changed since you looked",
           "look at what there is now and try again");
     }

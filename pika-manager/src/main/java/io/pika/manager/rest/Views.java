@@ -259,7 +259,14 @@ final class Views {
     if (token.expiresAtMs() != 0) {
       json.put("expiresAt", time(token.expiresAtMs()));
     }
-    return json;
+    return withTenant(json, token.name());
+  }
+
+  /** Names the tenant that a token or account is confined to, if any. */
+  static ObjectNode withTenant(ObjectNode json, String qualifiedName) {
+    return TenantNames.isQualified(qualifiedName)
+        ? json.put("tenant", TenantNames.tenantOf(qualifiedName))
+        : json;
   }
 
   /** As the command line and the API take it. */

@@ -6,6 +6,7 @@ import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenant;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,6 +25,8 @@ public final class AttachmentChanges {
   public static final String CONFLICT = "attachments_changed";
   /** Every node and every manager keeps all of them in memory. */
   static final long MAX_BYTES_IN_ALL = 256L << 20;
+  /** Keeps one tenant from using up {@link #MAX_BYTES_IN_ALL}. */
+  private static final long MAX_BYTES_PER_TENANT = 8L << 20;
   /** Of a dropped table, in one step of its job. */
   private static final int REMOVED_A_STEP = 48;
 
@@ -123,10 +126,25 @@ public final class AttachmentChanges {
       return Refusal.conflict("too_large_in_all", "all of a table's of kind " + kind.word()
           + " together take at most " + kind.maxBytesInAll() + " bytes", "");
     }
+    if (after > before && kind != AttachmentKind.BACKUP
+        && bytesOfTenant(state, request.table()) + after - before > MAX_BYTES_PER_TENANT) {
+      return Refusal.conflict("too_large_in_all",
+          "the users and functions of a tenant can take at most " + MAX_BYTES_PER_TENANT + " bytes", "");
+    }
     return after <= before || state.attachedBytes() + after - before <= MAX_BYTES_IN_ALL
         ? null
         : new Refusal(Refusal.Kind.UNAVAILABLE, "cluster_full",
             "what is attached to all tables together takes its most, " + MAX_BYTES_IN_ALL + " bytes", "");
+  }
+
+  /** Zero for the default tenant, which has no such limit. */
+  private static long bytesOfTenant(StateView state, int table) {
+    int tenant = Objects.requireNonNull(state.table(table)).tenant();
+    return tenant == Tenant.DEFAULT_ID
+        ? 0
+        : state.tablesOf(tenant).stream()
+            .flatMap(own -> own.attached().keySet().stream().map(kind -> state.attachments(own.id(), kind)))
+            .mapToLong(AttachmentChanges::bytes).sum();
   }
 
   private static long bytes(Map<AttachmentKey, Attachment> attachments) {

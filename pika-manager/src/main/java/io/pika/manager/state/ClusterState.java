@@ -39,6 +39,7 @@ public final class ClusterState implements StateView {
   private final ConcurrentHashMap<Integer, Long> slotsLed = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, Long> replicasHeld = new ConcurrentHashMap<>();
   private final ConcurrentSkipListSet<Integer> replicated = new ConcurrentSkipListSet<>();
+  private final ConcurrentSkipListSet<Integer> backedUp = new ConcurrentSkipListSet<>();
   private final ConcurrentSkipListMap<Long, JobRecord> jobs = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<Long, JobRecord> runningJobs = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListSet<Long> finishedJobs = new ConcurrentSkipListSet<>();
@@ -110,6 +111,9 @@ public final class ClusterState implements StateView {
     TableRecord before = tables.put(table.id(), table);
     serverless.update(before, table);
     tenants.addTable(table);
+    if (table.attachedVersion(AttachmentKind.BACKUP) != 0) {
+      backedUp.add(table.id());
+    }
     if (table.state() != TableState.DROPPING) {
       tablesByName.put(table.name(), table);
     }
@@ -129,6 +133,7 @@ public final class ClusterState implements StateView {
 
   private void removeTable(int id) {
     replicated.remove(id);
+    backedUp.remove(id);
     TableRecord before = tables.remove(id);
     serverless.update(before, null);
     if (before != null) {
@@ -247,6 +252,11 @@ public final class ClusterState implements StateView {
     return replicated.stream().map(tables::get).filter(Objects::nonNull).toList();
   }
 
+  /** The tables that ever had a backup policy, a backup or a BGSAVE, by id. */
+  public List<TableRecord> tablesWithBackups() {
+    return backedUp.stream().map(tables::get).filter(Objects::nonNull).toList();
+  }
+
   /** All tables, by id. */
   public NavigableMap<Integer, TableRecord> tables() {
     return Collections.unmodifiableNavigableMap(tables);
@@ -288,6 +298,7 @@ public final class ClusterState implements StateView {
   }
 
   /** Ascending: older jobs go first. */
+  @Override
   public Collection<JobRecord> runningJobs() {
     return Collections.unmodifiableCollection(runningJobs.values());
   }

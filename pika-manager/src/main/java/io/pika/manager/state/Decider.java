@@ -72,6 +72,10 @@ public final class Decider {
               "this Idempotency-Key was used for another request (job " + known.id() + ")",
               "use a new key for each new request"));
     }
+    Refusal busy = Tenants.taskRefusal(state, order);
+    if (busy != null) {
+      return rejected(busy);
+    }
     return switch (order) {
       case Request.CreateTable create ->
         TenantTables.admit(state, create(state, create, nowMs), Tenancy.DEFAULT);

@@ -8,6 +8,7 @@ import io.pika.core.model.TableState;
 import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -145,7 +146,9 @@ public final class Draft implements StateView {
     JobRecord.Owner owner = before == null ? JobRecord.Owner.OPERATOR : before.origin().owner();
     TenantRecord tenant = before == null ? tenant(job.tenantName()) : null;
     if (tenant != null && tenant.id() != Tenant.DEFAULT_ID) {
-      owner = new JobRecord.Owner(tenant.id(), tenant.sequences().nextJob());
+      TableRecord table = table(job.subject());
+      owner = new JobRecord.Owner(tenant.id(), tenant.sequences().nextJob(),
+          table == null ? -1 : table.database());
       changeTenant(new Change.TenantPut(tenant.jobTaken(job.kind())));
     }
     JobRecord after = job.withOwner(owner);
@@ -377,6 +380,12 @@ public final class Draft implements StateView {
     JobRecord known = base.runningJob(table, kind);
     JobRecord now = known == null ? null : job(known.id());
     return now != null && now.isRunning() ? now : null;
+  }
+
+  @Override
+  public Collection<JobRecord> runningJobs() {
+    return Stream.concat(base.runningJobs().stream().filter(job -> !jobs.containsKey(job.id())),
+        jobs.values().stream().flatMap(Optional::stream).filter(JobRecord::isRunning)).toList();
   }
 
   @Override

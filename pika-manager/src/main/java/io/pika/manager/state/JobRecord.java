@@ -49,9 +49,9 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
     }
   }
 
-  /** The tenant that may see a job, and the job's number within that tenant. */
-  public record Owner(int tenant, long number) {
-    public static final Owner OPERATOR = new Owner(Tenant.DEFAULT_ID, 0);
+  /** The tenant that may see a job, with its numbers for the job and for the job's table (-1 if there is none). */
+  public record Owner(int tenant, long number, int database) {
+    public static final Owner OPERATOR = new Owner(Tenant.DEFAULT_ID, 0, 0);
   }
 
   /** The tenant of the job's table, or else of its author. Jobs that place data on nodes concern operators only. */

@@ -5,6 +5,7 @@ import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.Cidr;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.Limits;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.SlotRange;
@@ -60,6 +61,11 @@ public sealed interface Request {
     public RestoreTable(JobKind kind, Creation table, Lineage lineage, Map<String, String> values,
         Origin origin) {
       this(kind, table, lineage, values, origin, Tenancy.DEFAULT);
+    }
+
+    public RestoreTable withLimits(Limits limits) {
+      return new RestoreTable(kind, table, lineage, values, origin,
+          new Tenancy(inherited.tenant(), inherited.database(), limits));
     }
   }
 
@@ -304,7 +310,7 @@ public sealed interface Request {
   /** The id in the settings is ignored. A recovery gives the original creation time; otherwise it is 0. */
   record CreateTenant(Tenant settings, long createdAtMs) implements OfTenant {}
 
-  /** Changes the limits that are named as in {@link io.pika.core.model.Limits#byName}. A null allow list stays as it is. */
+  /** Changes the limits that are named as in {@link Limits#byName}. A null allow list stays as it is. */
   record UpdateTenant(int tenant, Map<String, Long> limits, @Nullable List<Cidr> allowList,
       Expected expected) implements OfTenant {}
 

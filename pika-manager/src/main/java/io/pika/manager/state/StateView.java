@@ -3,6 +3,7 @@ package io.pika.manager.state;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ClusterConfig;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,8 @@ public interface StateView {
   /** A running job of a kind about a table. */
   @Nullable
   JobRecord runningJob(int table, JobKind kind);
+
+  Collection<JobRecord> runningJobs();
 
   /** The oldest job that is over, when more of them are kept than wanted. */
   @Nullable

@@ -53,7 +53,7 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
   }
 
   TenantRecord asDeleting() {
-    return new TenantRecord(new Tenant(id(), name(), "", limits(), tenant.allowList()), createdAtMs, true,
+    return new TenantRecord(tenant.withPasswordHash(""), createdAtMs, true,
         sequences, 0);
   }
 

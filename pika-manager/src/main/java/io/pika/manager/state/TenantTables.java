@@ -35,7 +35,7 @@ public final class TenantTables {
     List<Change> changes = new ArrayList<>();
     for (Change change : accepted.changes()) {
       if (change instanceof Change.TablePut(TableRecord table)) {
-        Refusal refusal = creationRefusal(state, table.name());
+        Refusal refusal = creationRefusal(state, table);
         if (refusal != null) {
           return new Decision.Rejected(refusal);
         }
@@ -47,13 +47,21 @@ public final class TenantTables {
     return new Decision.Accepted(changes, accepted.answer());
   }
 
-  private static @Nullable Refusal creationRefusal(StateView state, String name) {
+  private static @Nullable Refusal creationRefusal(StateView state, TableRecord table) {
+    String name = table.name();
     Refusal refusal = Tenants.ownerRefusal(state, name);
     if (refusal != null) {
       return refusal;
     }
     TenantRecord tenant = owner(state, name);
-    int quota = tenant.limits().tables();
+    Lineage lineage = table.details().lineage();
+    if (lineage != null && lineage.kind() == Lineage.Kind.BRANCH
+        && !TenantNames.tenantOf(lineage.sourceName()).equals(tenant.name())) {
+      return Refusal.invalid("cross_tenant", "a branch must belong to the tenant of its source",
+          "restore a backup to copy a table to another tenant");
+    }
+    // A recovery brings back what the tenant had, even if its quota was lowered below that.
+    int quota = lineage != null && lineage.kind() == Lineage.Kind.RECOVERY ? 0 : tenant.limits().tables();
     return quota != 0 && live(state, tenant.id()).size() >= quota
         ? Refusal.conflict("table_quota_exceeded",
             "tenant " + tenant.name() + " has reached its table quota of " + quota,

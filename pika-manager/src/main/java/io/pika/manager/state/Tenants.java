@@ -15,6 +15,7 @@ public final class Tenants {
   static final Refusal GONE = Refusal.notFound("tenant_not_found", "the tenant was deleted", "");
   /** Tokens per tenant, and likewise accounts. */
   private static final int MAX_CREDENTIALS = 32;
+  private static final int MAX_RUNNING_TASKS = 4;
   private static final int DESCRIPTORS_PER_STEP = 32;
 
   private Tenants() {}
@@ -29,8 +30,7 @@ public final class Tenants {
         ifActive(state, update.tenant(), update.expected(), tenant -> update(state, tenant, update));
       case Request.SetTenantPassword set -> ifActive(state, set.tenant(), set.expected(),
           tenant -> change(state, tenant,
-              new Tenant(tenant.id(), tenant.name(), set.passwordHash(), tenant.limits(),
-                  tenant.tenant().allowList())));
+              tenant.tenant().withPasswordHash(set.passwordHash())));
       case Request.DeleteTenant delete ->
         ifActive(state, delete.tenant(), delete.expected(), tenant -> delete(state, tenant, delete.loss()));
       case Request.AdvanceTenant advance -> advance(state, advance.tenant(), nowMs);
@@ -169,6 +169,22 @@ public final class Tenants {
         ? Refusal.conflict("too_many_" + kind, "a tenant can have at most " + MAX_CREDENTIALS + " " + kind,
             "remove unused ones")
         : ownerRefusal(state, qualifiedName);
+  }
+
+  /** Branches, backups and restores occupy shared servers, so a tenant may start only a few at a time. */
+  static @Nullable Refusal taskRefusal(StateView state, Request.Order order) {
+    String by = order.origin().by();
+    if (!TenantNames.isQualified(by)
+        || !(order instanceof Request.StartTask || order instanceof Request.RestoreTable)) {
+      return null;
+    }
+    long running = state.runningJobs().stream()
+        .filter(job -> job.kind().runsTask() && job.tenantName().equals(TenantNames.tenantOf(by))).count();
+    return running < MAX_RUNNING_TASKS
+        ? null
+        : Refusal.conflict("too_many_jobs",
+            "a tenant can run at most " + MAX_RUNNING_TASKS + " branch and backup jobs at a time",
+            "wait for one to end, or cancel it");
   }
 
   private static Refusal deleting(TenantRecord tenant) {

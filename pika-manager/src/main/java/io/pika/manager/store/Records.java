@@ -326,7 +326,7 @@ final class Records {
     }
     JobRecord.Owner owner = job.origin().owner();
     if (!owner.equals(JobRecord.Owner.OPERATOR)) {
-      json.put("tenant", owner.tenant()).put("number", owner.number());
+      json.put("tenant", owner.tenant()).put("number", owner.number()).put("db", owner.database());
     }
     if (job.successor() != 0) {
       json.put("successor", job.successor());
@@ -360,7 +360,8 @@ final class Records {
         json.path("subject").asInt(), text(json, "name"), JobStatus.valueOf(text(json, "status")),
         text(json, "error"), steps, json.path("v").asLong(), json.path("cursor").asInt(),
         new Origin(text(json, "by"), text(json, "request"), text(json, "print"),
-            new JobRecord.Owner(json.path("tenant").asInt(), json.path("number").asLong())),
+            new JobRecord.Owner(json.path("tenant").asInt(), json.path("number").asLong(),
+                json.path("db").asInt())),
         json.path("moves").valueStream().map(Records::move).toList(), json.path("successor").asInt(),
         json.has("task") ? task(json.get("task")) : TaskState.NONE);
   }

@@ -7,8 +7,11 @@ import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenancy;
+import io.pika.core.model.Tenant;
 import io.pika.core.rpc.DescribedAttachment;
 import io.pika.core.rpc.TableDescriptor;
+import io.pika.core.topology.TenantCodec;
 import io.pika.manager.control.Term;
 import io.pika.manager.control.TopologyFeed;
 import io.pika.manager.state.JobRecord.Origin;
@@ -46,6 +49,13 @@ public final class Descriptors {
     if (table.isServerless()) {
       descriptor.setServerless(true).setSuspendAfterMs(table.asServerless().suspendAfterMs())
           .setRetentionMs(table.asServerless().retentionMs());
+    }
+    if (!table.details().tenancy().equals(Tenancy.DEFAULT)) {
+      descriptor.setTenancy(TenantCodec.encode(table.details().tenancy()));
+    }
+    if (table.tenant() != Tenant.DEFAULT_ID) {
+      descriptor.setTenant(TenantCodec.encode(snapshot.tenant().tenant()))
+          .setTenantCreatedMs(snapshot.tenant().createdAtMs());
     }
     snapshot.attachments().forEach((key, attachment) -> {
       if (KINDS.contains(key.kind())) {

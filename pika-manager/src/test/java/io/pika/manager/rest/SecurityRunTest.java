@@ -46,6 +46,10 @@ final class SecurityRunTest {
     INTRUDERS.put("Admin cookie, cross-origin",
         Map.of("Cookie", cookie, LoginCookie.CSRF_HEADER, csrf, "Origin", "https://evil.example"));
     INTRUDERS.put("Admin cookie, no `X-Pika-Csrf`", Map.of("Cookie", cookie));
+    server.call(admin, "POST", "/api/v1/tenants", "{\"name\":\"acme\"}");
+    INTRUDERS.put("Tenant admin token", Map.of("Authorization", "Bearer " + server
+        .call(admin, "POST", "/api/v1/tokens", "{\"name\":\"acme/ci\",\"role\":\"admin\"}").json()
+        .path("token").asString()));
   }
 
   @AfterAll
@@ -62,7 +66,8 @@ final class SecurityRunTest {
     routes.sort(Comparator.comparing(Route::path).thenComparing(route -> route.method().name()));
     for (Route route : routes) {
       Map<String, String> answers = answers(route.method().name(),
-          route.path().replaceAll("\\{[a-z]+\\}", "999"));
+          route.path().replaceAll("\\{[a-z]+\\}", "999")
+              + (route.path().endsWith("/history") ? "?table=999" : ""));
       check(route, List.copyOf(answers.values()));
       rows.add("| `" + route.method().name() + " " + route.path() + "` | "
           + (route.role() == null ? "–" : Views.word(route.role())) + " | "
@@ -97,6 +102,8 @@ final class SecurityRunTest {
     assertThat(answers.get(3)).as("%s from another site", route).isEqualTo("403 other_origin");
     assertThat(answers.get(4).equals(LET_IN)).as("%s without the header", route)
         .isEqualTo(role == null || reads);
+    assertThat(answers.get(5).equals(LET_IN)).as("%s as a tenant", route)
+        .isEqualTo(role == null || route.audience() == Route.Audience.OPERATORS_AND_TENANTS);
   }
 
   private static void compare(String table) throws IOException {

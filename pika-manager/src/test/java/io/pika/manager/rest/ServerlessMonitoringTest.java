@@ -120,7 +120,8 @@ final class ServerlessMonitoringTest {
   @Test
   void theEventStreamReportsARemovedNodeOnce() {
     int node = cluster.activate();
-    LivePicture picture = new LivePicture(cluster.server.term(), term -> Call.object(),
+    LivePicture picture = new LivePicture(new CallerViews(cluster.server.term(), Caller.nobody("")),
+        term -> Call.object(),
         new HistoryApi(cluster.server.recorder, cluster.server.nowMs::get), 0);
     picture.look();
     idleOut();
