@@ -15,7 +15,8 @@ peer-port: 0
 admin-port: 0
 
 # The cluster. On a machine of its own, name the real managers and set the next three as well.
+# A compute node never has the cluster secret: write a new ticket with pika compute-ticket before each start.
 manager: 127.0.0.1:9301
-#cluster-secret-file: /etc/pika/cluster.secret
+#compute-ticket-file: /run/pika-compute-1/ticket
 #peer-bind: 0.0.0.0
 #advertise-host: compute-1.example

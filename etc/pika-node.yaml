@@ -47,6 +47,8 @@
 #manager-ca-file: ""
 # One word of at least 16 characters, the same for all processes of the cluster.
 #cluster-secret-file: ""
+# Compute nodes have a single-use ticket instead; see pika-compute.yaml.
+#compute-ticket-file: ""
 # Mutual TLS within the cluster. Set all three on every process, or on none. See docs/security.md.
 #cluster-cert-file: ""
 #cluster-key-file: ""

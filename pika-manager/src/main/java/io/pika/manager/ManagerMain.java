@@ -149,6 +149,7 @@ public final class ManagerMain {
           }), leader::term,
               new Standby(leader::rival, () -> StateStore.tokens(store), System::currentTimeMillis), recorder,
               channels, random, System::currentTimeMillis)) {
+        rest.export(rpc.metrics());
         recorder.start();
         log.info("pika-manager {} serves people on {}:{} and nodes on port {}", version(),
             address.getHostAddress(), rest.port(), rpc.port());
@@ -207,7 +208,8 @@ public final class ManagerMain {
 
   private static Provisioner provisioner(Settings settings) throws UnsafeSettings {
     try {
-      return ProvisionerSettings.open(settings, settings.get(ManagerSettings.POOL_SIZE));
+      return ProvisionerSettings.open(settings, settings.get(ManagerSettings.POOL_SIZE),
+          Exposure.secret(settings));
     } catch (IllegalArgumentException incomplete) {
       throw new UnsafeSettings(String.valueOf(incomplete.getMessage()));
     }

@@ -25,8 +25,8 @@ record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encryp
     List<InetAddress> clientHosts = clientHosts(settings, NodeSettings.BIND);
     InetAddress peerHost = resolve(NodeSettings.PEER_BIND, settings.get(NodeSettings.PEER_BIND));
     InetAddress adminHost = resolve(NodeSettings.ADMIN_BIND, settings.get(NodeSettings.ADMIN_BIND));
-    refuseUnlessSafe(NodeSettings.PEER_BIND, peerHost, isGiven(settings, NodeSettings.CLUSTER_SECRET_FILE),
-        "cluster-secret-file");
+    Setting<Path> credential = Secrets.source(settings);
+    refuseUnlessSafe(NodeSettings.PEER_BIND, peerHost, isGiven(settings, credential), credential.name());
     refuseUnlessSafe(NodeSettings.ADMIN_BIND, adminHost, isGiven(settings, NodeSettings.ADMIN_TOKEN_FILE),
         "admin-token-file");
     int clientPort = settings.get(NodeSettings.PORT);

@@ -36,6 +36,7 @@ import io.pika.node.server.NodeServer;
 import io.pika.node.server.admin.DataMetrics;
 import io.pika.node.server.admin.NodeAdmin;
 import io.pika.node.server.connection.ClientTls;
+import io.pika.node.server.peer.ComputePeers;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.NodeVersion;
 import io.pika.node.server.stats.ProcessMemory;
@@ -51,6 +52,7 @@ import io.pika.proxy.peer.ClusterSecret;
 import io.pika.proxy.peer.PeerOptions;
 import io.pika.proxy.peer.PeerPool;
 import io.pika.proxy.peer.PeerServer;
+import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerStreams;
 import io.pika.proxy.peer.PeerTransport;
 import io.pika.proxy.peer.SystemTimer;
@@ -250,7 +252,9 @@ public final class NodeMain implements AutoCloseable {
     int self = identity.nodeId();
     TopologyLeadership leadership = new TopologyLeadership(topology, node.lease, node.promises, self);
     SystemTimer timer = closing(new SystemTimer());
-    ClusterSecret secret = node.secrets.forPeers(identity.clusterId());
+    ClusterSecret secret = node.roles.isCompute()
+        ? new ClusterSecret(control.computePeerKey())
+        : node.secrets.forPeers(identity.clusterId());
     DataPlane data = store == null
         ? null
         : openDataPlane(node, store, leadership,
@@ -265,9 +269,11 @@ public final class NodeMain implements AutoCloseable {
             node.transport, peers, timer, clock, System::nanoTime, random, control.attachments(),
             control.activation()::wake, settings.get(NodeSettings.WAKE_TIMEOUT),
             control.activation()::createDatabase));
+    PeerService peerService = server.peerService(control.backing());
     PeerServer peerServer = closing(
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
-            server.peerService(control.backing()), data == null ? RefusedStream::new : data.replication));
+            peerService, data == null ? RefusedStream::new : data.replication));
+    peerServer.serveCompute(new ComputePeers(peerService, topology, timer, node.roles.refusals()));
     closing(server);
     node.facts.serving(server);
 

@@ -1,6 +1,7 @@
 package io.pika.node;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.pika.core.grpc.RefusalCounters;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.ComputeReport;
@@ -26,6 +27,7 @@ import io.pika.node.server.NodeServer;
 import io.pika.node.service.Credentials;
 import io.pika.node.service.Role;
 import io.pika.node.service.ServiceChannels;
+import io.pika.node.service.ServiceRules;
 import io.pika.node.service.ServiceServer;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.RoleList;
@@ -60,6 +62,7 @@ final class Roles implements AutoCloseable {
   private final InetAddress host;
   private final List<Role> services = new CopyOnWriteArrayList<>();
   private final List<MeterBinder> metrics = new ArrayList<>();
+  private final RefusalCounters refusals = new RefusalCounters();
   /** In the order of opening. */
   private final List<Runnable> closers = new ArrayList<>();
   private final @Nullable ObjectStore objects;
@@ -143,6 +146,7 @@ final class Roles implements AutoCloseable {
     metrics.add(node.server().accessMetrics());
     metrics.add(node.server().observerMetrics());
     metrics.add(node.server().exportMetrics());
+    metrics.add(refusals);
     if (isCompute() || profile.servicePort() != 0) {
       startServerless(node);
     }
@@ -168,7 +172,9 @@ final class Roles implements AutoCloseable {
   }
 
   private void startServerless(Node node) throws IOException, StartException, InterruptedException {
-    ServiceChannels channels = new ServiceChannels(node.topology(), node.credentials());
+    ServiceChannels channels = new ServiceChannels(node.topology(),
+        isCompute() ? node.control()::computeCredential : node.credentials()::secret,
+        node.credentials().tls());
     closers.add(channels::close);
     WalClient wal = new WalClient(node.topology(), channels);
     if (isCompute()) {
@@ -222,7 +228,8 @@ final class Roles implements AutoCloseable {
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
     try {
-      closers.add(new ServiceServer(address, node.credentials(),
+      closers.add(new ServiceServer(address, node.credentials().tls(),
+          ServiceRules.check(node.credentials().secret(), self.clusterId(), node.topology(), refusals),
           services.stream().flatMap(role -> role.services().stream()).toList())::close);
     } catch (IOException taken) {
       throw NodeMain.cannotListen(NodeSettings.SERVICE_PORT.name(), address, taken);
@@ -242,6 +249,10 @@ final class Roles implements AutoCloseable {
         wal.transferLeadership();
       }
     }
+  }
+
+  RefusalCounters refusals() {
+    return refusals;
   }
 
   List<MeterBinder> metrics() {

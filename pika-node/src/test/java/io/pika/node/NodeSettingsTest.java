@@ -42,6 +42,7 @@ class NodeSettingsTest {
         manager: 127.0.0.1:9301
         manager-ca-file:
         cluster-secret-file:
+        compute-ticket-file:
         cluster-cert-file:
         cluster-key-file:
         cluster-ca-file:
@@ -93,6 +94,16 @@ class NodeSettingsTest {
     for (String setting : new String[]{"bind", "peer-bind", "admin-bind"}) {
       assertRefused(ExitCode.USAGE, setting + " 0.0.0.0 is reached from other machines",
           setting + "=0.0.0.0");
+    }
+  }
+
+  @Test
+  void computeNodeRefusesTheClusterSecret(@TempDir Path directory) throws Exception {
+    Path secret = Files.writeString(directory.resolve("secret"), "the-secret-of-the-cluster");
+    for (String setting : List.of("cluster-secret-file", "compute-ticket-file")) {
+      assertThatThrownBy(
+          () -> Secrets.read(Settings.of(NodeSettings.SPEC, "roles=compute", setting + "=" + secret)))
+          .isInstanceOf(StartException.class).hasMessageContaining("compute-ticket-file");
     }
   }
 

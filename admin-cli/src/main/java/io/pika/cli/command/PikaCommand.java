@@ -41,6 +41,7 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new DownCommand(surroundings));
     root.addSubcommand(new RestartCommand(surroundings));
     root.addSubcommand(new ServerCommand(surroundings));
+    root.addSubcommand(new ComputeTicketCommand(surroundings));
     root.addSubcommand(new StatusCommand(surroundings));
     root.addSubcommand(new TopCommand(surroundings));
     root.addSubcommand(new DoctorCommand(surroundings));

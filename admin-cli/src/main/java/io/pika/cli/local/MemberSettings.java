@@ -11,7 +11,10 @@ final class MemberSettings {
   private MemberSettings() {}
 
   static SortedMap<String, Object> of(Member member, ClusterDir dir, ClusterDir.Description cluster) {
-    SortedMap<String, Object> settings = new TreeMap<>(Map.of("cluster-secret-file", dir.secret()));
+    SortedMap<String, Object> settings = new TreeMap<>();
+    if (!(member instanceof Member.Compute)) {
+      settings.put("cluster-secret-file", dir.secret());
+    }
     Ports ports = cluster.ports();
     String manager = cluster.managers().stream().map(each -> "127.0.0.1:" + ports.rpc(each))
         .collect(Collectors.joining(","));

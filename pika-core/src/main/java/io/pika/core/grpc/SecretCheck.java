@@ -13,6 +13,9 @@ public final class SecretCheck implements ServerInterceptor {
   public static final Metadata.Key<String> SECRET = Metadata.Key.of("pika-secret",
       Metadata.ASCII_STRING_MARSHALLER);
 
+  static final Status WRONG_SECRET = Status.UNAUTHENTICATED.withDescription(
+      "wrong cluster secret; manager and nodes need the same one (setting cluster-secret-file), and compute nodes need compute-ticket-file");
+
   private final byte[] secretHash;
 
   public SecretCheck(String secret) {
@@ -23,14 +26,16 @@ public final class SecretCheck implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
       ServerCallHandler<Q, A> next) {
     String given = headers.get(SECRET);
-    if (MessageDigest.isEqual(secretHash, hash(given == null ? "" : given))) {
+    if (accepts(given == null ? "" : given)) {
       return next.startCall(call, headers);
     }
-    call.close(Status.UNAUTHENTICATED.withDescription(
-        "wrong cluster secret; manager and nodes need the same one (setting cluster-secret-file)"),
-        new Metadata());
+    call.close(WRONG_SECRET, new Metadata());
     return new ServerCall.Listener<>() {
     };
+  }
+
+  boolean accepts(String given) {
+    return MessageDigest.isEqual(secretHash, hash(given));
   }
 
   /** Hashed, so that the comparison does not show the length either. */

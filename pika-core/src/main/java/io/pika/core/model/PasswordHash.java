@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class PasswordHash {
   private static final String SCHEME = "pbkdf2-sha512";
   public static final int ITERATIONS = 210_000;
+  /** Marks a hash that was withheld. It is not empty, which would mean an open table, and no password matches it. */
+  public static final String REDACTED = SCHEME + "$1$redacted$";
   private static final int SALT_BYTES = 16;
   private static final int HASH_BITS = 256;
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -55,6 +56,12 @@ public record ProcessDirectory(Path root) {
    * @param defaults environment variables to set unless the caller's environment has them
    */
   public Process start(String name, List<String> command, Map<String, String> defaults) throws IOException {
+    return start(name, command, environment -> defaults.forEach(environment::putIfAbsent));
+  }
+
+  /** Starts a process with an edited copy of the caller's environment. */
+  public Process start(String name, List<String> command, Consumer<Map<String, String>> editEnvironment)
+      throws IOException {
     Files.createDirectories(root.resolve("logs"));
     Files.createDirectories(root.resolve("run"));
     Path log = log(name);
@@ -64,7 +71,7 @@ public record ProcessDirectory(Path root) {
     ProcessBuilder builder = new ProcessBuilder(Stream.concat(START_GATE.stream(), command.stream()).toList())
         .directory(root.toFile()).redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    defaults.forEach(builder.environment()::putIfAbsent);
+    editEnvironment.accept(builder.environment());
     Process process = builder.start();
     try (OutputStream gate = process.getOutputStream()) {
       LocalProcess.of(process.toHandle()).write(pidFile(name));

@@ -144,7 +144,7 @@ public final class Topology {
     if (change.snapshot()) {
       Set<Integer> named = change.tables().stream().map(Table::id).collect(Collectors.toSet());
       tables.keySet().stream().filter(id -> !named.contains(id)).forEach(this::remove);
-      nodes.clear();
+      nodes.keySet().retainAll(change.nodes().stream().map(NodeInfo::id).collect(Collectors.toSet()));
       replaceAttachments(change.attachments());
     }
     change.nodes().forEach(node -> nodes.put(node.id(), node));

@@ -240,6 +240,10 @@ public final class NodeReports {
         && now - report.heardNanos() > backedNanos && now - overAfter(begunNanos) > 0 && !isOver(report, now);
   }
 
+  public Duration termAge() {
+    return Duration.ofNanos(nanoTime.getAsLong() - begunNanos);
+  }
+
   long nowNanos() {
     return nanoTime.getAsLong();
   }

@@ -4,6 +4,7 @@ import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.Tenant;
 import io.pika.core.rpc.AttachmentsEntry;
 import io.pika.core.rpc.TableEntry;
 import io.pika.core.rpc.TenantEntry;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
  * The topology of one term as nodes get it: the whole of it, and its newest changes, each encoded once for all
@@ -45,6 +47,7 @@ public final class TopologyFeed {
   private final TreeMap<Integer, NodeInfo> nodes = new TreeMap<>();
   private final TreeMap<AttachmentKey, Attachment> attachments = new TreeMap<>();
   private final TreeMap<Integer, TenantRecord> tenants = new TreeMap<>();
+  private final ComputeScopes scopes = new ComputeScopes();
   private final ArrayDeque<Kept> ring = new ArrayDeque<>();
   private ClusterConfig config;
   private long ringBytes;
@@ -74,6 +77,7 @@ public final class TopologyFeed {
     state.tables().values().stream().filter(TableRecord::isPlaced)
         .forEach(table -> tables.put(table.id(), table));
     state.nodes().forEach(node -> nodes.put(node.id(), node.info()));
+    tables.values().forEach(table -> scopes.replace(null, table));
     attachments.putAll(state.attachments());
     state.tenants().values().forEach(tenant -> tenants.put(tenant.id(), tenant));
     config = state.config();
@@ -100,9 +104,14 @@ public final class TopologyFeed {
     try {
       Map<AttachmentKey, Attachment> own = new TreeMap<>();
       for (AttachmentKind kind : AttachmentKind.values()) {
-        attachments.tailMap(new AttachmentKey(id, kind, "")).entrySet().stream()
-            .takeWhile(each -> each.getKey().table() == id && each.getKey().kind() == kind)
-            .forEach(each -> own.put(each.getKey(), each.getValue()));
+        // A stream would first count the attachments of all later tables.
+        for (Map.Entry<AttachmentKey, Attachment> each : attachments.tailMap(new AttachmentKey(id, kind, ""))
+            .entrySet()) {
+          if (each.getKey().table() != id || each.getKey().kind() != kind) {
+            break;
+          }
+          own.put(each.getKey(), each.getValue());
+        }
       }
       return Optional.ofNullable(tables.get(id)).map(table -> new TableSnapshot(version, table, own,
           tenants.getOrDefault(table.tenant(), TenantRecord.DEFAULT)));
@@ -144,12 +153,14 @@ public final class TopologyFeed {
         TableRecord table = state.table(put.table().id());
         if (table != null && table.isPlaced()) {
           TableRecord before = tables.put(table.id(), table);
+          scopes.replace(before, table);
           if (before == null || !before.table().equals(table.table())) {
             update.addTables(TopologyCodec.encode(table.table()));
           }
         }
       }
       case Change.TableGone gone -> {
+        scopes.replace(tables.get(gone.id()), null);
         if (tables.remove(gone.id()) != null) {
           update.addRemovedTables(gone.id());
         }
@@ -207,6 +218,12 @@ public final class TopologyFeed {
 
   /** Waits for changes after a version. A version that this manager never had gets a snapshot, too. */
   public Next after(long known, long timeoutMs) throws InterruptedException {
+    return after(known, timeoutMs, this::snapshot);
+  }
+
+  /** The same with the caller's kind of snapshot. */
+  public Next after(long known, long timeoutMs, Supplier<Next.Snapshot> snapshot)
+      throws InterruptedException {
     lock.lock();
     try {
       long left = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
@@ -220,7 +237,7 @@ public final class TopologyFeed {
         return new Next.Nothing();
       }
       boolean kept = known != 0 && known < version && !ring.isEmpty() && ring.getFirst().before() <= known;
-      return kept ? new Next.Changes(since(known)) : snapshot();
+      return kept ? new Next.Changes(since(known)) : snapshot.get();
     } finally {
       lock.unlock();
     }
@@ -247,6 +264,27 @@ public final class TopologyFeed {
       updates.addFirst(kept.update());
     }
     return updates;
+  }
+
+  /** All nodes, and the serverless tables of the compute node's tenant; of the default tenant, only the node's table. */
+  public Next.Snapshot snapshotOfCompute(int node) {
+    lock.lock();
+    try {
+      List<Integer> assigned = scopes.ofNode(node);
+      List<TenantRecord> owner = assigned.stream().limit(1).map(id -> table(id).orElseThrow().tenant())
+          .filter(tenant -> tenant.id() != Tenant.DEFAULT_ID).toList();
+      List<TableRecord> visible = new ArrayList<>();
+      NavigableMap<AttachmentKey, Attachment> attached = new TreeMap<>();
+      for (int id : owner.isEmpty() ? assigned : scopes.ofTenant(owner.getFirst().id())) {
+        TableSnapshot table = table(id).orElseThrow();
+        visible.add(table.table());
+        attached.putAll(table.attachments());
+      }
+      return new Next.Snapshot(
+          new Chunks(version, era, config, List.copyOf(nodes.values()), visible, attached, owner), version);
+    } finally {
+      lock.unlock();
+    }
   }
 
   private Next.Snapshot snapshot() {

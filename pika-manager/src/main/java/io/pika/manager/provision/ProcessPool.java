@@ -1,5 +1,6 @@
 package io.pika.manager.provision;
 
+import io.pika.core.grpc.ComputeTicket;
 import io.pika.core.process.LocalFiles;
 import io.pika.core.process.LocalProcess;
 import io.pika.core.process.LogTail;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +37,9 @@ final class ProcessPool {
   private static final int LOG_LINES = 200;
   private static final int MAX_CAUSE_CHARS = 300;
   private static final long NEVER = Long.MAX_VALUE;
+  /** The manager's other environment variables may hold secrets, such as object store keys. */
+  private static final Pattern INHERITED = Pattern
+      .compile("PATH|HOME|TMPDIR|TZ|LANG|LC_\\w+|JAVA_HOME|LD_LIBRARY_PATH|MALLOC_\\w+");
 
   /**
    * @param child null for an adopted process, whose exit code is unknown
@@ -46,6 +52,7 @@ final class ProcessPool {
   private final ProcessDirectory directory;
   private final Path commandFile;
   private final int spares;
+  private final String clusterSecret;
   private final SortedMap<String, Running> running = new TreeMap<>();
   private boolean adopted;
   private long refillAtMs = NEVER;
@@ -53,10 +60,11 @@ final class ProcessPool {
   private long backoffMs;
   private volatile String error = "";
 
-  ProcessPool(ProcessDirectory directory, Path commandFile, int spares) {
+  ProcessPool(ProcessDirectory directory, Path commandFile, int spares, String clusterSecret) {
     this.directory = directory;
     this.commandFile = commandFile;
     this.spares = spares;
+    this.clusterSecret = clusterSecret;
   }
 
   String error() {
@@ -158,10 +166,20 @@ final class ProcessPool {
       command.addAll(List.of("--set", setting));
     }
     wipe(name);
+    if (!clusterSecret.isEmpty()) {
+      command.addAll(List.of("--set", "compute-ticket-file=" + writeTicket(name)));
+    }
     long launchedAtMs = System.currentTimeMillis();
-    Process child = directory.start(name, command, Map.of());
+    Process child = directory.start(name, command,
+        environment -> environment.keySet().removeIf(INHERITED.asMatchPredicate().negate()));
     running.put(name, new Running(child.toHandle(), child, launchedAtMs));
     LOG.info("started {} (pid {})", name, child.pid());
+  }
+
+  private Path writeTicket(String name) throws IOException {
+    Path file = Files.createFile(Files.createDirectories(directory.data(name)).resolve("ticket"),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    return Files.writeString(file, ComputeTicket.issue(clusterSecret, System.currentTimeMillis()));
   }
 
   private void wipe(String name) throws IOException {

@@ -14,7 +14,7 @@ public final class ProvisionerSettings {
       "Where the local provisioner keeps each process's data (compute-N/), log (logs/) and pid file (run/). One for each manager.");
   public static final Setting<Path> COMMAND_FILE = Setting.path("provisioner-command-file", "",
       "File with the command that starts a node, one argument per line; required for the local provisioner. It is read for every start,"
-          + " and --set arguments for name, roles, dir and ports are appended.");
+          + " and --set arguments for name, roles, dir, ports and the ticket are appended.");
 
   /** The available provisioners. */
   public enum Kind {
@@ -27,9 +27,10 @@ public final class ProvisionerSettings {
    * Creates the provisioner that the settings select.
    *
    * @param poolSize how many of the requested processes are idle spares
+   * @param clusterSecret signs the tickets of the processes; empty if the cluster has none
    * @throws IllegalArgumentException if the settings are incomplete; the message is for the operator
    */
-  public static Provisioner open(Settings settings, int poolSize) {
+  public static Provisioner open(Settings settings, int poolSize, String clusterSecret) {
     return switch (settings.get(PROVISIONER)) {
       case NONE -> new Provisioner.None();
       case LOCAL -> {
@@ -39,7 +40,8 @@ public final class ProvisionerSettings {
               "provisioner local needs provisioner-command-file, and \"" + command + "\" is not a file");
         }
         yield new LocalProvisioner(
-            new ProcessPool(new ProcessDirectory(settings.get(DIR).toAbsolutePath()), command, poolSize));
+            new ProcessPool(new ProcessDirectory(settings.get(DIR).toAbsolutePath()), command, poolSize,
+                clusterSecret));
       }
     };
   }

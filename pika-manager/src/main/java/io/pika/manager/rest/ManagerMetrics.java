@@ -2,6 +2,7 @@ package io.pika.manager.rest;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -68,6 +69,10 @@ final class ManagerMetrics {
     JvmGcMetrics gc = new JvmGcMetrics();
     gc.bindTo(registry);
     return gc;
+  }
+
+  void add(MeterBinder meters) {
+    meters.bindTo(registry);
   }
 
   void request(String route, String method, int status, Duration took) {

@@ -7,6 +7,7 @@ import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.pika.core.model.PasswordHash;
 import io.pika.manager.control.Term;
@@ -290,6 +291,11 @@ public final class RestServer implements AutoCloseable {
 
   List<Route> routes() {
     return routes;
+  }
+
+  /** Adds meters to the metrics page. */
+  public void export(MeterBinder meters) {
+    metrics.add(meters);
   }
 
   public int port() {

@@ -1,16 +1,20 @@
 package io.pika.manager.rpc;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.pika.core.bytes.Bytes;
+import io.pika.core.grpc.ComputeCredential;
+import io.pika.core.grpc.ComputeKeys;
 import io.pika.core.meta.MetadataException;
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeProfile;
+import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
 import io.pika.core.rpc.ComputeReport;
@@ -66,6 +70,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   private final Supplier<@Nullable Term> terms;
   private final Supplier<String> rival;
   private final Beat beat;
+  private final String secret;
   /** Nodes of which the log says already that they know more. */
   private final Set<Integer> toldOf = ConcurrentHashMap.newKeySet();
 
@@ -80,10 +85,11 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     }
   }
 
-  NodeDirectoryService(Supplier<@Nullable Term> terms, Supplier<String> rival, Beat beat) {
+  NodeDirectoryService(Supplier<@Nullable Term> terms, Supplier<String> rival, Beat beat, String secret) {
     this.terms = terms;
     this.rival = rival;
     this.beat = beat;
+    this.secret = secret;
   }
 
   @Override
@@ -112,12 +118,35 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       };
       term.registered(id, process);
       NodeRecord node = term.state().node(id);
-      return RegisterReply.newBuilder().setClusterId(term.state().cluster().clusterId()).setNodeId(id)
+      return credentials(term, node).setClusterId(term.state().cluster().clusterId()).setNodeId(id)
           .setHeartbeatMs((int) beat.heartbeat().toMillis())
           .setLeaseMs(process == NodeReports.Process.NEW ? beat.leaseMs() : 0).setBackedMs(beat.backedMs())
           .setFirstLostTable(firstLostTable).setFeatureLevel(term.state().config().featureLevel())
           .setTopologyVersion(node == null ? term.feed().version() : node.registeredVersion()).build();
     });
+  }
+
+  /** Empty unless the node is a compute node. */
+  private RegisterReply.Builder credentials(Term term, @Nullable NodeRecord node) {
+    RegisterReply.Builder reply = RegisterReply.newBuilder();
+    if (node != null && node.has(NodeRole.COMPUTE)) {
+      ComputeKeys keys = computeKeys(term);
+      reply
+          .setComputeCredential(
+              keys.sign(new ComputeCredential(node.id(), node.registeredVersion(), List.of())))
+          .setPeerKey(ByteString.copyFrom(keys.peerKey(node.id())));
+    }
+    return reply;
+  }
+
+  private ComputeKeys computeKeys(Term term) {
+    return new ComputeKeys(secret, term.state().cluster().clusterId());
+  }
+
+  /** False also for a node that has just been removed. */
+  private static boolean isTrusted(Term term, int id) {
+    NodeRecord node = term.state().node(id);
+    return node != null && !node.has(NodeRole.COMPUTE);
   }
 
   private static NodeProfile profile(RegisterRequest request) {
@@ -171,7 +200,9 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     }
     boolean renews = term.heard(request.getNodeId(), request);
     return HeartbeatReply.newBuilder().setLeaseMs(renews ? beat.leaseMs() : 0).setBackedMs(beat.backedMs())
-        .setTopologyVersion(term.feed().version()).addAllCompare(term.reports().comparisons().orders())
+        .setTopologyVersion(term.feed().version())
+        .addAllCompare(
+            isTrusted(term, request.getNodeId()) ? term.reports().comparisons().orders() : List.of())
         .setWaitFor(term.blocker(request))
         .build();
   }
@@ -182,9 +213,11 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       Term term = term();
       refuseWhoKnowsMore(term, request.getClusterId(), request.getNodeId(), request.getSeen());
       check(term, request.getClusterId(), request.getNodeId(), "");
+      TopologyWatcher.Source source = isTrusted(term, request.getNodeId())
+          ? term.feed()::after
+          : new ComputeTopology(term.feed(), request.getNodeId(), computeKeys(term));
       TopologyWatcher watcher = new TopologyWatcher((ServerCallStreamObserver<TopologyUpdate>) out,
-          term.feed(),
-          request.getFromVersion());
+          source, request.getFromVersion());
       Thread.ofVirtual().name("topology-to-node-" + request.getNodeId()).start(watcher);
     } catch (StatusRuntimeException refused) {
       out.onError(refused);
@@ -381,7 +414,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     }
   }
 
-  private Term term() {
+  Term term() {
     Term term = terms.get();
     if (term == null) {
       String leader = rival.get();

@@ -3,10 +3,11 @@ package io.pika.manager.rpc;
 import io.grpc.Server;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.pika.core.grpc.CertificateCheck;
-import io.pika.core.grpc.SecretCheck;
+import io.pika.core.grpc.RefusalCounters;
 import io.pika.core.tls.ClusterTls;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.manager.control.NodeReports;
@@ -29,6 +30,7 @@ public final class RpcServer implements AutoCloseable {
   private static final int MAX_CALLS_A_CONNECTION = 64;
 
   private final Server server;
+  private final RefusalCounters refusals = new RefusalCounters();
   private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
 
   /**
@@ -58,16 +60,21 @@ public final class RpcServer implements AutoCloseable {
           GrpcSslContexts.configure(SslContextBuilder.forServer(options.identity()), SslProvider.JDK)
               .build());
     }
+    NodeDirectoryService directory = new NodeDirectoryService(terms, rival,
+        new NodeDirectoryService.Beat(options.heartbeat(), options.silence()), options.secret());
     // A fixed window: else each request is followed by a ping that measures how large it should be.
     server = builder.executor(calls).flowControlWindow(WINDOW_BYTES)
         .maxInboundMessageSize(MAX_MESSAGE_BYTES).maxInboundMetadataSize(MAX_METADATA_BYTES)
         .maxConcurrentCallsPerConnection(MAX_CALLS_A_CONNECTION).permitKeepAliveTime(1, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true).keepAliveTime(10, TimeUnit.SECONDS)
         .keepAliveTimeout(10, TimeUnit.SECONDS).handshakeTimeout(10, TimeUnit.SECONDS)
-        .intercept(new SecretCheck(options.secret()))
-        .addService(new NodeDirectoryService(terms, rival,
-            new NodeDirectoryService.Beat(options.heartbeat(), options.silence())))
+        .intercept(new ManagerRules(options.secret(), directory::term, refusals).check())
+        .addService(directory)
         .build().start();
+  }
+
+  public MeterBinder metrics() {
+    return refusals;
   }
 
   public int port() {

@@ -1,6 +1,7 @@
 package io.pika.manager.rpc;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.pika.core.rpc.TopologyUpdate;
 import io.pika.manager.control.TopologyFeed;
@@ -18,12 +19,17 @@ final class TopologyWatcher implements Runnable {
   private static final long WAIT_MS = 30_000;
 
   private final ServerCallStreamObserver<TopologyUpdate> out;
-  private final TopologyFeed feed;
+  private final Source feed;
   private final Semaphore ready = new Semaphore(0);
   private long sent;
 
+  /** The topology as the node may see it. A StatusRuntimeException ends the stream. */
+  interface Source {
+    TopologyFeed.Next after(long known, long timeoutMs) throws InterruptedException;
+  }
+
   /** Make it before the call's method returns. */
-  TopologyWatcher(ServerCallStreamObserver<TopologyUpdate> out, TopologyFeed feed, long fromVersion) {
+  TopologyWatcher(ServerCallStreamObserver<TopologyUpdate> out, Source feed, long fromVersion) {
     this.out = out;
     this.feed = feed;
     this.sent = fromVersion;
@@ -64,6 +70,8 @@ final class TopologyWatcher implements Runnable {
     } catch (TooSlow slow) {
       out.onError(Status.ABORTED.withDescription("the node took no topology for " + WAIT_MS
           + " ms; watch again from the version it has").asException());
+    } catch (StatusRuntimeException refused) {
+      out.onError(refused);
     } catch (RuntimeException hungUp) {
       LOG.debug("a node hung up: {}", hungUp.getMessage());
     }

@@ -3,12 +3,14 @@ package io.pika.manager.provision;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pika.core.grpc.ComputeTicket;
 import io.pika.core.process.LocalProcess;
 import io.pika.core.process.LogTail;
 import io.pika.core.process.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes that only sleep, with the clock in the test's hand. */
 class ProcessPoolTest {
+  private static final String SECRET = "the-secret-of-the-test";
+
   private final ProcessDirectory directory;
   private final Path command;
   private final ProcessPool pool;
@@ -25,7 +29,7 @@ class ProcessPoolTest {
   ProcessPoolTest(@TempDir Path root) throws IOException {
     directory = new ProcessDirectory(root);
     command = root.resolve("compute.command");
-    pool = new ProcessPool(directory, command, 2);
+    pool = new ProcessPool(directory, command, 2, SECRET);
     program("echo \"$@\"; exec sleep 600");
   }
 
@@ -66,7 +70,7 @@ class ProcessPoolTest {
     pool.reconcile(1, 0);
     ProcessHandle first = process(1).orElseThrow();
     long startedAtMs = System.currentTimeMillis();
-    ProcessPool next = new ProcessPool(directory, command, 2);
+    ProcessPool next = new ProcessPool(directory, command, 2, SECRET);
     next.reconcile(1, 0);
     assertThat(process(1)).contains(first);
 
@@ -102,6 +106,20 @@ class ProcessPoolTest {
           .contains("--set name=compute-1 --set roles=compute --set dir=" + directory.data("compute-1")));
     }
     assertThat(process(1)).isPresent();
+  }
+
+  @Test
+  void processGetsAPrivateTicketAndNotTheManagersEnvironment() throws IOException {
+    program("env > environment; echo \"$@\"; exec sleep 600");
+    pool.reconcile(1, 0);
+    Path ticket = directory.data("compute-1").resolve("ticket");
+    await().until(() -> log().contains("compute-ticket-file=" + ticket));
+    assertThat(ComputeTicket.verify(SECRET, Files.readString(ticket))).isPresent();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(ticket))).isEqualTo("rw-------");
+    assertThat(Files.readAllLines(directory.root().resolve("environment"))).map(line -> line.split("=", 2)[0])
+        .contains("PATH")
+        .allMatch(name -> name
+            .matches("PWD|SHLVL|_|PATH|HOME|TMPDIR|TZ|LANG|LC_.*|JAVA_HOME|LD_LIBRARY_PATH|MALLOC_.*"));
   }
 
   private void reconcileUntil(int target, long nowMs, BooleanSupplier done) {

@@ -197,6 +197,16 @@ public final class ControlPlane implements AutoCloseable {
     return new ActivationCalls(manager, identity, membership::seen);
   }
 
+  /** What a registered compute node presents to WAL and storage servers. It changes with the node's assignments. */
+  public String computeCredential() {
+    return manager.credential();
+  }
+
+  /** The key of a registered compute node's peer handshakes. */
+  public byte[] computePeerKey() {
+    return manager.peerKey();
+  }
+
   public Attachments attachments() {
     return attachments;
   }

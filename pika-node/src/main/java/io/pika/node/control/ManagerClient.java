@@ -1,18 +1,18 @@
 package io.pika.node.control;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
-import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.pika.core.grpc.CredentialHeader;
 import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
 import io.pika.core.rpc.ComputeReport;
@@ -47,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  * be named; one that does not answer is left for the next. Safe for any thread; meant for virtual ones.
  */
 public final class ManagerClient implements AutoCloseable {
-  private static final Metadata.Key<String> SECRET = Metadata.Key.of("pika-secret",
-      Metadata.ASCII_STRING_MARSHALLER);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
   /**
    * A stream is opened anew after this time, so that none outlives a manager that forgot it, or a certificate: these are asked for at the
@@ -64,9 +62,11 @@ public final class ManagerClient implements AutoCloseable {
   private final Duration deadline;
   private final AtomicInteger current = new AtomicInteger();
   private final HeartbeatStream heartbeats = new HeartbeatStream();
+  private volatile String credential;
+  private volatile ByteString peerKey = ByteString.EMPTY;
 
   /**
-   * @param secret the cluster's, printable ASCII
+   * @param secret the cluster's, or a compute ticket; printable ASCII
    * @param deadline of each single call
    * @param trust of {@link #trusting}; null: no TLS
    */
@@ -74,15 +74,14 @@ public final class ManagerClient implements AutoCloseable {
       @Nullable SslContext trust) {
     this.addresses = List.copyOf(addresses);
     this.deadline = deadline;
-    Metadata metadata = new Metadata();
-    metadata.put(SECRET, secret);
+    this.credential = secret;
     for (HostPort address : addresses) {
       ManagedChannel connection = channel(address, trust)
           .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS).keepAliveTimeout(5, TimeUnit.SECONDS)
           .maxInboundMessageSize(MAX_MESSAGE_BYTES).build();
       connections.add(connection);
       channels
-          .add(ClientInterceptors.intercept(connection, MetadataUtils.newAttachHeadersInterceptor(metadata)));
+          .add(ClientInterceptors.intercept(connection, new CredentialHeader(this::credential)));
     }
   }
 
@@ -110,7 +109,25 @@ public final class ManagerClient implements AutoCloseable {
   }
 
   RegisterReply register(RegisterRequest request) throws ManagerRefusal, ManagerUnreachable {
-    return call(channel -> stub(channel).register(request));
+    RegisterReply reply = call(channel -> stub(channel).register(request));
+    renewCredential(reply.getComputeCredential());
+    peerKey = reply.getPeerKey();
+    return reply;
+  }
+
+  /** Does nothing if the manager sent none. */
+  void renewCredential(String issued) {
+    if (!issued.isEmpty()) {
+      credential = issued;
+    }
+  }
+
+  String credential() {
+    return credential;
+  }
+
+  byte[] peerKey() {
+    return peerKey.toByteArray();
   }
 
   /**
@@ -181,9 +198,10 @@ public final class ManagerClient implements AutoCloseable {
       Status status = failure.getStatus();
       String words = status.getDescription() == null ? status.getCode().name() : status.getDescription();
       switch (status.getCode()) {
-        case FAILED_PRECONDITION, INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS -> throw new ManagerRefusal(
-            "the manager at " + address + " refuses this node: " + words);
-        case UNAUTHENTICATED, PERMISSION_DENIED -> throw new ManagerRefusal(
+        case FAILED_PRECONDITION, INVALID_ARGUMENT, PERMISSION_DENIED, NOT_FOUND, ALREADY_EXISTS ->
+          throw new ManagerRefusal(
+              "the manager at " + address + " refuses this node: " + words);
+        case UNAUTHENTICATED -> throw new ManagerRefusal(
             "the manager at " + address
                 + " does not let this node in (see cluster-secret-file and cluster-cert-file): "
                 + words);

@@ -108,6 +108,8 @@ final class TopologyFollower implements AutoCloseable {
       if (update == null) {
         return;
       }
+      // Before the change is applied, which starts calls for a newly assigned table.
+      manager.renewCredential(update.getComputeCredential());
       TopologyChange change = assembly.add(update);
       if (change != null) {
         if (!keeper.accept(change)) {

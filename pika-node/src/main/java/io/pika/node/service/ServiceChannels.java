@@ -3,19 +3,19 @@ package io.pika.node.service;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContext;
-import io.pika.core.grpc.SecretCheck;
+import io.pika.core.grpc.CredentialHeader;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.tls.ClusterTls;
 import io.pika.core.topology.Topology;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One authenticated gRPC channel per node, opened on first use. Callers set their own deadlines. Thread-safe. */
@@ -23,14 +23,19 @@ public final class ServiceChannels implements AutoCloseable {
   private record Connection(NodeInfo node, ManagedChannel channel) {}
 
   private final Topology topology;
-  private final Metadata headers = new Metadata();
+  private final CredentialHeader credential;
   private final @Nullable SslContext tls;
   private final Map<Integer, Connection> connections = new HashMap<>();
 
   public ServiceChannels(Topology topology, Credentials credentials) throws IOException {
+    this(topology, credentials::secret, credentials.tls());
+  }
+
+  public ServiceChannels(Topology topology, Supplier<String> credential, @Nullable ClusterTls tls)
+      throws IOException {
     this.topology = topology;
-    this.tls = credentials.tls() == null ? null : credentials.tls().rpcClient(null);
-    headers.put(SecretCheck.SECRET, credentials.secret());
+    this.tls = tls == null ? null : tls.rpcClient(null);
+    this.credential = new CredentialHeader(credential);
     topology.listen(change -> closeOutdated());
   }
 
@@ -58,7 +63,7 @@ public final class ServiceChannels implements AutoCloseable {
     NettyChannelBuilder builder = NettyChannelBuilder.forAddress(node.host(), node.profile().servicePort())
         .flowControlWindow(ServiceServer.WINDOW_BYTES).maxInboundMessageSize(ServiceServer.MAX_MESSAGE_BYTES)
         .keepAliveTime(10, TimeUnit.SECONDS).keepAliveTimeout(5, TimeUnit.SECONDS).disableRetry()
-        .intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
+        .intercept(credential);
     return (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
   }
 

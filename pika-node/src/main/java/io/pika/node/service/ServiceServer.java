@@ -2,6 +2,7 @@ package io.pika.node.service;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerInterceptor;
 import io.grpc.netty.NettyServerBuilder;
 import io.pika.core.grpc.CertificateCheck;
 import io.pika.core.grpc.SecretCheck;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Listens on service-port. Every call is authenticated and runs on its own virtual thread. */
 public final class ServiceServer implements AutoCloseable {
@@ -24,15 +26,20 @@ public final class ServiceServer implements AutoCloseable {
   private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
   private final Server server;
 
+  /** Admits only holders of the cluster secret. */
   public ServiceServer(InetSocketAddress address, Credentials credentials, List<BindableService> services)
       throws IOException {
+    this(address, credentials.tls(), new SecretCheck(credentials.secret()), services);
+  }
+
+  public ServiceServer(InetSocketAddress address, @Nullable ClusterTls tls, ServerInterceptor callers,
+      List<BindableService> services) throws IOException {
     NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
-    ClusterTls tls = credentials.tls();
     if (tls != null) {
       builder.sslContext(tls.rpcServer()).intercept(new CertificateCheck(tls));
     }
     services.forEach(builder::addService);
-    server = builder.intercept(new SecretCheck(credentials.secret())).executor(calls)
+    server = builder.intercept(callers).executor(calls)
         .flowControlWindow(WINDOW_BYTES)
         .maxInboundMessageSize(MAX_MESSAGE_BYTES).maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
         .permitKeepAliveTime(1, TimeUnit.SECONDS).keepAliveTime(1, TimeUnit.MINUTES)

@@ -38,7 +38,7 @@ public final class NodeSettings {
   public static final Setting<Path> TLS_KEY_FILE = Setting.path("tls-key-file", "",
       "Private key for tls-cert-file: unencrypted PKCS #8 PEM.");
   public static final Setting<String> PEER_BIND = Setting.string("peer-bind", "127.0.0.1",
-      "Listen address for other nodes. A non-loopback address needs cluster-secret-file.");
+      "Listen address for other nodes. A non-loopback address needs cluster-secret-file or compute-ticket-file.");
   public static final Setting<Integer> PEER_PORT = Setting.port("peer-port", 19221,
       "Port that other nodes connect to.");
   public static final Setting<Integer> SERVICE_PORT = Setting.port("service-port", 29221,
@@ -59,7 +59,9 @@ public final class NodeSettings {
   public static final Setting<Path> MANAGER_CA_FILE = Setting.path("manager-ca-file", "",
       "PEM CA certificates for verifying managers. Set it if they use tls-cert-file.");
   public static final Setting<Path> CLUSTER_SECRET_FILE = Setting.path("cluster-secret-file", "",
-      "File with the secret shared by all processes of the cluster, at least 16 characters long.");
+      "File with the secret shared by all processes of the cluster, at least 16 characters long. Compute nodes must not have it.");
+  public static final Setting<Path> COMPUTE_TICKET_FILE = Setting.path("compute-ticket-file", "",
+      "File with the single-use ticket that a compute node registers with. Write a new one with pika compute-ticket before each start.");
   public static final Setting<Path> CLUSTER_CERT_FILE = Setting.path("cluster-cert-file", "",
       "PEM certificate for mutual TLS with other nodes and managers. Set it on all processes of the cluster or on"
           + " none. Reloaded when it changes.");
@@ -206,6 +208,7 @@ public final class NodeSettings {
       TLS_BIND, TENANT_DOMAIN,
       TLS_CERT_FILE, TLS_KEY_FILE, PEER_BIND, PEER_PORT, SERVICE_PORT, RAFT_PORT,
       ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ZONE, MANAGER, MANAGER_CA_FILE, CLUSTER_SECRET_FILE,
+      COMPUTE_TICKET_FILE,
       CLUSTER_CERT_FILE, CLUSTER_KEY_FILE, CLUSTER_CA_FILE, ADMIN_TOKEN_FILE,
       REQUIRE_PASSWORD,
       MAXCLIENTS, CONNECTION_RATE_LIMIT, TIMEOUT, TCP_KEEPALIVE, TCP_BACKLOG, IO_THREADS, IO_URING,

@@ -37,7 +37,7 @@ final class Handshake {
   private final ClusterSecret secret;
   private final int self;
   private final Kind kind;
-  private final byte[] nonce = new byte[NONCE_BYTES];
+  private final byte[] nonce;
 
   /** What a connection is for. */
   enum Kind {
@@ -66,7 +66,20 @@ final class Handshake {
     this.secret = secret;
     this.self = self;
     this.kind = kind;
+    this.nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
+  }
+
+  private Handshake(Handshake begun, ClusterSecret secret) {
+    this.secret = secret;
+    this.self = begun.self;
+    this.kind = begun.kind;
+    this.nonce = begun.nonce;
+  }
+
+  /** The same handshake under a compute node's key. */
+  Handshake withCompute(int node) {
+    return new Handshake(this, secret.ofCompute(node));
   }
 
   /** What the other side said first. */

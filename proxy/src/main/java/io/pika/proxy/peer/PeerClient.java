@@ -288,7 +288,7 @@ final class PeerClient {
             Silence.bound(opened);
             shared.transport().connect(opened, node);
             opened.pipeline()
-                .addLast(new ClientHandshake(shared.handshake(), node.id(), shared.stats(), connection,
+                .addLast(new ClientHandshake(shared.handshake(node), node.id(), shared.stats(), connection,
                     connection::failed));
           }
         });

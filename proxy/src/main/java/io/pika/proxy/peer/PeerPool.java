@@ -27,8 +27,8 @@ public final class PeerPool implements Upstream, AutoCloseable {
   /** What all connections have in common. */
   record Shared(int self, ClusterSecret secret, PeerOptions options, PeerTransport transport, PeerTimer timer,
       SecureRandom random, PeerStats stats) {
-    Handshake handshake() {
-      return new Handshake(secret, self, random);
+    Handshake handshake(NodeInfo server) {
+      return new Handshake(secret.sharedWith(server), self, random);
     }
   }
 

@@ -11,6 +11,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,7 @@ public final class PeerServer implements AutoCloseable {
   private final PeerStats stats = new PeerStats();
   private final ChannelGroup strangers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+  private volatile @Nullable PeerService computeService;
 
   /**
    * @param self this node's id
@@ -88,6 +90,11 @@ public final class PeerServer implements AutoCloseable {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
+  /** Admits compute nodes, to this service only. */
+  public void serveCompute(PeerService restricted) {
+    computeService = restricted;
+  }
+
   public PeerStats stats() {
     return stats;
   }
@@ -123,6 +130,17 @@ public final class PeerServer implements AutoCloseable {
           stream -> streams.accept(node, stream));
     }
     return new ServerConnection(node, service, channel.eventLoop(), options, stats);
+  }
+
+  /** Null refuses the compute node. It never gets a replication stream. */
+  @Nullable
+  FrameReader provedCompute(Channel channel, Handshake.Hello client) {
+    PeerService restricted = computeService;
+    if (restricted == null || client.kind() != Handshake.Kind.REQUESTS) {
+      return null;
+    }
+    strangers.remove(channel);
+    return new ServerConnection(client.node(), restricted, channel.eventLoop(), options, stats);
   }
 
   /** Stops listening and closes all connections; the peers' requests without an answer are lost to them. */

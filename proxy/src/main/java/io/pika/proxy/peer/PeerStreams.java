@@ -38,7 +38,7 @@ public final class PeerStreams {
    * @param failed called instead if that does not come to pass, once
    */
   public void open(NodeInfo node, Function<PeerStream, PeerStream.Receiver> begin, Runnable failed) {
-    Handshake handshake = new Handshake(secret, self, random, Handshake.Kind.STREAM);
+    Handshake handshake = new Handshake(secret.sharedWith(node), self, random, Handshake.Kind.STREAM);
     int timeoutMs = Math.toIntExact(options.connectTimeout().toMillis());
     new Bootstrap().group(transport.group()).channel(transport.socket())
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs).option(ChannelOption.TCP_NODELAY, true)

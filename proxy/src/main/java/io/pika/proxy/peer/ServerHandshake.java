@@ -43,14 +43,27 @@ final class ServerHandshake extends ByteToMessageDecoder {
     Handshake.Hello client = Handshake.readHello(in);
     if (client == null) {
       refuse(context, in, "it speaks another version of the peer protocol");
-    } else if (!handshake.clientProved(client, Handshake.readProof(in))) {
+      return;
+    }
+    byte[] proof = Handshake.readProof(in);
+    if (handshake.clientProved(client, proof)) {
+      accept(context, handshake.serverProof(client), server.proved(context.channel(), client));
+      return;
+    }
+    Handshake compute = handshake.withCompute(client.node());
+    FrameReader frames = compute.clientProved(client, proof)
+        ? server.provedCompute(context.channel(), client)
+        : null;
+    if (frames == null) {
       refuse(context, in, "it does not know this cluster's secret");
     } else {
-      ByteBuf proof = context.alloc().buffer(Handshake.PROOF_BYTES);
-      proof.writeBytes(handshake.serverProof(client));
-      context.writeAndFlush(proof);
-      context.pipeline().replace(this, "frames", server.proved(context.channel(), client));
+      accept(context, compute.serverProof(client), frames);
     }
+  }
+
+  private void accept(ChannelHandlerContext context, byte[] proof, FrameReader frames) {
+    context.writeAndFlush(context.alloc().buffer(Handshake.PROOF_BYTES).writeBytes(proof));
+    context.pipeline().replace(this, "frames", frames);
   }
 
   private void refuse(ChannelHandlerContext context, ByteBuf in, String why) {

@@ -1,12 +1,16 @@
 package io.pika.testkit.process;
 
+import io.pika.core.grpc.ComputeTicket;
 import io.pika.core.model.NodeRole;
+import io.pika.core.text.SecretText;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,9 +129,25 @@ public final class Member implements AutoCloseable {
       throw new IllegalStateException(name + " runs already");
     }
     List<String> arguments = new ArrayList<>(List.of(switches));
-    settings.forEach((setting, value) -> arguments.addAll(List.of("--set", setting + "=" + value)));
+    launchSettings().forEach((setting, value) -> arguments.addAll(List.of("--set", setting + "=" + value)));
     process = JavaProcess.start(name, dir.resolveSibling(name + ".log"),
         new JavaProcess.Program(classPath, mainClass, environment), jvm, arguments);
+  }
+
+  /** A compute node gets a new ticket instead of the cluster secret, as from a service manager. */
+  private Map<String, String> launchSettings() {
+    Map<String, String> given = new TreeMap<>(settings);
+    String secretFile = has(NodeRole.COMPUTE) ? given.remove("cluster-secret-file") : null;
+    if (secretFile != null) {
+      try {
+        String ticket = ComputeTicket.issue(SecretText.read(Path.of(secretFile)), System.currentTimeMillis());
+        given.put("compute-ticket-file",
+            Files.writeString(dir.resolveSibling(name + ".ticket"), ticket).toString());
+      } catch (IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
+    }
+    return given;
   }
 
   /** Starts it and waits until it says that it is ready. */

@@ -81,8 +81,11 @@ public final class CommandChecks {
     }
     CommandSpec row = subCommand == null ? command.spec() : subCommand.spec();
     refusal = arity(request, row);
-    refusal = refusal == null ? admitted(session, command, row) : refusal;
+    // A compute node knows no table to log in to, but still answers PING and names a gateway.
     refusal = refusal == null ? gate.refusal(command) : refusal;
+    refusal = refusal == null && (command != Command.PING || gate.isOpen())
+        ? admitted(session, command, row)
+        : refusal;
     refusal = refusal == null ? allowedInTransaction(session, row) : refusal;
     refusal = refusal == null ? permitted(session, request) : refusal;
     refusal = refusal == null ? subscriber(session, command, row) : refusal;

@@ -169,6 +169,10 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
   }
 
   private void serve(ReadHeader header, List<ByteBuffer> keys, RowEncoder rows) throws StorageException {
+    if (header.getOperation() == ReadOperation.READ_UNSPECIFIED) {
+      // Without a header, no table was authorized.
+      throw StorageException.unavailable("the read names no operation");
+    }
     if (header.getOperation() == ReadOperation.READ_WARM && keys.isEmpty()) {
       rows.finish(ReadEnd.getDefaultInstance());
       return;

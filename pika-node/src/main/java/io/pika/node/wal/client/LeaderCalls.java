@@ -180,8 +180,14 @@ final class LeaderCalls {
     @Override
     public void onError(Throwable error) {
       Status status = Status.fromThrowable(error);
-      boolean refused = status.getCode() == Status.Code.UNAUTHENTICATED
-          || status.getCode() == Status.Code.PERMISSION_DENIED;
+      if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+        // The server knows that this compute node has lost the table.
+        onNext(WalReply.newBuilder().setStatus(WalReply.Status.FENCED)
+            .setMessage(String.valueOf(status.getDescription())).build());
+        onCompleted();
+        return;
+      }
+      boolean refused = status.getCode() == Status.Code.UNAUTHENTICATED;
       outcomes.add(new Outcome(node, null, refused ? String.valueOf(status.getDescription()) : ""));
     }
   }

@@ -1,0 +1,48 @@
+package io.pika.node.service;
+
+import io.grpc.ServerInterceptor;
+import io.pika.core.grpc.CallerCheck;
+import io.pika.core.grpc.ComputeCaller;
+import io.pika.core.grpc.ComputeKeys;
+import io.pika.core.grpc.ComputeRules;
+import io.pika.core.grpc.RefusalCounters;
+import io.pika.core.rpc.StorageReadsGrpc;
+import io.pika.core.rpc.WalCommand;
+import io.pika.core.rpc.WalExecuteRequest;
+import io.pika.core.rpc.WalServiceGrpc;
+import io.pika.core.topology.Topology;
+
+/** What compute nodes may ask of WAL and storage servers. Every method that is not listed here is denied. */
+public final class ServiceRules {
+  private ServiceRules() {}
+
+  public static ServerInterceptor check(String secret, String clusterId, Topology topology,
+      RefusalCounters refusals) {
+    ComputeKeys keys = new ComputeKeys(secret, clusterId);
+    ComputeRules<ServiceCaller> rules = new ComputeRules<ServiceCaller>()
+        .allow(WalServiceGrpc.getExecuteMethod(), ServiceRules::mayExecute)
+        .allow(StorageReadsGrpc.getReadMethod(),
+            (caller, request) -> !request.hasHeader() || mayRead(caller, request.getHeader().getTable()))
+        .allow(StorageReadsGrpc.getPinMethod(), (caller, request) -> mayRead(caller, request.getTable()))
+        .allow(StorageReadsGrpc.getGetHotSetMethod(),
+            (caller, request) -> mayRead(caller, request.getTable()))
+        .allow(StorageReadsGrpc.getSaveHotSetMethod(), (caller, request) -> caller.runs(request.getTable()));
+    return new CallerCheck<>(secret,
+        text -> keys.verify(text).map(credential -> new ServiceCaller(credential, topology)), rules,
+        refusals);
+  }
+
+  private static boolean mayRead(ServiceCaller caller, int table) {
+    return table == ComputeCaller.WARM_UP_TABLE || caller.runs(table);
+  }
+
+  private static boolean mayExecute(ServiceCaller caller, WalExecuteRequest request) {
+    WalCommand command = request.getCommand();
+    return switch (command.getOperationCase()) {
+      case FENCE, APPEND, FRAGMENT, RELEASE ->
+        caller.mayWrite(command.getTable(), request.getGroup(), command.getWriter().getEpoch());
+      case EXTENT -> mayRead(caller, command.getTable());
+      case TRIM, DROP, SEED, OPERATION_NOT_SET -> false;
+    };
+  }
+}
