@@ -16,6 +16,8 @@ admin-port: 8220
 
 # How long a command waits for its table to wake.
 #wake-timeout: 30s
+# How long a rate limit delays a request before it refuses it.
+#throttle-max-delay: 1s
 
 # The cluster. On a machine of its own, name the real managers and set the next three as well.
 manager: 127.0.0.1:9301

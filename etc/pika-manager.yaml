@@ -81,3 +81,12 @@ max-compute-nodes: 16
 # For local: the directory for data, logs and pid files, and a file with the node's command, one argument per line.
 provisioner-dir: data/pool
 provisioner-command-file: ""
+
+# Metering (docs/usage.md). Prices are in one currency of your choice; spend limits are in its cents.
+usage-interval: 10s
+usage-retention: 35d
+baseline-request-units: 100
+price-million-request-units: "0.20"
+price-compute-hour: "0.10"
+price-stored-gb-month: "0.25"
+price-egress-gb: "0.05"

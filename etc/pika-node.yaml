@@ -11,6 +11,8 @@
 #roles: data
 #name: ""                                        # shown by the CLI and the console
 #wake-timeout: 30s                               # how long a command waits for its serverless table
+#metering: yes                                   # count usage and apply rate limits and storage quotas
+#throttle-max-delay: 1s                          # how long a rate limit delays a request before it refuses it
 #service-port: 29221                             # wal and storage: their gRPC services, on peer-bind
 #raft-port: 28221                                # wal: traffic between WAL servers, on peer-bind
 #wal-table-limit: 256mb                          # wal: a table's log that may wait for upload

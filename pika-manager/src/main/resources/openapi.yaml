@@ -54,6 +54,34 @@ paths:
         - {name: to, in: query, schema: {type: string}}
         - {name: points, in: query, description: Approximate number of points per series, schema: {type: integer, minimum: 1, maximum: 2000, default: 400}}
       responses: {"200": {description: "{stepSeconds, from, series: {operations: [number or null], ...}}; null marks a missing sample"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/usage:
+    get:
+      summary: Get hourly usage
+      x-role: viewer
+      parameters:
+        - {name: tenant, in: query, description: "Default: all tenants that the caller may see", schema: {type: string}}
+        - {name: table, in: query, description: Implies `by=table`, schema: {type: string}}
+        - {name: by, in: query, schema: {type: string, enum: [tenant, table], default: tenant}}
+        - {name: from, in: query, description: "ISO 8601 time or UTC date. Default: 24 hours before `to`", schema: {type: string}}
+        - {name: to, in: query, description: "Exclusive. Default: the end of the current hour", schema: {type: string}}
+      responses: {"200": {description: "{from, to, items: [{hour, tenant, table, requestUnits, computeSeconds, storedByteHours, egressBytes, cost}], total}; oldest first, at most 200,000 items"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/usage.csv:
+    get:
+      summary: Export hourly usage as CSV
+      x-role: viewer
+      parameters:
+        - {name: tenant, in: query, description: "Default: all tenants that the caller may see", schema: {type: string}}
+        - {name: table, in: query, description: Implies `by=table`, schema: {type: string}}
+        - {name: by, in: query, schema: {type: string, enum: [tenant, table], default: tenant}}
+        - {name: from, in: query, description: "ISO 8601 time or UTC date. Default: 24 hours before `to`", schema: {type: string}}
+        - {name: to, in: query, description: "Exclusive. Default: the end of the current hour", schema: {type: string}}
+      responses: {"200": {description: "text/csv with a header row"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/usage/month:
+    get:
+      summary: Get the usage of the current month against its limits
+      x-role: viewer
+      parameters: [{name: tenant, in: query, description: "Default: the tenant of the caller", schema: {type: string}}]
+      responses: {"200": {description: "{tenant, month, total, storedBytes, allowancePercent, spendPercent, throttled, baselineRequestUnitsPerSecond, alerts}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/occurrences:
     get:
       summary: List the last 10,000 cluster events, newest first

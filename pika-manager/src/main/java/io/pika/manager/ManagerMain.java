@@ -22,6 +22,7 @@ import io.pika.manager.rest.Standby;
 import io.pika.manager.rpc.RpcServer;
 import io.pika.manager.store.StateStore;
 import io.pika.manager.task.NodeChannels;
+import io.pika.manager.usage.UsageSettings;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -227,7 +228,7 @@ public final class ManagerMain {
         settings.get(ManagerSettings.WAL_MODE),
         settings.get(ManagerSettings.COMPUTE_TIMEOUT), settings.get(ManagerSettings.HEARTBEAT), provisioner);
     Leader.Options options = new Leader.Options(url(settings), settings.get(ManagerSettings.ELECTION_LEASE),
-        silence(settings), rules, serverless);
+        silence(settings), rules, serverless, UsageSettings.read(settings));
     return new Leader(store, options,
         new Leader.Sources(System::currentTimeMillis, System::nanoTime, () -> UUID.randomUUID().toString()),
         fatal);

@@ -4,6 +4,7 @@ import io.pika.core.settings.Setting;
 import io.pika.core.settings.SettingsSpec;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.ProvisionerSettings;
+import io.pika.manager.usage.UsageSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -126,7 +127,10 @@ public final class ManagerSettings {
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,
       ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, LOG_FORMAT, GRAFANA_URL,
-      POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, COMPUTE_TIMEOUT, ProvisionerSettings.PROVISIONER,
+      POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, COMPUTE_TIMEOUT, UsageSettings.INTERVAL,
+      UsageSettings.RETENTION, UsageSettings.BASELINE, UsageSettings.REQUEST_PRICE,
+      UsageSettings.COMPUTE_PRICE, UsageSettings.STORAGE_PRICE, UsageSettings.EGRESS_PRICE,
+      ProvisionerSettings.PROVISIONER,
       ProvisionerSettings.DIR, ProvisionerSettings.COMMAND_FILE);
 
   private ManagerSettings() {}

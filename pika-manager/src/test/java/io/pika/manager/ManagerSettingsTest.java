@@ -44,6 +44,10 @@ final class ManagerSettingsTest {
         Map.entry("etcd-timeout", "2s"), Map.entry("log-format", "text"),
         Map.entry("grafana-url", ""), Map.entry("pool-size", "2"), Map.entry("max-compute-nodes", "16"),
         Map.entry("wal-groups", "2"), Map.entry("wal-mode", "raft"), Map.entry("compute-timeout", "1500ms"),
+        Map.entry("usage-interval", "10s"), Map.entry("usage-retention", "35d"),
+        Map.entry("baseline-request-units", "100"), Map.entry("price-million-request-units", "0.20"),
+        Map.entry("price-compute-hour", "0.10"), Map.entry("price-stored-gb-month", "0.25"),
+        Map.entry("price-egress-gb", "0.05"),
         Map.entry("provisioner", "none"), Map.entry("provisioner-dir", "data/pool"),
         Map.entry("provisioner-command-file", ""))));
   }

@@ -31,6 +31,7 @@ import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.log.LogOptions;
+import io.pika.node.quota.UsageReporter;
 import io.pika.node.replica.Replication;
 import io.pika.node.server.NodeServer;
 import io.pika.node.server.admin.DataMetrics;
@@ -274,6 +275,8 @@ public final class NodeMain implements AutoCloseable {
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
             peerService, data == null ? RefusedStream::new : data.replication));
     peerServer.serveCompute(new ComputePeers(peerService, topology, timer, node.roles.refusals()));
+            // Closed after the server, so that its last report has every command.
+    node.roles.usageReporter(server, control).map(this::closing).ifPresent(UsageReporter::start);
     closing(server);
     node.facts.serving(server);
 

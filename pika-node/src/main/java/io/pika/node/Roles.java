@@ -23,6 +23,7 @@ import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.ObjectStores;
+import io.pika.node.quota.UsageReporter;
 import io.pika.node.server.NodeServer;
 import io.pika.node.service.Credentials;
 import io.pika.node.service.Role;
@@ -48,6 +49,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -154,6 +156,16 @@ final class Roles implements AutoCloseable {
         .serveBackups(objects == null ? BackupOrders.NO_OBJECT_STORE : startBackups(node, objects)::poll);
   }
 
+  /** Empty if the node has neither clients nor stored tables. */
+  Optional<UsageReporter> usageReporter(NodeServer server, ControlPlane control) {
+    if (isCompute() || profile.roles().equals(Set.of(NodeRole.WAL))) {
+      return Optional.empty();
+    }
+    UsageReporter reporter = server.newUsageReporter(control.usage());
+    metrics.add(reporter);
+    return Optional.of(reporter);
+  }
+
   private BackupService startBackups(Node node, ObjectStore store) {
     HistoryService history = services.stream().filter(StorageServer.class::isInstance)
         .map(role -> ((StorageServer) role).history()).findFirst().orElse(null);
@@ -224,7 +236,7 @@ final class Roles implements AutoCloseable {
       add(StorageServer
           .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
               node.topology(), wal::group, objects, settings.get(NodeSettings.UPLOAD_INTERVAL),
-              settings.get(NodeSettings.STORAGE_CACHE))));
+              settings.get(NodeSettings.STORAGE_CACHE)), node.server().meters()));
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
     try {

@@ -78,6 +78,8 @@ class NodeSettingsTest {
         compute-cache: 1gb
         wal-table-limit: 256mb
         wake-timeout: 30s
+        metering: yes
+        throttle-max-delay: 1s
         shutdown-timeout: 20s
         memory: 1536mb
         notify-keyspace-events:

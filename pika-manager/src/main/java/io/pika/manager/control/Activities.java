@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -142,6 +143,16 @@ public final class Activities {
     Sum fresh = new Sum(all, Map.copyOf(tables), now);
     sum = fresh;
     return fresh;
+  }
+
+  /** The metered size of a classic table; empty until all its leaders have counted. Files without keys hold only garbage. */
+  OptionalLong storedBytes(TableRecord table) {
+    Size size = size(table);
+    boolean complete = table.ranges().stream()
+        .allMatch(range -> sizes.getOrDefault(range.leader(), Map.of()).containsKey(table.id()));
+    return size == null || !complete
+        ? OptionalLong.empty()
+        : OptionalLong.of(size.keys() == 0 ? 0 : size.bytes());
   }
 
   /** Null while none of its leaders has counted. */

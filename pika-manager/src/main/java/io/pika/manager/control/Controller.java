@@ -18,6 +18,8 @@ import io.pika.manager.state.Refusal;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.TableRecord;
 import io.pika.manager.store.StateStore;
+import io.pika.manager.usage.Metering;
+import io.pika.manager.usage.UsageSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +61,7 @@ public final class Controller {
   private final TwinOrders twins;
   private final ServerlessControl serverless;
   private final Planner.Rules rules;
+  private final Metering metering;
   private final LongSupplier nowMs;
   private final ArrayBlockingQueue<Submission> queue = new ArrayBlockingQueue<>(QUEUED_REQUESTS);
   private final Semaphore work = new Semaphore(0);
@@ -87,6 +90,13 @@ public final class Controller {
 
   public Controller(ClusterState state, StateStore store, Nodes nodes, Planner.Rules rules,
       ServerlessControl.Options options, LongSupplier nowMs) {
+    this(state, store, nodes, rules, options, UsageSettings.defaults(), nowMs);
+  }
+
+  Controller(ClusterState state, StateStore store, Nodes nodes, Planner.Rules rules,
+      ServerlessControl.Options options, Metering.Options usage, LongSupplier nowMs) {
+    this.metering = new Metering(new Metering.Sources(state, store.metadata(), store.guard(),
+        nodes.reports().activities()::storedBytes, nowMs, nodes.reports()::nowNanos), usage);
     this.state = state;
     this.store = store;
     this.nodes = nodes;
@@ -128,6 +138,10 @@ public final class Controller {
 
   ServerlessControl serverless() {
     return serverless;
+  }
+
+  Metering metering() {
+    return metering;
   }
 
   NodeLifecycle lifecycle() {
@@ -383,6 +397,7 @@ public final class Controller {
     hasEra |= begins;
     changes.forEach(this::beforeApplying);
     changes.forEach(state::evolve);
+    changes.forEach(metering::changed);
     for (Change change : changes) {
       switch (change) {
         case Change.JobPut put -> LOG.info("job {} {} {} ({}): {}", put.job().id(), put.job().kind(),

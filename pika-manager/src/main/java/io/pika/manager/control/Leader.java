@@ -11,6 +11,8 @@ import io.pika.manager.state.Request;
 import io.pika.manager.store.Layout;
 import io.pika.manager.store.ManagerLevels;
 import io.pika.manager.store.StateStore;
+import io.pika.manager.usage.Metering;
+import io.pika.manager.usage.UsageSettings;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +49,12 @@ public final class Leader implements AutoCloseable {
    * @param electionLease how long after its silence somebody else may lead
    */
   public record Options(String name, Duration electionLease, NodeReports.Silence silence,
-      Planner.Rules rules, ServerlessControl.Options serverless) {
+      Planner.Rules rules, ServerlessControl.Options serverless, Metering.Options usage) {
+    public Options(String name, Duration electionLease, NodeReports.Silence silence, Planner.Rules rules,
+        ServerlessControl.Options serverless) {
+      this(name, electionLease, silence, rules, serverless, UsageSettings.defaults());
+    }
+
     public Options(String name, Duration electionLease, NodeReports.Silence silence, Planner.Rules rules) {
       this(name, electionLease, silence, rules, ServerlessControl.Options.DEFAULT);
     }
@@ -160,7 +167,8 @@ public final class Leader implements AutoCloseable {
           state.counters().topologyVersion());
       NodeOrders orders = new NodeOrders(sources.nanoTime(), NodeOrders.FIRST_PORTION);
       Controller controller = new Controller(state, states, new Controller.Nodes(feed, reports, orders,
-          new Overrides(sources.nanoTime())), options.rules(), options.serverless(), sources.nowMs());
+          new Overrides(sources.nanoTime())), options.rules(), options.serverless(), options.usage(),
+          sources.nowMs());
       keeper.whenLost(controller::stop);
       controller.submit(new Request.FoundCluster(sources.newId().get()));
       controller.pass();
@@ -169,7 +177,8 @@ public final class Leader implements AutoCloseable {
           state.counters().topologyVersion(),
           TimeUnit.NANOSECONDS.toMillis(sources.nanoTime().getAsLong() - elected));
       held = new Held(new Term(state, controller, feed, reports, orders), keeper);
-      try {
+      try (Metering metering = controller.metering()) {
+        metering.start();
         controller.run();
       } finally {
         held = null;

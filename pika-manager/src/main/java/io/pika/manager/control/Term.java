@@ -7,6 +7,7 @@ import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Decision;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Request;
+import io.pika.manager.usage.Metering;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,6 +22,10 @@ public record Term(ClusterState state, Controller controller, TopologyFeed feed,
     return controller.serverless();
   }
 
+  public Metering metering() {
+    return controller.metering();
+  }
+
   public Upgrade upgrade() {
     return controller.upgrade();
   }
@@ -29,6 +34,7 @@ public record Term(ClusterState state, Controller controller, TopologyFeed feed,
   public boolean heard(int node, HeartbeatRequest heartbeat) {
     serverless().heard(node);
     NodeReports.Heard heard = reports.heard(node, heartbeat);
+    metering().heard(heartbeat);
     if (heard.isNews()) {
       controller.wake();
     }

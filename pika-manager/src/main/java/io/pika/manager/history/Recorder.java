@@ -118,6 +118,7 @@ public final class Recorder implements AutoCloseable {
         node -> vitals(term, node), alone(term), term.controller().failover(), term.state().runningJobs(),
         term.controller()::waiting)));
     found.addAll(ServerlessAlerts.of(term.state(), ServerlessStatus.of(term)));
+    found.addAll(term.metering().alerts().list());
     List<AlertBook.Standing> after = book.next(found, now);
     differ(after, before)
         .forEach(each -> occurrences.add(occurrence(each, Occurrence.Kind.ALERT_BEGAN), now));

@@ -1,13 +1,20 @@
 package io.pika.manager.plan;
 
+import io.pika.core.model.Tenant;
+
 /**
  * Something that is wrong now, and what to do about it.
  *
  * @param node 0: it is not about one node
  * @param table id; {@link #NO_TABLE}: it is not about one table
+ * @param tenant the id of the tenant whose quota it is about; that of the default tenant otherwise
  */
-public record Alert(Code code, String text, String hint, int node, int table) {
+public record Alert(Code code, String text, String hint, int node, int table, int tenant) {
   public static final int NO_TABLE = -1;
+
+  public Alert(Code code, String text, String hint, int node, int table) {
+    this(code, text, hint, node, table, Tenant.DEFAULT_ID);
+  }
 
   /** How bad it is. */
   public enum Severity {
@@ -27,6 +34,10 @@ public record Alert(Code code, String text, String hint, int node, int table) {
     REPLICAS_BEHIND(Severity.WARNING, 30_000),
     WRITES_ON_ONE_NODE(Severity.WARNING, 10_000),
     JOB_WAITS(Severity.WARNING, 30_000),
+    BUDGET_HALF_USED(Severity.INFO, 0),
+    BUDGET_NEARLY_USED(Severity.WARNING, 0),
+    BUDGET_EXHAUSTED(Severity.WARNING, 0),
+    STORAGE_QUOTA_EXCEEDED(Severity.WARNING, 0),
     POOL_EMPTY(Severity.WARNING, 30_000),
     WAL_QUORUM_LOST(Severity.ERROR, 10_000),
     WAL_MEMBER_DOWN(Severity.WARNING, 30_000),
@@ -55,9 +66,9 @@ public record Alert(Code code, String text, String hint, int node, int table) {
   }
 
   /** What it is about: an alert whose words have changed is still the same one. */
-  public record Subject(Code code, int node, int table) {}
+  public record Subject(Code code, int node, int table, int tenant) {}
 
   public Subject subject() {
-    return new Subject(code, node, table);
+    return new Subject(code, node, table, tenant);
   }
 }

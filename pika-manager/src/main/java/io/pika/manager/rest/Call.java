@@ -7,6 +7,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -204,6 +205,12 @@ final class Call {
 
   void answer(int status, JsonNode body) {
     write(context, status, body);
+  }
+
+  void answerCsv(String fileName, String text) {
+    context.status(200).contentType("text/csv; charset=utf-8").header("Cache-Control", "no-store")
+        .header("Content-Disposition", "attachment; filename=\"" + fileName + "\"")
+        .result(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Answers with server-sent events, which are written until the handler returns. */

@@ -84,7 +84,9 @@ final class ManagerMetrics {
   String text() {
     Term term = terms.get();
     return registry.scrape() + cluster.scrape()
-        + (term == null ? "" : ServerlessMetrics.text(ServerlessStatus.of(term)));
+        + (term == null
+            ? ""
+            : ServerlessMetrics.text(ServerlessStatus.of(term), term.metering().alerts().restrictions()));
   }
 
   /** @param leader empty: nobody leads, or it is not known */

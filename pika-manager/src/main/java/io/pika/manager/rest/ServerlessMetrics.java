@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.pika.core.model.Serverless.Phase;
+import io.pika.core.rpc.Restrictions;
 import io.pika.core.rpc.TieringStatus;
 import io.pika.manager.status.PoolStatus;
 import io.pika.manager.status.ServerlessStatus;
@@ -11,15 +12,19 @@ import io.pika.manager.status.StorageHealth;
 import io.pika.manager.status.Tiering;
 import io.pika.manager.status.WalGroupHealth;
 
-/** One {@link ServerlessStatus} as Prometheus text. No label names a node or table, so the number of series is fixed. */
+/** One {@link ServerlessStatus} and the exceeded quotas as Prometheus text. No label names a node or table, so the number of series is fixed. */
 final class ServerlessMetrics {
   private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
   private ServerlessMetrics() {}
 
-  static String text(ServerlessStatus status) {
+  static String text(ServerlessStatus status, Restrictions restrictions) {
     ServerlessMetrics metrics = new ServerlessMetrics();
     metrics.register(status);
+    metrics.gauge("pika_quota_throttled_tenants", "Tenants at their monthly allowance or spend limit",
+        restrictions.getThrottledTenantsCount());
+    metrics.gauge("pika_quota_storage_exceeded", "Tables and tenants over their storage quota",
+        restrictions.getFullTablesCount() + restrictions.getFullTenantsCount());
     metrics.registerTiering(Tiering.total(status.storage()));
     return metrics.registry.scrape();
   }

@@ -70,6 +70,7 @@ public final class RpcServer implements AutoCloseable {
         .keepAliveTimeout(10, TimeUnit.SECONDS).handshakeTimeout(10, TimeUnit.SECONDS)
         .intercept(new ManagerRules(options.secret(), directory::term, refusals).check())
         .addService(directory)
+        .addService(new UsageService(terms))
         .build().start();
   }
 

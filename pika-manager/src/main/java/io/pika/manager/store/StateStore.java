@@ -67,6 +67,15 @@ public final class StateStore {
     this.leads = leads;
   }
 
+  /** For records outside the state. Their transactions must include {@link #guard}. */
+  public MetadataStore metadata() {
+    return store;
+  }
+
+  public Compare guard() {
+    return leads;
+  }
+
   /** Builds the state from everything that is in the store. */
   public ClusterState load() {
     ClusterState state = new ClusterState();
@@ -129,7 +138,7 @@ public final class StateStore {
       state.accept(new Change.ConfigPut(Records.config(value)));
     } else if (name.equals(Layout.COUNTERS)) {
       state.accept(new Change.CountersPut(Records.counters(value)));
-    } else if (!key.startsWith(Layout.ELECTION)) {
+    } else if (!key.startsWith(Layout.ELECTION) && !key.startsWith(Layout.USAGE)) {
       throw new UnknownLayout(key);
     }
   }

@@ -10,6 +10,7 @@ import io.pika.core.topology.Topology;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseGrants;
+import io.pika.node.quota.UsageReporter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -205,6 +206,10 @@ public final class ControlPlane implements AutoCloseable {
   /** The key of a registered compute node's peer handshakes. */
   public byte[] computePeerKey() {
     return manager.peerKey();
+  }
+
+  public UsageReporter.Manager usage() {
+    return new UsageCalls(manager, identity);
   }
 
   public Attachments attachments() {

@@ -189,7 +189,7 @@ public final class ManagerClient implements AutoCloseable {
         TimeUnit.MILLISECONDS);
   }
 
-  private <T> T call(Function<Channel, T> call) throws ManagerRefusal, ManagerUnreachable {
+  <T> T call(Function<Channel, T> call) throws ManagerRefusal, ManagerUnreachable {
     int used = current.get();
     HostPort address = addresses.get(used);
     try {

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a script or function says of itself, in the words of Redis. Only {@link #NO_WRITES} changes anything here. */
+/** What a script or function says of itself, in the words of Redis. Only {@link #NO_WRITES} and {@link #ALLOW_OOM} change anything here. */
 public enum ScriptFlag {
   NO_WRITES, ALLOW_OOM, ALLOW_STALE, NO_CLUSTER, ALLOW_CROSS_SLOT_KEYS;
 

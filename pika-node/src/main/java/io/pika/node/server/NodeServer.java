@@ -30,6 +30,8 @@ import io.pika.node.gateway.KeyCountProbe;
 import io.pika.node.idle.TableActivity;
 import io.pika.node.pubsub.OtherNodes;
 import io.pika.node.pubsub.PubSub;
+import io.pika.node.quota.Meters;
+import io.pika.node.quota.UsageReporter;
 import io.pika.node.script.ScriptCache;
 import io.pika.node.script.ScriptRunner;
 import io.pika.node.server.auth.AclLog;
@@ -49,6 +51,7 @@ import io.pika.node.server.connection.Observers;
 import io.pika.node.server.connection.OutputBudget;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.connection.ServerContext;
+import io.pika.node.server.connection.StorageQuota;
 import io.pika.node.server.connection.Transactions;
 import io.pika.node.server.connection.UserChanges;
 import io.pika.node.server.handler.AclCommands;
@@ -92,7 +95,6 @@ import io.pika.node.server.stats.SlowLog;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.settings.NodeSettings;
-import io.pika.node.settings.OutputLimit;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.Notification;
@@ -101,7 +103,6 @@ import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
-import io.pika.proxy.protocol.RequestLimits;
 import io.pika.proxy.routing.KeyedSink;
 import io.pika.proxy.routing.ReplySink;
 import io.pika.proxy.routing.Router;
@@ -125,9 +126,6 @@ public final class NodeServer implements AutoCloseable {
   /** How much longer a long reply is kept than the node of its client needs to give it up. */
   private static final Duration LOST_PATIENCE = Duration.ofSeconds(5);
   private static final Reply.Err DROPPED = Reply.error("ERR this table was dropped; select another one");
-
-  private static final long VALUE_BYTES_ALWAYS = 64L << 20;
-  private static final long HEAP_ALLOWS = Math.max(VALUE_BYTES_ALWAYS, Runtime.getRuntime().maxMemory() / 8);
 
   private final ServerParts parts;
   private final ThreadPools pools = new ThreadPools();
@@ -161,11 +159,15 @@ public final class NodeServer implements AutoCloseable {
   private final ServerContext context;
   private final ClientServer clients;
   private final LoadMeter load;
+  private final Meters meters;
   private final RequestTimes requestTimes;
 
   public NodeServer(ServerParts parts) {
     this.parts = parts;
     Settings settings = parts.settings();
+
+    this.meters = new Meters(parts.topology(), new Meters.Options(settings.get(NodeSettings.METERING),
+        settings.get(NodeSettings.THROTTLE_MAX_DELAY)), parts.nanoTime());
     this.pauses = new ClientPauses(parts.nanoTime());
     this.users = new TableUsers(parts.topology());
     this.accessLog = new AclLog(parts.clock());
@@ -193,7 +195,7 @@ public final class NodeServer implements AutoCloseable {
         new OtherNodes(parts.self(), parts.topology(), parts.upstream()), pools.functions);
     this.longReplies = new LongReplies(() -> settings.get(NodeSettings.LONG_REPLY_BYTES), pools.pieces);
     this.jobs = new SlotJobs(CommandHandlers
-        .create(new Limits(() -> longestValue(settings), RouterOptions.DEFAULTS.maxReplyBytes()),
+        .create(new Limits(() -> ServerLimits.longestValue(settings), RouterOptions.DEFAULTS.maxReplyBytes()),
             parts.random(), scripts, longReplies)
         .around(keyEvents::observed));
     this.copyReads = new FollowerReads(parts.self(), parts.engine(), jobs, statistics);
@@ -209,17 +211,18 @@ public final class NodeServer implements AutoCloseable {
         observers);
     this.router = new Router(parts.self(), parts.topology(),
         new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
-        parts.upstream(), parts.timer(), parts.random(), routerOptions(settings), activator);
+        parts.upstream(), parts.timer(), parts.random(), ServerLimits.routerOptions(settings), activator);
     this.streaks = ThreadLocal
         .withInitial(() -> new EventLoopFastPath(parts.engine().newFastPath(parts.self()),
             router::streakRouter, new StatsBatch(statistics, parts.nanoTime())));
     this.keyCounts = new KeyCounts(this::count, parts.timer());
     this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock());
-    InputBudget budget = new InputBudget(inputLimit(settings), PlatformDependent.maxDirectMemory() / 8 * 5);
-    OutputBudget replies = new OutputBudget(connections::holders, () -> outputLimit(settings));
+    InputBudget budget = new InputBudget(ServerLimits.inputLimit(settings),
+        PlatformDependent.maxDirectMemory() / 8 * 5);
+    OutputBudget replies = new OutputBudget(connections::holders, () -> ServerLimits.outputLimit(settings));
     this.context = new ServerContext(connections, statistics, slowLog, budget, replies,
         pubSub.subscriptions(),
-        dispatcher(), new EventLoopBatcher(parts.engine(), streaks::get), limits(settings),
+        dispatcher(), new EventLoopBatcher(parts.engine(), streaks::get), ServerLimits.limits(settings),
         parts.clock(), parts.nanoTime());
     this.clients = new ClientServer(parts.transport().group(), context,
         settings.get(NodeSettings.TENANT_DOMAIN));
@@ -245,45 +248,9 @@ public final class NodeServer implements AutoCloseable {
     executor.listen(this::tell);
   }
 
-  /** What APPEND and SETRANGE may make: a value that they name is not in the request, so the heap must bound it. */
-  private static long longestValue(Settings settings) {
-    return Math.min(settings.get(NodeSettings.PROTO_MAX_BULK_LEN), HEAP_ALLOWS);
-  }
-
   private int slots(int table) {
     Table known = parts.topology().table(table);
     return known == null ? 1 : known.slots();
-  }
-
-  private static RouterOptions routerOptions(Settings settings) {
-    RouterOptions defaults = RouterOptions.DEFAULTS;
-    return new RouterOptions(settings.get(NodeSettings.REQUEST_TIMEOUT), defaults.broadcastTimeout(),
-        defaults.maxWaitingPerSlot(), defaults.maxWaitingBytes(), defaults.maxReplyBytes(),
-        () -> longestValue(settings),
-        defaults.firstBackOff(),
-        defaults.maxBackOff());
-  }
-
-  private static long inputLimit(Settings settings) {
-    long asked = settings.get(NodeSettings.MAXMEMORY_CLIENTS);
-    return asked > 0 ? asked : PlatformDependent.maxDirectMemory() / 2;
-  }
-
-  /** Replies from peers keep buffers that are much longer than they are: so it is the memory in use that tells when it gets short. */
-  private static long outputLimit(Settings settings) {
-    long asked = settings.get(NodeSettings.MAXMEMORY_CLIENTS);
-    long quarter = PlatformDependent.maxDirectMemory() / 4;
-    boolean isShort = PlatformDependent.usedDirectMemory() > 3 * quarter;
-    return asked > 0 ? asked : isShort ? quarter : 3 * quarter;
-  }
-
-  private static ServerContext.Limits limits(Settings settings) {
-    int bulk = (int) Math.min(settings.get(NodeSettings.PROTO_MAX_BULK_LEN), Integer.MAX_VALUE / 2);
-    String output = settings.get(NodeSettings.CLIENT_OUTPUT_BUFFER_LIMIT);
-    return new ServerContext.Limits(RequestLimits.of(bulk),
-        settings.get(NodeSettings.CLIENT_QUERY_BUFFER_LIMIT),
-        OutputLimit.parse(OutputLimit.Of.NORMAL, output), OutputLimit.parse(OutputLimit.Of.PUBSUB, output),
-        settings.get(NodeSettings.TIMEOUT), settings.get(NodeSettings.LONG_REPLY_TIMEOUT));
   }
 
   /** Settings that change while the node runs. */
@@ -291,12 +258,16 @@ public final class NodeServer implements AutoCloseable {
     settings.onChange(NodeSettings.MAXCLIENTS, connections::most);
     settings.onChange(NodeSettings.SLOWLOG_LOG_SLOWER_THAN, micros -> slowLog.threshold(micros));
     settings.onChange(NodeSettings.SLOWLOG_MAX_LEN, slowLog::maxLength);
-    settings.onChange(NodeSettings.MAXMEMORY_CLIENTS, bytes -> budget.limit(inputLimit(settings)));
-    settings.onChange(NodeSettings.PROTO_MAX_BULK_LEN, bytes -> context.limits(limits(settings)));
-    settings.onChange(NodeSettings.CLIENT_QUERY_BUFFER_LIMIT, bytes -> context.limits(limits(settings)));
-    settings.onChange(NodeSettings.CLIENT_OUTPUT_BUFFER_LIMIT, text -> context.limits(limits(settings)));
-    settings.onChange(NodeSettings.TIMEOUT, seconds -> context.limits(limits(settings)));
-    settings.onChange(NodeSettings.LONG_REPLY_TIMEOUT, time -> context.limits(limits(settings)));
+    settings.onChange(NodeSettings.MAXMEMORY_CLIENTS,
+        bytes -> budget.limit(ServerLimits.inputLimit(settings)));
+    settings.onChange(NodeSettings.PROTO_MAX_BULK_LEN,
+        bytes -> context.limits(ServerLimits.limits(settings)));
+    settings.onChange(NodeSettings.CLIENT_QUERY_BUFFER_LIMIT,
+        bytes -> context.limits(ServerLimits.limits(settings)));
+    settings.onChange(NodeSettings.CLIENT_OUTPUT_BUFFER_LIMIT,
+        text -> context.limits(ServerLimits.limits(settings)));
+    settings.onChange(NodeSettings.TIMEOUT, seconds -> context.limits(ServerLimits.limits(settings)));
+    settings.onChange(NodeSettings.LONG_REPLY_TIMEOUT, time -> context.limits(ServerLimits.limits(settings)));
   }
 
   private Dispatcher dispatcher() {
@@ -357,7 +328,7 @@ public final class NodeServer implements AutoCloseable {
   private Waits waits() {
     return new Waits(parts.self(), parts.topology(), new LocalBlockedRequests(parts.engine(), jobs),
         pools.late,
-        parts.upstream(), parts.timer(), routerOptions(parts.settings()), router.stats(),
+        parts.upstream(), parts.timer(), ServerLimits.routerOptions(parts.settings()), router.stats(),
         parts.random().nextLong(),
         activator);
   }
@@ -378,13 +349,15 @@ public final class NodeServer implements AutoCloseable {
     }
     Request forwarded = scripting.forwarded(table, request);
     String user = session.user();
-    if (user == null || !UserScript.isScript(forwarded)) {
+    boolean overQuota = StorageQuota.isExceeded(connection);
+    if ((user == null && !overQuota) || !UserScript.isScript(forwarded)) {
       router.route(table, forwarded, session.protocol(), connection.batch(), reply);
       return;
     }
-    Request carrier = new UserScript(user, session.clientInfo(), forwarded).encode();
+    Request carrier = new UserScript(user == null ? "" : user, session.clientInfo(), forwarded).encode();
     forwarded.release();
-    router.routeCarried(table, request, carrier, session.protocol(), connection.batch(), reply);
+    router.routeCarried(table, request, overQuota ? UserScript.overQuota(carrier) : carrier,
+        session.protocol(), connection.batch(), reply);
   }
 
   private void routeToSlot(ClientConnection connection, Table table, int slot, Request request,
@@ -464,7 +437,7 @@ public final class NodeServer implements AutoCloseable {
 
   ClientConnection accept(Channel channel) {
     ClientConnection connection = new ClientConnection(context, channel, newBatch(channel.eventLoop()),
-        parts.topology());
+        parts.topology(), meters);
     connection.session().describedBy(() -> clientCommands.line(connection).strip());
     return connection;
   }
@@ -534,6 +507,18 @@ public final class NodeServer implements AutoCloseable {
 
   public MeterBinder accessMetrics() {
     return admission;
+  }
+
+  public Meters meters() {
+    return meters;
+  }
+
+  public UsageReporter newUsageReporter(UsageReporter.Manager manager) {
+    return new UsageReporter(meters,
+        new UsageReporter.Connections(admission.quotas::tables, admission.quotas::tenants,
+            admission.quotas::elsewhere),
+        manager,
+        parts.clock()::millis);
   }
 
   public MeterBinder gatewayMetrics() {

@@ -175,6 +175,11 @@ public final class NodeSettings {
   public static final Setting<Duration> WAKE_TIMEOUT = Setting.duration("wake-timeout", "30s",
       "How long a command waits for its serverless table to wake before the client gets an error.")
       .between("100ms", "1h");
+  public static final Setting<Boolean> METERING = Setting.bool("metering", true,
+      "Count the request units and egress of this node's clients, and apply rate limits and storage quotas to them.");
+  public static final Setting<Duration> THROTTLE_MAX_DELAY = Setting.duration("throttle-max-delay", "1s",
+      "How long a rate limit delays a request or pipeline before it replies THROTTLED.")
+      .between("10ms", "1m");
   public static final Setting<Duration> SHUTDOWN_TIMEOUT = Setting.duration("shutdown-timeout", "20s",
       "How long a node waits after SIGTERM for other nodes to take over its work. Slots that it still leads then fail over.")
       .between("100ms", "1h");
@@ -219,6 +224,7 @@ public final class NodeSettings {
       CLIENT_OUTPUT_BUFFER_LIMIT, MAXMEMORY_CLIENTS, LONG_REPLY_BYTES, LONG_REPLY_TIMEOUT, REQUEST_TIMEOUT,
       FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE, OBJECT_STORE,
       S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, STORAGE_CACHE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
+      METERING, THROTTLE_MAX_DELAY,
       SHUTDOWN_TIMEOUT, MEMORY,
       NOTIFY_KEYSPACE_EVENTS,
       LUA_TIME_LIMIT, LUA_MEMORY_LIMIT, SLOWLOG_LOG_SLOWER_THAN,

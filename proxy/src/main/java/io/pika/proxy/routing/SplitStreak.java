@@ -10,6 +10,7 @@ import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Access;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.RequestUnits;
 import io.pika.proxy.protocol.StreakFrame;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +31,8 @@ public final class SplitStreak {
   private final int[] requestEnds;
   private final RouterStats stats;
   private final AtomicInteger missing;
+  private long requestUnits;
+  private long lastRequestUnits;
 
   /** The commands that go one {@linkplain Upstream#way way} to one leader. */
   static final class Part {
@@ -138,6 +141,16 @@ public final class SplitStreak {
     return from(commands.length);
   }
 
+  /** During {@link Gathering#ran}: the cost of its commands. */
+  public long requestUnits() {
+    return requestUnits;
+  }
+
+  /** The same for the last of them. */
+  public long lastRequestUnits() {
+    return lastRequestUnits;
+  }
+
   private int from(int command) {
     return command == 0 ? 0 : requestEnds[command - 1];
   }
@@ -178,10 +191,13 @@ public final class SplitStreak {
     }
     ByteBuf out = allocator.directBuffer(first == 0 ? bytes : 0);
     int end = first;
+    requestUnits = 0;
     try {
       for (; end < commands.length && partOf.get(end).hasSucceeded(); end++) {
         Part part = partOf.get(end);
         out.writeBytes(part.replies, part.from(), part.length());
+        lastRequestUnits = RequestUnits.of(commands[end], (long) from(end + 1) - from(end) + part.length());
+        requestUnits += lastRequestUnits;
         part.next++;
       }
     } catch (OutOfMemoryError full) {

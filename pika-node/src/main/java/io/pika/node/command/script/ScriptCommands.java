@@ -86,7 +86,7 @@ public final class ScriptCommands {
     UserScript script = UserScript.parse(args);
     User user = scripts.users().find(keys.table(), script.user());
     Body body = bodies.get(script.request().command());
-    if (user == null || body == null) {
+    if ((user == null && !script.user().isEmpty()) || body == null) {
       throw new RefusalException(UNKNOWN_USER);
     }
     // Logged at the end, because a cache miss restarts the script.
@@ -105,7 +105,7 @@ public final class ScriptCommands {
       } else {
         scripts.users().denied(keys.table(), script, call, denial);
       }
-    });
+    }, args.takeIf(UserScript.OVER_QUOTA));
     try {
       return body.run(new Args(script.request(), 1), keys, rights);
     } catch (CacheMissException miss) {
@@ -187,7 +187,7 @@ public final class ScriptCommands {
     boolean readOnly = slot.access == Access.READ || program.noWrites();
     List<byte[]> command = program instanceof Program.FunctionCall ? words(args.request()) : List.of();
     SlotCommands commands = new SlotCommands(handlers, slot.keys, scripts.slots().applyAsInt(slot.table()),
-        readOnly, slot.rights);
+        readOnly, slot.rights.forRun(program));
     ScriptRunner.Call call = new ScriptRunner.Call(program, slot.table(), names, rest, command);
     if (!slot.keys.isWorkBounded()) {
       return scripts.runner().run(call, commands);

@@ -37,6 +37,8 @@ final class SlotCommands implements ScriptHost {
   private final int slots;
   private final boolean readOnly;
   private final ScriptPermissions rights;
+  /** A script that has begun to write may finish over the storage quota. */
+  private boolean hasWritten;
   private int messages;
   private long messageBytes;
 
@@ -107,7 +109,11 @@ final class SlotCommands implements ScriptHost {
     if (row.support() == Support.REFUSED) {
       throw new NotAllowed("ERR '" + row.redisName() + "' is not served: " + row.note());
     }
+    if (rights.overQuota() && !hasWritten && row.has(Flag.DENYOOM)) {
+      throw new NotAllowed(ScriptPermissions.OVER_QUOTA);
+    }
     checkKeys(request);
+    hasWritten |= row.has(Flag.WRITES);
     return runChecked(request, row);
   }
 

@@ -28,6 +28,8 @@ public final class FastPathBatch {
   Command[] commands = NO_COMMANDS;
   int[] replyEnds = NO_NUMBERS;
   int requestBytes;
+  long requestUnits;
+  long lastRequestUnits;
   /** Of the log: what the replies wait for. */
   long position;
   long lease;
@@ -79,6 +81,15 @@ public final class FastPathBatch {
   /** Of the requests that have run. */
   public int requestBytes() {
     return requestBytes;
+  }
+
+  /** The cost of the commands that have run. */
+  public long requestUnits() {
+    return requestUnits;
+  }
+
+  public long lastRequestUnits() {
+    return lastRequestUnits;
   }
 
   /** Encoded, if any command has run; the caller's then. Not to be sent before they are safe. */

@@ -19,6 +19,7 @@ import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.RequestUnits;
 import io.pika.proxy.protocol.StreakFrame;
 import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.routing.SlotHash;
@@ -288,6 +289,10 @@ public final class FastPathExecutor implements FastPath {
     for (int i = 0, row = streak.from; i < count; i++, row += requests.rows(row)) {
       streak.commands[i] = requests.command(row);
       streak.replyEnds[i] = replyEnds[row];
+      long replyBytes = replyEnds[row] - (i == 0 ? 0L : streak.replyEnds[i - 1]);
+      streak.lastRequestUnits = RequestUnits.of(streak.commands[i],
+          bytes(row, row + requests.rows(row)) + replyBytes);
+      streak.requestUnits += streak.lastRequestUnits;
     }
     general.hotKeys().saw(streak.table(), streak.slots, streak.from, requests);
   }

@@ -9,6 +9,7 @@ import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
 import io.pika.node.pubsub.Message;
 import io.pika.node.pubsub.Subscriber;
+import io.pika.node.quota.Meters;
 import io.pika.node.server.local.CommandBatch;
 import io.pika.node.server.session.Addresses;
 import io.pika.node.server.session.Session;
@@ -60,7 +61,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   private @Nullable Table batchTable;
   /** Until everything under way has been answered: a command that later ones must not overtake. */
   private boolean barrier;
-  /** The session's table is paused; looked at again by a scheduled {@link #resume}. */
+  /** The session's table is paused or over its rate; looked at again by a scheduled {@link #resume}. */
   private boolean paused;
   private boolean resumeScheduled;
   /** There may be requests that were read and not dispatched; nothing is read meanwhile. */
@@ -79,14 +80,15 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   /** {@link EventLoopBatcher} has it among those whose turn is about to end. */
   boolean isReady;
 
-  public ClientConnection(ServerContext server, Channel channel, CommandBatch batch, Topology topology) {
+  public ClientConnection(ServerContext server, Channel channel, CommandBatch batch, Topology topology,
+      Meters meters) {
     this.server = server;
     this.channel = channel;
     this.id = server.connections().nextId();
     this.connectedAtNanos = server.nanoTime().getAsLong();
     this.lastActiveNanos = connectedAtNanos;
     this.session = new Session(Addresses.isLoopback(channel.remoteAddress()));
-    this.replies = new ReplyQueue(channel, session, this);
+    this.replies = new ReplyQueue(channel, session, meters.connect(session::table), this);
     this.outputWatch = new OutputLimiter(server, this, replies::isFetchHeldUp);
     this.input = new ClientInput(server.inputBudget());
     this.streaks = new ClientFastPath(server, this, input);
@@ -115,6 +117,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     }
     server.statistics().bytesIn.add(read.readableBytes());
     lastActiveNanos = server.nanoTime().getAsLong();
+    replies.meter().read(lastActiveNanos);
     try {
       if (stopped && outputWatch.isStalled()) {
         input.addToBacklog(context.alloc(), read);
@@ -324,10 +327,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         barrier = true;
         yield false;
       }
-      case WHEN_NOT_PAUSED -> {
+      case WHEN_NOT_PAUSED, WHEN_ADMITTED -> {
         input.hold(request);
         paused = true;
-        scheduleResume(PAUSE_CHECK_MS);
+        scheduleResume(next == Dispatcher.Next.WHEN_ADMITTED ? replies.meter().pauseMs() : PAUSE_CHECK_MS);
         yield false;
       }
       case CLOSE -> {
@@ -443,9 +446,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
   private void protocolError(ProtocolException broken) {
     server.statistics().protocolErrors.increment();
-    if (LOG.isDebugEnabled()) {
-      LOG.debug("closing client {}: {}", address(), broken.getMessage());
-    }
+    LOG.debug("closing client {}: {}", address(), broken.getMessage());
     Reply.Err words = broken.reply();
     if (words != null) {
       expectReply(Request.of("protocol-error")).complete(words);

@@ -6,6 +6,7 @@ import io.pika.core.model.Acks;
 import io.pika.core.model.Table;
 import io.pika.node.engine.fastpath.FastPathBatch;
 import io.pika.node.engine.fastpath.FastPathExecutor;
+import io.pika.node.quota.ConnectionMeter;
 import io.pika.node.server.local.DelayedReplyBytes;
 import io.pika.node.server.local.EventLoopFastPath;
 import io.pika.node.server.session.Session;
@@ -93,7 +94,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     Table table = isDue && !isAway && connection.hasOutputRoom() && connection.batch().waiting().hasRoom()
         ? server.dispatcher().tableOfStreaks(session)
         : null;
-    if (table == null) {
+    if (table == null || !meter().beginBatch(input.unread().readableBytes())) {
       return;
     }
     session.routesBy(table.slots());
@@ -102,6 +103,13 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     if (running == null && !session.readsCopies() && table.acks().equals(Acks.NONE)) {
       sendAway(table, loop);
     }
+    if (running == null && !isAway) {
+      meter().endBatch(0, 0);
+    }
+  }
+
+  private ConnectionMeter meter() {
+    return connection.replies().meter();
   }
 
   @Override
@@ -148,6 +156,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     running = null;
     isAway = streak.waits();
     hasWaited = isAway;
+    meter().endBatch(streak.requestUnits(), streak.size() == 0 ? 0 : streak.replies().readableBytes());
     if (streak.size() == 0) {
       return false;
     }
@@ -159,7 +168,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
       return false;
     }
     ByteBuf requests = input.take(streak.requestBytes());
-    PendingReply place = connection.expectReply(ALL);
+    PendingReply place = connection.expectReply(ALL).endsBatchWith(streak.lastRequestUnits());
     DelayedReplyBytes waiting = connection.batch().waiting();
     long counted = streak.isSafe() ? 0 : waiting.add(streak.replies().readableBytes());
     loop.executor().whenSafe(streak, instead -> {
@@ -181,6 +190,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     }
     tally.ran(streak.table(), streak.commands(), micros);
     input.takeAll();
+    meter().lastCost(streak.lastRequestUnits());
     connection.replies().writeAtOnce(streak.replies());
     return true;
   }
@@ -254,6 +264,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
         connection.cut();
         throw full;
       } finally {
+        meter().endBatch(0, 0);
         // Nothing behind a place without a reply is ever let go.
         if (first.reply() == null) {
           first.complete(new Reply.Raw(Unpooled.EMPTY_BUFFER));
@@ -266,19 +277,23 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     public void ran(int from, int to, Command[] commands, ByteBuf replies) {
       connection.ran(commands[commands.length - 1], null);
       count(commands, requests.slice(from, to - from), first);
-      (from == 0 ? first : connection.expectReply(ALL)).complete(new Reply.Raw(replies));
+      meter().endBatch(streak.requestUnits(), replies.readableBytes());
+      (from == 0 ? first : connection.expectReply(ALL)).endsBatchWith(streak.lastRequestUnits())
+          .complete(new Reply.Raw(replies));
     }
 
     @Override
     public void failed(int from, int to, Reply reply) {
-      connection.expectReply(parse(requests.slice(from, to - from))).complete(reply);
+      Request request = parse(requests.slice(from, to - from));
+      connection.expectReply(request).prepaid(meter().prepay(request)).complete(reply);
     }
 
     @Override
     public void left(int from, int to) {
       leftAlone = READS_LEFT_ALONE;
       Request request = parse(requests.slice(from, to - from));
-      server.dispatcher().runNow(connection, request, connection.expectReply(request));
+      server.dispatcher().runNow(connection, request,
+          connection.expectReply(request).prepaid(meter().prepay(request)));
     }
   }
 }

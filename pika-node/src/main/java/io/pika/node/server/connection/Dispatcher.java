@@ -1,6 +1,8 @@
 package io.pika.node.server.connection;
 
 import io.pika.core.model.Table;
+import io.pika.node.engine.task.Block;
+import io.pika.node.quota.ConnectionMeter;
 import io.pika.node.server.auth.CommandChecks;
 import io.pika.node.server.session.ClientPauses;
 import io.pika.node.server.session.Session;
@@ -53,6 +55,8 @@ public final class Dispatcher {
     WHEN_ALL_ANSWERED,
     /** The request was not taken: the table is paused, offer it again in a while. */
     WHEN_NOT_PAUSED,
+    /** The request was not taken: offer it again when the pause of the rate limit is over. */
+    WHEN_ADMITTED,
     /** The request was taken and was the last one. */
     CLOSE
   }
@@ -87,6 +91,8 @@ public final class Dispatcher {
     this.messagesBusy = messagesBusy;
     this.transactions = transactions;
     this.waiting = waiting;
+    handlers.put(Command.PKCOST,
+        (connection, _, reply) -> reply.complete(Reply.of(connection.replies().meter().lastCost())));
   }
 
   private static Set<Command> plainCommands() {
@@ -136,14 +142,26 @@ public final class Dispatcher {
         || hasOtherSlots(connection)) {
       return false;
     }
+    ConnectionMeter meter = connection.replies().meter();
+    if (meter.isOverStorageQuota()
+        || meter.admit(command, request.rawLength()) != ConnectionMeter.Verdict.RUN) {
+      return false;
+    }
     connection.ran(command, null);
-    runNow(connection, request, connection.expectReply(request));
+    runNow(connection, request, connection.expectReply(request).prepaid(meter.takePrepaid()));
     return true;
   }
 
   Next dispatch(ClientConnection connection, Request request) {
     Session session = connection.session();
+    ConnectionMeter meter = connection.replies().meter();
+    if (!meter.prepare()) {
+      return Next.WHEN_ADMITTED;
+    }
     Reply.Err refusal = checks.refusal(session, request);
+    if (refusal == null && meter.isOverStorageQuota() && StorageQuota.refuses(session, request)) {
+      refusal = meter.refuseForStorage();
+    }
     Command command = request.command();
     if (refusal != null || command == null) {
       reject(connection, request,
@@ -153,14 +171,29 @@ public final class Dispatcher {
     if (isHeldByPause(session, request, command) || checks.awaitsDatabase(session, request)) {
       return Next.WHEN_NOT_PAUSED;
     }
+    return switch (meter.admit(command, request.rawLength())) {
+      case RUN -> take(connection, request, command);
+      case WAIT -> Next.WHEN_ADMITTED;
+      case REFUSE -> {
+        reject(connection, request, transactions.rejected(session, command, meter.refuse()));
+        yield Next.GO_ON;
+      }
+    };
+  }
+
+  /** Queues or runs a request that has passed the checks and quotas, unless it must wait for earlier replies. */
+  private Next take(ClientConnection connection, Request request, Command command) {
+    Session session = connection.session();
+    ConnectionMeter meter = connection.replies().meter();
     if (Transactions.queues(session, command)) {
-      connection.expectReply(request).complete(transactions.queue(connection, request, command));
+      connection.expectReply(request).prepaid(meter.takePrepaid())
+          .complete(transactions.queue(connection, request, command));
       return Next.GO_ON;
     }
     boolean overSlots = Router.isBarrier(command) || command == Command.INFO
         || Router.isOverSeveralSlots(connection.table(), request);
     boolean alone = BARRIERS.contains(command) || SUBSCRIBING.contains(command) || command == Command.WAIT
-        || command == Command.WAITAOF
+        || command == Command.WAITAOF || command == Command.PKCOST
         || command == Command.CONFIG || BlockingDispatcher.mayWait(request) || Observers.starts(request);
     if (alone && !connection.replies().isEmpty() || overSlots && connection.replies().isUnsettled()
         || PUBLISHING.contains(command) && mustWait(connection)
@@ -169,12 +202,13 @@ public final class Dispatcher {
     }
     boolean waits = alone || Transactions.isAlone(session, command);
     connection.ran(command, request.subCommand());
-    PendingReply reply = connection.expectReply(request);
+    Request taken = BlockingDispatcher.mayWait(request) ? detach(request) : request;
+    PendingReply reply = connection.expectReply(taken).prepaid(meter.takePrepaid());
     boolean observed = observers.watch(session);
     if (observed) {
-      observers.observe(connection, request);
+      observers.observe(connection, taken);
     }
-    runNow(connection, request, reply);
+    runNow(connection, taken, reply);
     if (command == Command.QUIT) {
       return Next.CLOSE;
     }
@@ -183,6 +217,15 @@ public final class Dispatcher {
       return Next.FOLLOW;
     }
     return waits || overSlots && !connection.replies().isSettledBy(reply) ? Next.WAIT : Next.GO_ON;
+  }
+
+  /** A blocked request must not pin its read buffer, which may be far larger and is no longer counted. */
+  private static Request detach(Request request) {
+    try {
+      return Block.onHeap(request);
+    } finally {
+      request.release();
+    }
   }
 
   /** Runs a request that has passed the checks; whatever goes wrong is its reply. */
@@ -241,6 +284,7 @@ public final class Dispatcher {
       statistics.node().rejected(command);
       table.rejected(command);
     }
+    connection.replies().meter().rejected();
     connection.expectReply(request).complete(refusal);
   }
 

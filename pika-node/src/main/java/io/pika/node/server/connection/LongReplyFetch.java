@@ -16,6 +16,7 @@ final class LongReplyFetch {
   private final Owner owner;
   private boolean asked;
   private boolean ended;
+  private long writtenBytes;
 
   /** Told on the event loop. */
   interface Owner {
@@ -47,6 +48,10 @@ final class LongReplyFetch {
   /** The client has to take something before it goes on. */
   boolean isHeldUp() { return !asked && !ended; }
 
+  long writtenBytes() {
+    return writtenBytes;
+  }
+
   boolean isEnded() { return ended; }
 
   private void take(Piece piece) {
@@ -65,11 +70,13 @@ final class LongReplyFetch {
     }
     switch (piece) {
       case Piece.Next(var bytes) -> {
+        writtenBytes += bytes.readableBytes();
         channel.writeAndFlush(bytes, channel.voidPromise());
         owner.progressed();
         goOn();
       }
       case Piece.Last(var bytes) -> {
+        writtenBytes += bytes.readableBytes();
         ended = true;
         channel.writeAndFlush(bytes, channel.voidPromise());
         owner.fetched();

@@ -1,8 +1,12 @@
 package io.pika.node.server.connection;
 
+import static java.util.Objects.requireNonNull;
+
+import io.pika.node.quota.ConnectionMeter;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.RequestUnits;
 import io.pika.proxy.routing.ReplySink;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +21,10 @@ public final class PendingReply implements ReplySink {
   private final long startedNanos;
   private boolean silent;
   private boolean blocking;
+  /** 0: the request is not billed when its reply leaves. */
+  private long prepaidUnits;
+  /** For a fast-path batch, which is already billed: the cost of its last command. */
+  private long lastUnitsOfBatch;
   private volatile @Nullable Reply reply;
 
   /** Told when the reply is there, on the thread that brings it. */
@@ -50,6 +58,30 @@ public final class PendingReply implements ReplySink {
   /** The reply to a command that runs as a part of this one. */
   PendingReply within(Request part, Heard whenThere) {
     return new PendingReply(whenThere, part, table, startedNanos, false);
+  }
+
+  PendingReply prepaid(long units) {
+    prepaidUnits = units;
+    return this;
+  }
+
+  PendingReply endsBatchWith(long units) {
+    lastUnitsOfBatch = units;
+    return this;
+  }
+
+  /** Ask before the reply is released. */
+  boolean isBilled(Reply answer) {
+    return prepaidUnits > 0 && !ConnectionMeter.isWaived(requireNonNull(request.command()), answer);
+  }
+
+  void bill(ConnectionMeter meter, long replyBytes) {
+    meter.settle(prepaidUnits,
+        RequestUnits.of(requireNonNull(request.command()), request.rawLength() + replyBytes));
+  }
+
+  void waive(ConnectionMeter meter) {
+    meter.lastCost(lastUnitsOfBatch);
   }
 
   /** From the router. */

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.pika.node.pubsub.Message;
+import io.pika.node.quota.ConnectionMeter;
 import io.pika.node.server.session.Session;
 import io.pika.proxy.protocol.PieceSource;
 import io.pika.proxy.protocol.Reply;
@@ -54,6 +55,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   private final Channel channel;
   private final Owner owner;
   private final Session session;
+  private final ConnectionMeter meter;
   private final ArrayDeque<PendingReply> pending = new ArrayDeque<>();
   private final AtomicBoolean drainDue = new AtomicBoolean();
   /** Adds invalidations between the replies; null while CLIENT TRACKING is off. Read by any thread. */
@@ -75,7 +77,8 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   /** The first of the replies, on its way in pieces; null: it is not. */
   private @Nullable LongReplyFetch fetch;
 
-  ReplyQueue(Channel channel, Session session, Owner owner) {
+  ReplyQueue(Channel channel, Session session, ConnectionMeter meter, Owner owner) {
+    this.meter = meter;
     this.channel = channel;
     this.session = session;
     this.owner = owner;
@@ -214,12 +217,14 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     }
     if (written) {
       writeOut();
+      meter.flush();
       channel.flush();
     }
   }
 
   private void write(Message message) {
     byte[] encoded = message.resp2().array();
+    meter.pushed(encoded.length);
     out = out == null ? channel.alloc().directBuffer(FIRST_BYTES) : out;
     out.writeByte(session.protocol() == 3 && message.kind() != null ? Message.RESP3_TYPE : encoded[0]);
     if (encoded.length < CHUNK_BYTES) {
@@ -275,12 +280,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
         if (fetch == null) {
           owner.leaving(first, reply);
         }
-        if (closed || first.isSilent()) {
-          reply.release();
-        } else if (fetch == null) {
-          write(reply, size);
-          written = true;
-        }
+        written |= deliver(first, reply, size);
       } finally {
         fetch = null;
         first.request().release();
@@ -295,6 +295,7 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
       }
     }
     owner.left();
+    meter.flush();
     writeOut();
     if (closeAfterLast && pending.isEmpty() && !closed) {
       closed = true;
@@ -302,6 +303,25 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
     } else if (written) {
       channel.flush();
     }
+  }
+
+  /** Writes or drops a reply, and bills its command. Returns whether there is something to flush. */
+  private boolean deliver(PendingReply place, Reply reply, long size) {
+    boolean billed = place.isBilled(reply);
+    boolean dropped = closed || place.isSilent();
+    long sentBytes = fetch != null && reply instanceof Reply.InPieces ? fetch.writtenBytes() : 0;
+    if (dropped) {
+      reply.release();
+    } else if (fetch == null) {
+      sentBytes = write(reply, size);
+    }
+    if (billed) {
+      place.bill(meter, dropped && size < ReplySize.IN_PIECES ? size : sentBytes);
+      meter.sent(sentBytes);
+    } else {
+      place.waive(meter);
+    }
+    return !dropped && fetch == null;
   }
 
   /** Begins to fetch a long reply, which leaves when all of it has been written. True for others. */
@@ -362,33 +382,46 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
       try {
         owner.leaving(place, reply);
       } finally {
-        reply.release();
+        deliver(place, reply, ReplySize.of(reply));
         place.request().release();
       }
       return true;
     });
   }
 
-  /** Small replies share a buffer; a big one gets its own, and one that came encoded goes out as it is. */
-  private void write(Reply reply, long size) {
+  /** Small replies share a buffer; a big one gets its own, and one that came encoded goes out as it is. Returns its encoded length. */
+  private int write(Reply reply, long size) {
+    int length;
     if (reply instanceof Reply.Raw(ByteBuf bytes) && (size >= CHUNK_BYTES || isAllThereIs(bytes))) {
       writeOut();
+      length = bytes.readableBytes();
       writeEncoded(bytes);
     } else if (size < CHUNK_BYTES) {
       if (out == null) {
         // As it looks, for all that is there.
         out = bufferFor(reply, Math.clamp(heldBytes() + size, FIRST_BYTES, 2 * CHUNK_BYTES));
       }
-      ReplyEncoder.write(reply, session.protocol(), out);
+      length = encode(reply, out);
       if (out.readableBytes() >= CHUNK_BYTES) {
         writeOut();
       }
     } else {
       writeOut();
       out = bufferFor(reply, Math.min(size + FIRST_BYTES, Integer.MAX_VALUE - 8));
-      ReplyEncoder.write(reply, session.protocol(), out);
+      length = encode(reply, out);
       writeOut();
     }
+    return length;
+  }
+
+  private int encode(Reply reply, ByteBuf buffer) {
+    int start = buffer.writerIndex();
+    ReplyEncoder.write(reply, session.protocol(), buffer);
+    return buffer.writerIndex() - start;
+  }
+
+  ConnectionMeter meter() {
+    return meter;
   }
 
   private ByteBuf bufferFor(Reply reply, long bytes) {

@@ -258,7 +258,8 @@ public final class Transactions {
     String user = session.user();
     List<byte[]> commands = scripts.resolve(table, queue.inSlot());
     Request transaction = Transaction.encode(watched == null ? new byte[0] : watched.encode(),
-        user == null ? commands : TransactionQueue.asUser(commands, user, session.clientInfo()));
+        StorageQuota.markScripts(connection,
+            user == null ? commands : TransactionQueue.asUser(commands, user, session.clientInfo())));
     route.send(connection, table, slot, transaction,
         new KeyedSink(() -> keys(queue, watched), queue.runsOnSession() ? replies : reply));
   }

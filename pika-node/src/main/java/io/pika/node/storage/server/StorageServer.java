@@ -11,6 +11,7 @@ import io.pika.core.rpc.TableUpload;
 import io.pika.core.rpc.TieringStatus;
 import io.pika.core.topology.Topology;
 import io.pika.node.objectstore.ObjectStore;
+import io.pika.node.quota.StorageMeter;
 import io.pika.node.service.Role;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.DiskCache;
@@ -59,7 +60,7 @@ public final class StorageServer implements Role {
   private final TieringReport tiering;
   private final HistoryService history;
 
-  private StorageServer(Options options) {
+  private StorageServer(Options options, StorageMeter meter) {
     topology = options.topology();
     Semaphore failures = new Semaphore(0);
     objects = new MeteredObjectStore(options.objects(), failures::release);
@@ -69,7 +70,7 @@ public final class StorageServer implements Role {
         new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
             prefetch),
         new ManifestCache());
-    tables = new TableScheduler(options, context, probe);
+    tables = new TableScheduler(options, context, probe, meter);
     history = new HistoryService(options, context, tables);
     reads = new ReadService(options, context, tables);
     tiering = new TieringReport(options, context);
@@ -77,7 +78,11 @@ public final class StorageServer implements Role {
 
   /** Waits for neither the object store nor the WAL. */
   public static StorageServer start(Options options) {
-    StorageServer server = new StorageServer(options);
+    return start(options, new StorageMeter.None());
+  }
+
+  public static StorageServer start(Options options, StorageMeter meter) {
+    StorageServer server = new StorageServer(options, meter);
     server.probing.execute(server.probe);
     server.tables.start();
     server.reads.start();

@@ -6,6 +6,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.TableUpload;
+import io.pika.node.quota.StorageMeter;
 import io.pika.node.storage.table.StoredTable;
 import io.pika.node.storage.table.TableUploader;
 import io.pika.node.wal.Wal;
@@ -45,6 +46,7 @@ final class TableScheduler implements AutoCloseable {
   private final StorageServer.Options options;
   private final StoredTable.Context context;
   private final StoreProbe probe;
+  private final StorageMeter meter;
   private final Map<Integer, TableWorker> workers = new ConcurrentHashMap<>();
   /** By WAL group: a permit makes its thread poll now. */
   private final Map<Integer, Semaphore> wakeUps = new ConcurrentHashMap<>();
@@ -53,7 +55,9 @@ final class TableScheduler implements AutoCloseable {
   private final ExecutorService folds = Pools.create("storage-fold", FOLD_THREADS, MAX_QUEUED_JOBS);
   private final ExecutorService merges = Pools.create("storage-merge", MERGE_THREADS, MAX_QUEUED_JOBS);
 
-  TableScheduler(StorageServer.Options options, StoredTable.Context context, StoreProbe probe) {
+  TableScheduler(StorageServer.Options options, StoredTable.Context context, StoreProbe probe,
+      StorageMeter meter) {
+    this.meter = meter;
     this.options = options;
     this.context = context;
     this.probe = probe;
@@ -102,7 +106,7 @@ final class TableScheduler implements AutoCloseable {
     int group = serverless(table).walGroup();
     return new TableWorker(table.id(), new StoredTable(context, table, options.wal().apply(group)),
         new TableUploader.Executors(thenPoll(folds, group), thenPoll(merges, group)),
-        options.uploadInterval());
+        options.uploadInterval(), meter);
   }
 
   /** Schedules a table's due work without waiting for the next poll. */

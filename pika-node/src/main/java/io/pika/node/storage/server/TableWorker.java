@@ -6,6 +6,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.TableUpload;
+import io.pika.node.quota.StorageMeter;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.table.FoldPolicy;
 import io.pika.node.storage.table.StoredTable;
@@ -37,12 +38,15 @@ final class TableWorker {
   private final StoredTable stored;
   private final TableUploader uploader;
   private final Duration uploadInterval;
+  private final StorageMeter meter;
   private final Backoff backoff = new Backoff();
   private long walStart;
   private long walEnd;
   /** A branch or backup waits for the upload up to this offset. */
   private long urgentEnd;
   private long uploadAtBytes = UPLOAD_AT_BYTES;
+  /** The end of the deltas that were last folded because of the storage quota. */
+  private long quotaFoldEnd;
   private long laggingSinceNanos;
   private long retryAtNanos = System.nanoTime();
   private boolean running;
@@ -52,7 +56,9 @@ final class TableWorker {
   private volatile String readError = "";
   private volatile boolean dropped;
 
-  TableWorker(int id, StoredTable stored, TableUploader.Executors executors, Duration uploadInterval) {
+  TableWorker(int id, StoredTable stored, TableUploader.Executors executors, Duration uploadInterval,
+      StorageMeter meter) {
+    this.meter = meter;
     this.id = id;
     this.stored = stored;
     this.uploader = new TableUploader(stored, executors);
@@ -169,6 +175,10 @@ final class TableWorker {
     }
     boolean due = failed || (!inspected && needsInspection(table))
         || uploader.needsMaintenance(policy, windowStartMs);
+    if (!due && uploader.unfoldedEnd() > quotaFoldEnd && !uploader.isFolding() && meter.isOverQuota(table)) {
+      quotaFoldEnd = uploader.unfoldedEnd();
+      return () -> maintain(FoldPolicy.OVER_QUOTA, windowStartMs);
+    }
     return due ? () -> maintain(policy, windowStartMs) : null;
   }
 
@@ -197,7 +207,7 @@ final class TableWorker {
         laggingSinceNanos = startedNanos;
       }
     }
-    uploader.maintain(policy, windowStartMs);
+    maintain(policy, windowStartMs);
     return progressed;
   }
 
@@ -207,6 +217,7 @@ final class TableWorker {
 
   private boolean maintain(FoldPolicy policy, long windowStartMs) throws StorageException {
     uploader.maintain(policy, windowStartMs);
+    meter.stored(id, uploader.liveBytes());
     return true;
   }
 

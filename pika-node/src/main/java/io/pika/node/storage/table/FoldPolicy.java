@@ -17,7 +17,9 @@ public enum FoldPolicy {
   /** Keeps write amplification low. */
   ACTIVE(8 << 20, 32 << 20, 32, 3),
   /** Keeps the next wake short and the stored size small. */
-  SUSPENDED(64 << 10, 2 << 20, 8, 2);
+  SUSPENDED(64 << 10, 2 << 20, 8, 2),
+  /** Folds every delta, because deletes and overwrites lower the metered size only in a fold. */
+  OVER_QUOTA(1, 1, 1, 3);
 
   /** Uploads wait for the fold when the deltas reach this size. */
   public static final long MAX_TAIL_BYTES = 64 << 20;

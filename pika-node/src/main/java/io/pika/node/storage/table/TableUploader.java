@@ -9,6 +9,7 @@ import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.format.Spool;
 import io.pika.node.storage.history.GarbageCollector;
+import io.pika.node.storage.image.Images;
 import io.pika.node.wal.Wal;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -27,6 +28,8 @@ public final class TableUploader {
   private final ImageJobs jobs;
   private final Retention retention;
   private boolean stalled;
+  private long liveBytes;
+  private long unfoldedEnd;
 
   public TableUploader(StoredTable table, Executors executors) {
     this.table = table;
@@ -98,6 +101,16 @@ public final class TableUploader {
         || (policy == FoldPolicy.SUSPENDED && jobs.isEmpty() && publisher.isOpen());
   }
 
+  /** As of the last {@link #maintain}: the live data of the image and all deltas, before compression. */
+  public long liveBytes() {
+    return liveBytes;
+  }
+
+  /** As of the last {@link #maintain}: the WAL offset at which the deltas end; 0 if there are none. */
+  public long unfoldedEnd() {
+    return unfoldedEnd;
+  }
+
   public boolean isFolding() { return jobs.isRunning(); }
 
   /** Why the last fold or merge failed, until one succeeds. If it found damage, uploads and trims pause. */
@@ -119,6 +132,8 @@ public final class TableUploader {
       jobs.startDue(policy);
     }
     stalled = isTailFull(head);
+    liveBytes = Images.liveBytes(head.getImage()) + head.getWalEnd() - head.getImage().getWalEnd();
+    unfoldedEnd = head.getDeltasCount() == 0 ? 0 : head.getWalEnd();
     table.pinIfSuspended(head);
     retention.advance(windowStartMs);
     if (policy == FoldPolicy.SUSPENDED && jobs.isEmpty() && !retention.isDue(windowStartMs)) {

@@ -6,16 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.pika.core.topology.Topology;
+import io.pika.node.quota.Meters;
 import io.pika.node.server.session.Session;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ReplyQueueTest {
   private static final String NIL = "$-1\r\n";
 
   private final EmbeddedChannel channel = new EmbeddedChannel();
-  private final ReplyQueue replies = new ReplyQueue(channel, new Session(true), new Deaf());
+  private final ReplyQueue replies = new ReplyQueue(channel, new Session(true),
+      new Meters(new Topology(), new Meters.Options(true, Duration.ZERO), () -> 0).connect(() -> 0),
+      new Deaf());
 
   private static final class Deaf implements ReplyQueue.Owner {
     @Override

@@ -1,0 +1,46 @@
+package io.pika.manager.usage;
+
+import io.pika.core.rpc.UsageMonth;
+import io.pika.core.rpc.UsageSums;
+import java.time.LocalDate;
+
+/** Hours, days and months in UTC, and the arithmetic of their sums. Hours and days count from the Unix epoch. */
+final class Periods {
+  static final long HOUR_MS = 3_600_000;
+  static final int HOURS_PER_DAY = 24;
+
+  private Periods() {}
+
+  static int hour(long ms) {
+    return (int) (ms / HOUR_MS);
+  }
+
+  static int day(long ms) {
+    return hour(ms) / HOURS_PER_DAY;
+  }
+
+  static long monthStartMs(long ms) {
+    return LocalDate.ofEpochDay(day(ms)).withDayOfMonth(1).toEpochDay() * HOURS_PER_DAY * HOUR_MS;
+  }
+
+  /** A new month inherits only the stored bytes. */
+  static UsageMonth advance(UsageMonth month, long nowMs) {
+    long startMs = monthStartMs(nowMs);
+    return month.getStartMs() >= startMs ? month : month.toBuilder().setStartMs(startMs).clearSums().build();
+  }
+
+  /** Adds what happened so long after the start of the period. */
+  static UsageSums add(UsageSums sums, UsageSums event, long offsetMs) {
+    return add(sums,
+        event.toBuilder().setUnheldByteSeconds(event.getGrowthBytes() * (offsetMs / 1000.0)).build());
+  }
+
+  static UsageSums add(UsageSums left, UsageSums right) {
+    return UsageSums.newBuilder().setRequestUnits(left.getRequestUnits() + right.getRequestUnits())
+        .setEgressBytes(left.getEgressBytes() + right.getEgressBytes())
+        .setComputeMs(left.getComputeMs() + right.getComputeMs())
+        .setFreeCost(left.getFreeCost() + right.getFreeCost())
+        .setGrowthBytes(left.getGrowthBytes() + right.getGrowthBytes())
+        .setUnheldByteSeconds(left.getUnheldByteSeconds() + right.getUnheldByteSeconds()).build();
+  }
+}
