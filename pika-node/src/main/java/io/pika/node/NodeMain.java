@@ -30,6 +30,7 @@ import io.pika.node.engine.executor.DiskReaders;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.engine.spi.Leadership;
+import io.pika.node.isolation.WorkerShares;
 import io.pika.node.log.LogOptions;
 import io.pika.node.quota.UsageReporter;
 import io.pika.node.replica.Replication;
@@ -275,7 +276,7 @@ public final class NodeMain implements AutoCloseable {
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
             peerService, data == null ? RefusedStream::new : data.replication));
     peerServer.serveCompute(new ComputePeers(peerService, topology, timer, node.roles.refusals()));
-            // Closed after the server, so that its last report has every command.
+    // Closed after the server, so that its last report has every command.
     node.roles.usageReporter(server, control).map(this::closing).ifPresent(UsageReporter::start);
     closing(server);
     node.facts.serving(server);
@@ -319,6 +320,9 @@ public final class NodeMain implements AutoCloseable {
     SlotExecutor executor = new SlotExecutor(store, node.roles.leadership(store, leadership),
         node.roles.followers(store, replication.acknowledgements()), closing(workers(settings)),
         closing(new DiskReaders()));
+    WorkerShares shares = new WorkerShares(node.topology);
+    executor.workers().shareBy(shares::shareOf);
+    executor.limitTime(table -> shares.isConfined(table) ? settings.get(NodeSettings.LUA_TIME_LIMIT) : 0);
     return new DataPlane(executor, replication);
   }
 

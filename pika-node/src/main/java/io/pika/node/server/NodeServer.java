@@ -28,6 +28,7 @@ import io.pika.node.event.KeyEvents;
 import io.pika.node.gateway.GatewayMetrics;
 import io.pika.node.gateway.KeyCountProbe;
 import io.pika.node.idle.TableActivity;
+import io.pika.node.isolation.WorkerShares;
 import io.pika.node.pubsub.OtherNodes;
 import io.pika.node.pubsub.PubSub;
 import io.pika.node.quota.Meters;
@@ -170,6 +171,7 @@ public final class NodeServer implements AutoCloseable {
         settings.get(NodeSettings.THROTTLE_MAX_DELAY)), parts.nanoTime());
     this.pauses = new ClientPauses(parts.nanoTime());
     this.users = new TableUsers(parts.topology());
+    pools.ranges.shareBy(new WorkerShares(parts.topology())::shareOf);
     this.accessLog = new AclLog(parts.clock());
     this.slowLog = new SlowLog(settings.get(NodeSettings.SLOWLOG_LOG_SLOWER_THAN),
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));
