@@ -326,6 +326,22 @@ class StorageServerTest {
   }
 
   @Test
+  void suspendedTablesAreNotPolledAndCostNoRequest() throws Exception {
+    StorageServer server = start(1, NEVER);
+    model.put("a", 1);
+    enter(model, Phase.SUSPENDED);
+    await(() -> model.extent().retainedBytes() == 0 && metric(server, "pika_storage_polled_tables") == 0);
+    long requests = store.requests.get();
+
+    IntStream.range(10, 10_010).forEach(id -> enter(new ModelTable(id, wal), Phase.SUSPENDED));
+    await(() -> metric(server, "pika_storage_polled_tables") == 0);
+    assertThat(store.requests).hasValue(requests);
+
+    enter(model, Phase.ACTIVE);
+    assertThat(metric(server, "pika_storage_polled_tables")).isOne();
+  }
+
+  @Test
   void slotsSpreadOverServersAndASuspendFreesTheirTails() throws Exception {
     List<StorageServer> servers = List.of(start(1, NEVER), start(2, NEVER));
     enter(model, Phase.ACTIVE);

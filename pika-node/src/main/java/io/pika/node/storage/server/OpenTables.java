@@ -55,11 +55,13 @@ final class OpenTables {
   private final StorageServer.Options options;
   private final StoredTable.Context context;
   private final TailBudget budget;
+  private final Rotation used;
   private final Map<Integer, Handle> open = new HashMap<>();
 
   OpenTables(StorageServer.Options options, StoredTable.Context context) {
     this.options = options;
     this.context = context;
+    used = new Rotation(context.blocks().usage().keySet());
     budget = new TailBudget(options.cacheBytes() / 3);
   }
 
@@ -117,7 +119,7 @@ final class OpenTables {
         handle.reader.sweep();
       }
     }
-    for (int id : context.blocks().usage().keySet()) {
+    for (int id : used.next()) {
       if (options.topology().table(id) == null) {
         context.blocks().evict(hotSetName(id));
         context.blocks().forgetTable(id);

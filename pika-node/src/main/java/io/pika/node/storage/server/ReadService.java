@@ -18,6 +18,9 @@ import io.pika.core.rpc.ReadsProto.ReadRequest;
 import io.pika.core.rpc.ReadsProto.SavedHotSet;
 import io.pika.core.rpc.StorageProto.SlotCheckpoint;
 import io.pika.core.rpc.StorageReadsGrpc;
+import io.pika.core.topology.Topology;
+import io.pika.node.fairness.FairExecutor;
+import io.pika.node.fairness.Share;
 import io.pika.node.log.RecordView;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads.At;
@@ -36,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,12 +54,16 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
   private static final Duration SWEEP = Duration.ofSeconds(1);
   /** Reads of intact keys do not clear a report of damage sooner. */
   private static final Duration DAMAGE_REPORT = Duration.ofSeconds(10);
+  private static final int THREADS = 32;
+  private static final int MAX_QUEUED = 1024;
   private static final ByteBuffer NO_KEY = ByteBuffer.allocate(0);
 
   private final TableScheduler owned;
   private final OpenTables tables;
   private final BlockStore blocks;
-  private final ReadQueue queue = new ReadQueue();
+  private final Topology topology;
+  private final ExecutorService threads = Pools.elastic("storage-read", Integer.MAX_VALUE);
+  private final FairExecutor queue = new FairExecutor(threads, THREADS, MAX_QUEUED);
   private final Set<ReadStream> streams = ConcurrentHashMap.newKeySet();
   /** A platform thread, so that busy virtual threads do not make the server look dead. */
   private final ScheduledExecutorService timer = Executors
@@ -66,6 +74,7 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
 
   ReadService(StorageServer.Options options, StoredTable.Context context, TableScheduler owned) {
     this.owned = owned;
+    topology = options.topology();
     tables = new OpenTables(options, context);
     blocks = context.blocks();
   }
@@ -123,7 +132,7 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
     @Override
     public void onCompleted() {
       streams.add(stream);
-      if (!queue.offer(header.getTable(), this::run)) {
+      if (!queue.offer(Share.of(topology, header.getTable()), this::run)) {
         fail(StorageException.unavailable("the storage server is overloaded or stopping"));
         end();
       }
@@ -210,6 +219,7 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
       if (e.kind() == StorageException.Kind.BROKEN) {
         table.damagedAt = Instant.now();
         owned.worker(header.getTable()).ifPresent(worker -> worker.readFailed(e));
+        owned.pollNow(header.getTable());
       }
       throw e;
     }
@@ -278,7 +288,8 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
   @Override
   public void close() {
     Pools.stop(timer);
-    queue.close();
+    queue.stop();
+    Pools.stop(threads);
     streams.forEach(stream -> stream.fail(StorageException.unavailable("the storage server is stopping")));
     tables.close();
   }

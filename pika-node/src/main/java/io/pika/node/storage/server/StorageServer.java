@@ -113,7 +113,7 @@ public final class StorageServer implements Role {
     }
     TieringStatus.Builder usage = TieringStatus.newBuilder().setCacheBytes(cache.usedBytes());
     objects.addTo(usage);
-    tiering.addTo(usage);
+    tiering.addTo(usage, tables.polled());
     heartbeat.setStorage(StorageStatus.newBuilder().setTiering(usage).setObjectStore(objects.location())
         .setError(probe.error())
         .addAllTables(reported.values()));
@@ -152,6 +152,8 @@ public final class StorageServer implements Role {
         .description("Longest time that a table has been waiting for upload").register(registry);
     Gauge.builder("pika_storage_failing_tables", () -> failingTables().count())
         .description("Tables with an upload or read error").register(registry);
+    Gauge.builder("pika_storage_polled_tables", () -> tables.polled().count())
+        .description("Tables that are active or have work; the others cost nothing").register(registry);
     Gauge.builder("pika_storage_cache_bytes", cache::usedBytes).description("Space charged to the disk cache")
         .register(registry);
     FunctionCounter.builder("pika_storage_cache_hits", cache, DiskCache::hits)

@@ -6,17 +6,21 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.TableUpload;
+import io.pika.core.topology.TopologyChange;
+import io.pika.node.fairness.FairExecutor;
+import io.pika.node.fairness.Share;
 import io.pika.node.quota.StorageMeter;
 import io.pika.node.storage.table.StoredTable;
 import io.pika.node.storage.table.TableUploader;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -30,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows the topology and the WAL backlog, and gives each table's due work to shared pools. Each WAL group has its own polling thread, so
- * a group without a quorum delays no other.
+ * a group without a quorum delays no other. Polls and reports visit only the tables that are active or have work.
  */
 final class TableScheduler implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TableScheduler.class);
@@ -48,12 +52,22 @@ final class TableScheduler implements AutoCloseable {
   private final StoreProbe probe;
   private final StorageMeter meter;
   private final Map<Integer, TableWorker> workers = new ConcurrentHashMap<>();
-  /** By WAL group: a permit makes its thread poll now. */
-  private final Map<Integer, Semaphore> wakeUps = new ConcurrentHashMap<>();
+  private final Map<Integer, Group> groups = new ConcurrentHashMap<>();
   private final ExecutorService pollers = Executors.newVirtualThreadPerTaskExecutor();
-  private final ExecutorService uploads = Pools.create("storage-upload", UPLOAD_THREADS, MAX_QUEUED_JOBS);
-  private final ExecutorService folds = Pools.create("storage-fold", FOLD_THREADS, MAX_QUEUED_JOBS);
-  private final ExecutorService merges = Pools.create("storage-merge", MERGE_THREADS, MAX_QUEUED_JOBS);
+  private final ExecutorService uploadThreads = Pools.elastic("storage-upload", Integer.MAX_VALUE);
+  private final ExecutorService foldThreads = Pools.elastic("storage-fold", Integer.MAX_VALUE);
+  private final ExecutorService mergeThreads = Pools.elastic("storage-merge", Integer.MAX_VALUE);
+  private final FairExecutor uploads = new FairExecutor(uploadThreads, UPLOAD_THREADS, MAX_QUEUED_JOBS);
+  private final FairExecutor folds = new FairExecutor(foldThreads, FOLD_THREADS, MAX_QUEUED_JOBS);
+  private final FairExecutor merges = new FairExecutor(mergeThreads, MERGE_THREADS, MAX_QUEUED_JOBS);
+
+  /**
+   * The tables of one WAL group.
+   *
+   * @param wakeUp a permit makes the group's thread poll now
+   * @param uninspected parked tables that wait for their inspection; used by that thread only
+   */
+  private record Group(int id, Semaphore wakeUp, PollSet tables, NavigableSet<Integer> uninspected) {}
 
   TableScheduler(StorageServer.Options options, StoredTable.Context context, StoreProbe probe,
       StorageMeter meter) {
@@ -64,28 +78,38 @@ final class TableScheduler implements AutoCloseable {
   }
 
   void start() {
-    options.topology().listen(change -> tablesChanged(change.tables()));
-    tablesChanged(options.topology().tables());
+    options.topology().listen(this::topologyChanged);
+    options.topology().tables().forEach(this::tableChanged);
   }
 
-  private synchronized void tablesChanged(Collection<Table> changed) {
-    workers.forEach((id, worker) -> {
-      Table table = options.topology().table(id);
-      if (table == null || !isAssigned(table)
-          || !serverless(table).storage().equals(worker.stored().storage())) {
-        workers.remove(id);
-        worker.stored().retire();
-      }
-    });
-    for (Table table : changed) {
-      if (isAssigned(table) && !pollers.isShutdown()) {
-        Semaphore wakeUp = wakeUps.computeIfAbsent(serverless(table).walGroup(), this::startPolling);
-        // A waking table has nothing new to upload, and its client is waiting for the same WAL servers.
-        if (serverless(table).phase() != Serverless.Phase.WAKING) {
-          wakeUp.release();
-        }
+  private synchronized void topologyChanged(TopologyChange change) {
+    (change.snapshot() ? workers.keySet() : change.removedTables()).forEach(this::retireIfMoved);
+    change.tables().forEach(this::tableChanged);
+  }
+
+  private synchronized void tableChanged(Table table) {
+    retireIfMoved(table.id());
+    if (isAssigned(table) && !pollers.isShutdown()) {
+      Group group = groups.computeIfAbsent(serverless(table).walGroup(), this::startPolling);
+      group.tables.touch(table.id());
+      // A waking table has nothing new to upload, and its client is waiting for the same WAL servers.
+      if (serverless(table).phase() != Serverless.Phase.WAKING) {
+        group.wakeUp.release();
       }
     }
+  }
+
+  private void retireIfMoved(int id) {
+    TableWorker worker = workers.get(id);
+    if (worker != null && assigned(id)
+        .filter(table -> serverless(table).storage().equals(worker.stored().storage())).isEmpty()) {
+      workers.remove(id);
+      worker.stored().retire();
+    }
+  }
+
+  private Optional<Table> assigned(int id) {
+    return Optional.ofNullable(options.topology().table(id)).filter(this::isAssigned);
   }
 
   private boolean isAssigned(Table table) {
@@ -98,95 +122,147 @@ final class TableScheduler implements AutoCloseable {
 
   /** Empty unless the table is assigned to this server. Workers are created on first use. */
   synchronized Optional<TableWorker> worker(int id) {
-    return Optional.ofNullable(options.topology().table(id)).filter(this::isAssigned)
-        .map(table -> workers.computeIfAbsent(id, absent -> newWorker(table)));
+    return assigned(id).map(table -> workers.computeIfAbsent(id, absent -> newWorker(table)));
   }
 
   private TableWorker newWorker(Table table) {
     int group = serverless(table).walGroup();
     return new TableWorker(table.id(), new StoredTable(context, table, options.wal().apply(group)),
-        new TableUploader.Executors(thenPoll(folds, group), thenPoll(merges, group)),
+        new TableUploader.Executors(thenPoll(folds, table), thenPoll(merges, table)),
         options.uploadInterval(), meter);
   }
 
   /** Schedules a table's due work without waiting for the next poll. */
   void pollNow(int id) {
-    Optional.ofNullable(options.topology().table(id)).map(table -> wakeUps.get(serverless(table).walGroup()))
-        .ifPresent(Semaphore::release);
-  }
-
-  private Executor thenPoll(Executor pool, int group) {
-    return task -> pool.execute(() -> {
-      task.run();
-      requireNonNull(wakeUps.get(group)).release();
+    assigned(id).map(table -> groups.get(serverless(table).walGroup())).ifPresent(group -> {
+      group.tables.touch(id);
+      group.wakeUp.release();
     });
   }
 
-  private Semaphore startPolling(int group) {
-    Semaphore wakeUp = new Semaphore(0);
+  private Executor thenPoll(FairExecutor pool, Table table) {
+    int id = table.id();
+    Share share = Share.of(table);
+    return task -> {
+      boolean queued = pool.offer(share, () -> {
+        task.run();
+        pollNow(id);
+      });
+      if (!queued) {
+        throw new RejectedExecutionException("too many storage jobs are queued");
+      }
+    };
+  }
+
+  private Group startPolling(int id) {
+    Group group = new Group(id, new Semaphore(0), new PollSet(), new TreeSet<>());
     pollers.execute(() -> {
       try {
-        while (!pollers.isShutdown()) {
-          wakeUp.drainPermits();
-          wakeUp.tryAcquire(poll(group), TimeUnit.MILLISECONDS);
+        for (long pauseMs = BUSY_POLL_MS; !pollers.isShutdown(); pauseMs = poll(group)) {
+          boolean _ = group.wakeUp.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
+          group.wakeUp.drainPermits();
         }
       } catch (InterruptedException stopping) {
         Thread.currentThread().interrupt();
       }
     });
-    return wakeUp;
+    return group;
   }
 
   /** Returns the milliseconds until the next poll. */
-  private long poll(int group) {
+  private long poll(Group group) {
     try {
-      if (tablesOf(group).findAny().isPresent()) {
-        readBacklog(group);
+      readBacklog(group);
+      if (!probe.passedOnce()) {
+        return BUSY_POLL_MS;
       }
-      boolean busy = !probe.passedOnce();
-      int inspections = probe.error().isEmpty() ? MAX_INSPECTIONS : 0;
-      for (Table table : tablesOf(group).toList()) {
-        TableWorker worker = workers.get(table.id());
-        boolean uninspected = TableWorker.needsInspection(table) && (worker == null || !worker.isInspected());
-        if (table.state() == TableState.DROPPING || (uninspected && inspections-- > 0)) {
-          worker = worker(table.id()).orElse(null);
-        }
-        if (worker != null && probe.passedOnce()) {
-          worker.schedule(table, thenPoll(uploads, group));
-          busy |= worker.isBusy();
-        }
-        busy |= serverless(table).phase() != Serverless.Phase.SUSPENDED;
+      boolean busy = false;
+      for (PollSet.Due due : group.tables.due(System.currentTimeMillis())) {
+        busy |= visit(group, due);
+      }
+      if (!group.uninspected.isEmpty() && probe.error().isEmpty()) {
+        startInspections(group);
       }
       return busy ? BUSY_POLL_MS : IDLE_POLL_MS;
-    } catch (RejectedExecutionException queueFull) {
-      return BUSY_POLL_MS;
     } catch (RuntimeException e) {
-      LOG.error("Cannot schedule the uploads of WAL group {}", group, e);
+      LOG.error("Cannot schedule the uploads of WAL group {}", group.id, e);
       return IDLE_POLL_MS;
     }
   }
 
-  private Stream<Table> tablesOf(int group) {
-    return options.topology().tables().stream()
-        .filter(table -> isAssigned(table) && serverless(table).walGroup() == group);
+  /** Schedules a table's work, or parks the table. Returns whether it needs frequent polls. */
+  private boolean visit(Group group, PollSet.Due due) {
+    Table table = assigned(due.table()).orElse(null);
+    if (table == null) {
+      group.tables.park(due, PollSet.NEVER);
+      return false;
+    }
+    boolean active = serverless(table).phase() != Serverless.Phase.SUSPENDED;
+    boolean mayPark = !active && table.state() != TableState.DROPPING;
+    TableWorker worker = mayPark ? workers.get(table.id()) : worker(table.id()).orElse(null);
+    if (worker == null) {
+      if (TableWorker.needsInspection(table)) {
+        group.uninspected.add(table.id());
+      }
+      group.tables.park(due, PollSet.NEVER);
+      return false;
+    }
+    try {
+      worker.schedule(table, thenPoll(uploads, table));
+    } catch (RejectedExecutionException queueFull) {
+      return true;
+    }
+    if (mayPark && worker.isIdle(table)) {
+      group.tables.park(due, worker.nextCollectionMs(serverless(table).retentionMs()));
+    }
+    return active || worker.isBusy();
   }
 
-  private void readBacklog(int group) {
-    try {
-      for (Wal.Extent extent : options.wal().apply(group).backlog()) {
-        worker(extent.table()).ifPresent(worker -> worker.observe(extent));
+  /** A table is inspected at its first visit with a worker. */
+  private void startInspections(Group group) {
+    long running = workersOf(polled(group)).filter(worker -> worker.isBusy() && !worker.isInspected())
+        .count();
+    while (running < MAX_INSPECTIONS && !group.uninspected.isEmpty()) {
+      int id = group.uninspected.removeFirst();
+      if (worker(id).isPresent()) {
+        pollNow(id);
+        running++;
       }
-    } catch (WalException e) {
-      // The WAL role reports its own state, and drops and folds go on without it.
-      LOG.debug("Cannot read the backlog of WAL group {}", group, e);
     }
   }
 
-  /** Dropped tables that may still have objects. Read from the topology, so a table is listed as soon as the node knows of the drop. */
+  private void readBacklog(Group group) {
+    try {
+      for (Wal.Extent extent : options.wal().apply(group.id).backlog()) {
+        worker(extent.table()).ifPresent(worker -> {
+          worker.observe(extent);
+          group.tables.touch(extent.table());
+        });
+      }
+    } catch (WalException e) {
+      // The WAL role reports its own state, and drops and folds go on without it.
+      LOG.debug("Cannot read the backlog of WAL group {}", group.id, e);
+    }
+  }
+
+  /** Ids of the tables that are not parked. */
+  Stream<Integer> polled() {
+    return groups.values().stream().flatMap(TableScheduler::polled);
+  }
+
+  private static Stream<Integer> polled(Group group) {
+    return group.tables.due(System.currentTimeMillis()).stream().map(PollSet.Due::table);
+  }
+
+  private Stream<TableWorker> workersOf(Stream<Integer> tables) {
+    return tables.flatMap(id -> Stream.ofNullable(workers.get(id)));
+  }
+
+  /** Dropped tables that may still have objects. A table is listed before the node reports the topology version of its drop. */
   List<TableUpload> dropping() {
     List<TableUpload> pending = new ArrayList<>();
-    for (Table table : options.topology().tables()) {
-      if (table.state() == TableState.DROPPING && isAssigned(table)) {
+    for (Table table : polled().flatMap(id -> assigned(id).stream()).toList()) {
+      if (table.state() == TableState.DROPPING) {
         TableWorker worker = workers.get(table.id());
         if (worker == null) {
           pending.add(TableUpload.newBuilder().setTable(table.id()).build());
@@ -200,7 +276,7 @@ final class TableScheduler implements AutoCloseable {
 
   /** Tables with an error, then those with records to upload, the largest lag first. */
   List<TableUpload> lagging() {
-    return workers.values().stream().filter(worker -> !worker.isDropped()).map(TableWorker::status)
+    return workersOf(polled()).filter(worker -> !worker.isDropped()).map(TableWorker::status)
         .filter(status -> status.getLagBytes() > 0 || !status.getError().isEmpty())
         .sorted(Comparator.comparing((TableUpload status) -> status.getError().isEmpty())
             .thenComparingLong(status -> -status.getLagBytes()))
@@ -213,6 +289,7 @@ final class TableScheduler implements AutoCloseable {
       pollers.shutdownNow();
       workers.values().forEach(worker -> worker.stored().retire());
     }
-    List.of(pollers, uploads, folds, merges).forEach(Pools::stop);
+    List.of(uploads, folds, merges).forEach(FairExecutor::stop);
+    List.of(pollers, uploadThreads, foldThreads, mergeThreads).forEach(Pools::stop);
   }
 }

@@ -155,6 +155,20 @@ final class TableWorker {
     }
   }
 
+  /** After {@link #schedule}: whether a suspended table has nothing to do or report until {@link #nextCollectionMs}. */
+  synchronized boolean isIdle(Table table) {
+    return !isBusy() && error.isEmpty() && readError.isEmpty() && !uploader.isFolding()
+        && nextJob(table) == null;
+  }
+
+  /** The wall-clock time at which the retention window passes the oldest history of an idle table. */
+  synchronized long nextCollectionMs(long retentionMs) {
+    long stepMs = stepMs(retentionMs);
+    return uploader.oldestHistoryMs().stream()
+        .map(oldestMs -> Math.ceilDiv(oldestMs, stepMs) * stepMs + retentionMs).findFirst()
+        .orElse(PollSet.NEVER);
+  }
+
   private @Nullable Job nextJob(Table table) {
     if (table.state() == TableState.DROPPING) {
       return uploader.isFolding() ? null : this::drop;
@@ -176,8 +190,10 @@ final class TableWorker {
     boolean due = failed || (!inspected && needsInspection(table))
         || uploader.needsMaintenance(policy, windowStartMs);
     if (!due && uploader.unfoldedEnd() > quotaFoldEnd && !uploader.isFolding() && meter.isOverQuota(table)) {
-      quotaFoldEnd = uploader.unfoldedEnd();
-      return () -> maintain(FoldPolicy.OVER_QUOTA, windowStartMs);
+      return () -> {
+        quotaFoldEnd = uploader.unfoldedEnd();
+        return maintain(FoldPolicy.OVER_QUOTA, windowStartMs);
+      };
     }
     return due ? () -> maintain(policy, windowStartMs) : null;
   }
@@ -188,9 +204,13 @@ final class TableWorker {
         && requireNonNull(table.serverless()).phase() != Serverless.Phase.WAKING;
   }
 
-  private static long windowStartMs(long retentionMs) {
-    long stepMs = Math.clamp(retentionMs / COLLECTIONS_PER_WINDOW, MIN_COLLECTION_INTERVAL_MS,
+  private static long stepMs(long retentionMs) {
+    return Math.clamp(retentionMs / COLLECTIONS_PER_WINDOW, MIN_COLLECTION_INTERVAL_MS,
         MAX_COLLECTION_INTERVAL_MS);
+  }
+
+  private static long windowStartMs(long retentionMs) {
+    long stepMs = stepMs(retentionMs);
     return (System.currentTimeMillis() - retentionMs) / stepMs * stepMs;
   }
 

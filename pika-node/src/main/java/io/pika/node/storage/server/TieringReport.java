@@ -6,13 +6,17 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.TableTiering;
 import io.pika.core.rpc.TieringStatus;
+import io.pika.node.storage.cache.TableUsage;
 import io.pika.node.storage.image.Images;
 import io.pika.node.storage.table.StoredTable;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** The sizes and cache use of tables, for the heartbeat. It does no I/O. Thread-safe. */
 final class TieringReport {
@@ -20,45 +24,58 @@ final class TieringReport {
 
   private final StorageServer.Options options;
   private final StoredTable.Context context;
-  /** Of owned tables. It outlasts their manifests in the cache. */
-  private final Map<Integer, Long> storedBytes = new HashMap<>();
+  /** As of each table's last refresh. Stored bytes outlast the manifests in the cache. */
+  private final Map<Integer, TableTiering> known = new ConcurrentHashMap<>();
+  /** Over the tables with cache use, which finds new ones, and over the known ones, which finds dropped ones. */
+  private final List<Rotation> rotations;
+  private final TieringStatus.Builder totals = TieringStatus.newBuilder();
+  private List<TableTiering> listed = List.of();
 
   TieringReport(StorageServer.Options options, StoredTable.Context context) {
     this.options = options;
     this.context = context;
+    this.rotations = List.of(new Rotation(context.blocks().usage().keySet()), new Rotation(known.keySet()));
   }
 
-  /** Lists the tables with the most cached bytes. Only the owner reports stored bytes, because a follower's manifest may be old. */
-  synchronized void addTo(TieringStatus.Builder status) {
-    storedBytes.keySet().retainAll(context.blocks().usage().keySet());
-    List<TableTiering> tables = new ArrayList<>();
-    context.blocks().usage().forEach((id, usage) -> {
-      Table table = options.topology().table(id);
-      if (table != null && table.isServerless()) {
-        tables.add(TableTiering.newBuilder().setTable(id).setCachedBytes(usage.hotBytes())
-            .setStoredBytes(storedBytes(table))
-            .setCacheHits(usage.hits()).setCacheMisses(usage.misses())
-            .setRequests(usage.gets() + usage.puts() + usage.lists() + usage.deletes()).build());
-      }
-    });
-    status.setCacheCapacityBytes(options.cacheBytes())
-        .setCacheHits(tables.stream().mapToLong(TableTiering::getCacheHits).sum())
-        .setCacheMisses(tables.stream().mapToLong(TableTiering::getCacheMisses).sum())
-        .setStoredBytes(tables.stream().mapToLong(TableTiering::getStoredBytes).sum());
-    tables.stream()
+  /** Lists the tables with the most cached bytes. It refreshes those, the busy ones and a bounded number of others. */
+  synchronized void addTo(TieringStatus.Builder status, Stream<Integer> busy) {
+    Set<Integer> due = new TreeSet<>(busy.toList());
+    listed.forEach(table -> due.add(table.getTable()));
+    rotations.forEach(rotation -> due.addAll(rotation.next()));
+    due.forEach(this::refresh);
+    listed = due.stream().flatMap(id -> Stream.ofNullable(known.get(id)))
         .sorted(Comparator.comparingLong(TableTiering::getCachedBytes)
             .thenComparingLong(TableTiering::getStoredBytes).reversed())
-        .limit(MAX_TABLES).forEach(status::addTables);
+        .limit(MAX_TABLES).toList();
+    status.mergeFrom(totals.build()).setCacheCapacityBytes(options.cacheBytes()).addAllTables(listed);
   }
 
-  private long storedBytes(Table table) {
+  private void refresh(int id) {
+    Table table = options.topology().table(id);
+    TableUsage usage = context.blocks().usage().get(id);
+    TableTiering before = known.getOrDefault(id, TableTiering.getDefaultInstance());
+    TableTiering after = TableTiering.getDefaultInstance();
+    if (table == null || usage == null || !table.isServerless()) {
+      known.remove(id);
+    } else {
+      after = TableTiering.newBuilder().setTable(id).setCachedBytes(usage.hotBytes())
+          .setStoredBytes(storedBytes(table).orElse(before.getStoredBytes())).setCacheHits(usage.hits())
+          .setCacheMisses(usage.misses())
+          .setRequests(usage.gets() + usage.puts() + usage.lists() + usage.deletes()).build();
+      known.put(id, after);
+    }
+    totals.setCacheHits(totals.getCacheHits() + after.getCacheHits() - before.getCacheHits())
+        .setCacheMisses(totals.getCacheMisses() + after.getCacheMisses() - before.getCacheMisses())
+        .setStoredBytes(totals.getStoredBytes() + after.getStoredBytes() - before.getStoredBytes());
+  }
+
+  /** Empty if the manifest is not cached. Only the owner reports stored bytes, because a follower's manifest may be old. */
+  private Optional<Long> storedBytes(Table table) {
     Serverless.Storage storage = requireNonNull(table.serverless()).storage();
     if (storage.node() != options.self()) {
-      return 0;
+      return Optional.of(0L);
     }
-    context.manifests().get(storage)
-        .ifPresent(manifest -> storedBytes.put(table.id(), Images.storedBytes(manifest.getImage())
-            + manifest.getDeltasList().stream().mapToLong(delta -> delta.getBlock().getLength()).sum()));
-    return storedBytes.getOrDefault(table.id(), 0L);
+    return context.manifests().get(storage).map(manifest -> Images.storedBytes(manifest.getImage())
+        + manifest.getDeltasList().stream().mapToLong(delta -> delta.getBlock().getLength()).sum());
   }
 }

@@ -5,6 +5,7 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.history.ArchivedManifest;
 import io.pika.node.storage.history.GarbageCollector;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,11 @@ final class Retention {
   boolean isDue(long windowStartMs) {
     return collecting
         || (oldest == null ? archiveVersion != publisher.archiveVersion() : isExpired(oldest, windowStartMs));
+  }
+
+  /** The start of the retention window from which the next manifest can expire; empty if none is archived. */
+  OptionalLong oldestTimeMs() {
+    return oldest == null ? OptionalLong.empty() : OptionalLong.of(oldest.timeMs());
   }
 
   /** Every time and offset from an archived manifest's end on can be read from its successors. */

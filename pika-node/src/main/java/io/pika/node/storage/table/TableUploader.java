@@ -12,6 +12,7 @@ import io.pika.node.storage.history.GarbageCollector;
 import io.pika.node.storage.image.Images;
 import io.pika.node.wal.Wal;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -109,6 +110,11 @@ public final class TableUploader {
   /** As of the last {@link #maintain}: the WAL offset at which the deltas end; 0 if there are none. */
   public long unfoldedEnd() {
     return unfoldedEnd;
+  }
+
+  /** The time of the history that expires next, as far as {@link #maintain} has read it. Makes no request. */
+  public OptionalLong oldestHistoryMs() {
+    return retention.oldestTimeMs();
   }
 
   public boolean isFolding() { return jobs.isRunning(); }

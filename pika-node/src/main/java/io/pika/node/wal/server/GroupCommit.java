@@ -2,21 +2,24 @@ package io.pika.node.wal.server;
 
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalReply;
+import io.pika.node.fairness.FairQueue;
+import io.pika.node.fairness.Share;
 import io.pika.node.wal.state.WalFormat;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
-/** Batches the commands of all tables into raft entries. One entry is in flight; what arrives meanwhile forms the next. Thread-safe. */
+/**
+ * Batches the commands of all tables into raft entries. One entry is in flight; what arrives meanwhile forms the next,
+ * with tenants taking turns. Thread-safe.
+ */
 final class GroupCommit implements AutoCloseable {
   static final int MAX_QUEUED_BYTES = 16 << 20;
   /** Charged per command, which also bounds their number. */
@@ -28,8 +31,7 @@ final class GroupCommit implements AutoCloseable {
 
   private final Function<List<WalCommand>, CompletableFuture<List<WalReply>>> raft;
   private final WalMetrics metrics;
-  private final BlockingQueue<Proposal> queue = new LinkedBlockingQueue<>();
-  private final Semaphore room = new Semaphore(MAX_QUEUED_BYTES);
+  private final FairQueue<Proposal> queue = new FairQueue<>(MAX_QUEUED_BYTES, Proposal::bytes);
   private final Thread thread;
   private volatile boolean closed;
   private long averageNanos;
@@ -44,17 +46,16 @@ final class GroupCommit implements AutoCloseable {
   }
 
   /** Does not block. The future never fails: an unknown outcome is an UNAVAILABLE reply. */
-  CompletableFuture<WalReply> submit(WalCommand command) {
+  synchronized CompletableFuture<WalReply> submit(Share share, WalCommand command) {
     Proposal proposal = new Proposal(command, command.getSerializedSize() + OVERHEAD_BYTES,
         new CompletableFuture<>());
-    if (!room.tryAcquire(proposal.bytes())) {
+    if (closed) {
+      abandon(List.of(proposal));
+    } else if (!queue.offer(share, proposal)) {
       metrics.rejected();
       return CompletableFuture.completedFuture(WalGroupService.unavailable("its commit queue is full"));
     }
-    queue.add(proposal);
-    if (closed) {
-      abandon(List.of(proposal));
-    }
+    notifyAll();
     return proposal.reply();
   }
 
@@ -66,19 +67,25 @@ final class GroupCommit implements AutoCloseable {
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
     }
-    abandon(queue);
+    abandon(take(MAX_QUEUED_BYTES));
   }
 
-  private List<Proposal> nextBatch() throws InterruptedException {
-    List<Proposal> batch = new ArrayList<>();
-    batch.add(queue.take());
-    int bytes = batch.getFirst().bytes();
-    for (Proposal next = queue.peek(); next != null
-        && bytes + next.bytes() <= WalFormat.FRAGMENT_BYTES; next = queue.peek()) {
-      batch.add(queue.remove());
-      bytes += next.bytes();
+  private synchronized List<Proposal> nextBatch() throws InterruptedException {
+    while (queue.weight() == 0) {
+      wait();
     }
-    room.release(bytes);
+    return take(WalFormat.FRAGMENT_BYTES);
+  }
+
+  /** The first proposal may exceed the limit. */
+  private synchronized List<Proposal> take(int maxBytes) {
+    List<Proposal> batch = new ArrayList<>();
+    long queuedBytes = queue.weight();
+    Predicate<Proposal> fits = next -> batch.isEmpty()
+        || queuedBytes - queue.weight() + next.bytes() <= maxBytes;
+    for (Proposal next = queue.poll(fits); next != null; next = queue.poll(fits)) {
+      batch.add(next);
+    }
     return batch;
   }
 

@@ -1,9 +1,11 @@
 package io.pika.node.wal.server;
 
+import io.pika.core.model.TableState;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalGroupStatus;
 import io.pika.core.rpc.WalMemberStatus;
+import io.pika.core.topology.TopologyChange;
 import io.pika.node.wal.disk.MemberDirectory;
 import io.pika.node.wal.state.MemberId;
 import io.pika.node.wal.state.WalFormat;
@@ -13,10 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +40,9 @@ final class GroupSupervisor {
   private final WalMetrics metrics;
   private final Intervals intervals;
   private final Semaphore wakeUps = new Semaphore(0);
+  /** What the topology thread, which must not wait for the state machine, leaves for the next tick. */
+  private final Set<Integer> droppedTables = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean topologyReplaced = new AtomicBoolean();
   private final Thread thread;
   private volatile @Nullable Running running;
   private volatile String error = "";
@@ -91,6 +99,26 @@ final class GroupSupervisor {
       }
     }
     return problems.stream().map(problem -> "WAL group " + id + ": " + problem).toList();
+  }
+
+  /** A member checks all tables when it starts, so only a running one needs to hear of drops. */
+  void topologyChanged(TopologyChange change) {
+    if (running != null) {
+      topologyReplaced.compareAndSet(false, change.snapshot());
+      droppedTables.addAll(change.removedTables());
+      change.tables().stream().filter(table -> table.state() == TableState.DROPPING)
+          .forEach(table -> droppedTables.add(table.id()));
+    }
+  }
+
+  private void recheckDropped(WalStateMachine machine) {
+    if (topologyReplaced.getAndSet(false)) {
+      machine.recheckAll();
+    }
+    for (int table : List.copyOf(droppedTables)) {
+      droppedTables.remove(table);
+      machine.recheck(table);
+    }
   }
 
   void wake() {
@@ -160,7 +188,7 @@ final class GroupSupervisor {
     }
     failedStarts = 0;
     WalGroupService service = new WalGroupService(member, new GroupCommit(id, member::propose, metrics),
-        options.tableLimitBytes());
+        options.topology(), options.tableLimitBytes());
     running = new Running(directory, member, service, new Membership(member, transport),
         new Compaction(member, intervals.snapshot()));
   }
@@ -185,6 +213,7 @@ final class GroupSupervisor {
       startMember(group);
       return;
     }
+    recheckDropped(member.machine());
     now.service().refresh(options.directory().toFile().getUsableSpace());
     if (member.isLeader()) {
       lead(now, group);

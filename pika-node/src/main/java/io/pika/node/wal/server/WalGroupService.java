@@ -5,11 +5,14 @@ import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalGroupStatus;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalReply.Status;
+import io.pika.core.topology.Topology;
+import io.pika.node.fairness.Share;
 import io.pika.node.wal.state.MemberId;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
 /** Answers clients' calls for one running member. Thread-safe. */
 final class WalGroupService implements AutoCloseable {
@@ -17,14 +20,16 @@ final class WalGroupService implements AutoCloseable {
 
   private final RaftMember member;
   private final GroupCommit commits;
+  private final IntFunction<Share> shares;
   private volatile SpaceBudget budget;
   private volatile List<TableBacklog> largest = List.of();
   private volatile List<Integer> voters = List.of();
 
-  WalGroupService(RaftMember member, GroupCommit commits, long tableLimitBytes) {
+  WalGroupService(RaftMember member, GroupCommit commits, Topology topology, long tableLimitBytes) {
     this.member = member;
     this.commits = commits;
-    budget = new SpaceBudget(tableLimitBytes, 0, 0, Long.MAX_VALUE);
+    shares = table -> Share.of(topology, table);
+    budget = SpaceBudget.of(tableLimitBytes, List.of(), shares, Long.MAX_VALUE);
   }
 
   /** @param why for clients' error messages; empty if this member merely does not lead */
@@ -39,7 +44,12 @@ final class WalGroupService implements AutoCloseable {
     if (!budget.admits(command)) {
       return CompletableFuture.completedFuture(annotate(unavailable("its disk is full")));
     }
-    return commits.submit(command).thenApply(this::annotate);
+    Share share = shares.apply(command.getTable());
+    if (budget.isOverdrawn(share, command)) {
+      return CompletableFuture
+          .completedFuture(annotate(unavailable("too much of this tenant's log waits for upload")));
+    }
+    return commits.submit(share, command).thenApply(this::annotate);
   }
 
   /** Blocks. */
@@ -77,7 +87,8 @@ final class WalGroupService implements AutoCloseable {
     if (reply.getStatus() == Status.UNAVAILABLE) {
       annotated.setLeader(member.leader());
     }
-    annotated.getExtentsBuilderList().forEach(extent -> extent.setLimitBytes(budget.limitBytes()));
+    annotated.getExtentsBuilderList()
+        .forEach(extent -> extent.setLimitBytes(budget.limitBytes(shares.apply(extent.getTable()))));
     return annotated.build();
   }
 
@@ -87,8 +98,7 @@ final class WalGroupService implements AutoCloseable {
         .map(extent -> TableBacklog.newBuilder().setTable(extent.getTable())
             .setRetainedBytes(extent.getEnd() - extent.getStart()).build())
         .sorted(Comparator.comparingLong(TableBacklog::getRetainedBytes).reversed()).toList();
-    budget = new SpaceBudget(budget.tableLimitBytes(),
-        tables.stream().mapToLong(TableBacklog::getRetainedBytes).sum(), tables.size(), freeBytes);
+    budget = SpaceBudget.of(budget.tableLimitBytes(), tables, shares, freeBytes);
     largest = tables.stream().limit(MAX_REPORTED_TABLES).toList();
     List<MemberId> committed = member.voters();
     if (!committed.isEmpty()) {

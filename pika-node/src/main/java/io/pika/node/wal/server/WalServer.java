@@ -59,7 +59,10 @@ public final class WalServer implements Role {
     ExitUtils.disableSystemExit();
     DirectoryDisk.at(options.directory());
     WalServer server = new WalServer(options, intervals);
-    options.topology().listen(_ -> server.followTopology());
+    options.topology().listen(change -> {
+      server.followTopology();
+      server.groups.values().forEach(group -> group.topologyChanged(change));
+    });
     server.followTopology();
     return server;
   }

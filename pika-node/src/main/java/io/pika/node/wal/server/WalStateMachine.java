@@ -114,6 +114,14 @@ final class WalStateMachine extends BaseStateMachine {
     return state.backlog();
   }
 
+  synchronized void recheck(int table) {
+    state.recheck(table);
+  }
+
+  synchronized void recheckAll() {
+    state.recheckAll();
+  }
+
   synchronized List<Integer> obsoleteTables(Topology topology) {
     return state.obsoleteTables(topology);
   }

@@ -26,6 +26,8 @@ public final class WalState {
   private final SortedMap<Integer, TableLog> backlog = new TreeMap<>();
   /** Kept for good, so that a stale writer cannot recreate a table. */
   private final SortedSet<Integer> dropped;
+  /** The tables that may be obsolete, so that idle ones cost no periodic work. Not replicated. */
+  private final SortedSet<Integer> unchecked = new TreeSet<>();
 
   /** @param store holds the bytes that the snapshot refers to */
   public WalState(WalSnapshot snapshot, RecordStore store) {
@@ -33,6 +35,7 @@ public final class WalState {
     dropped = new TreeSet<>(snapshot.getDroppedList());
     for (WalSnapshot.Table saved : snapshot.getTablesList()) {
       tables.put(saved.getId(), new TableLog(saved, store));
+      unchecked.add(saved.getId());
       updateBacklog(saved.getId());
     }
   }
@@ -66,6 +69,7 @@ public final class WalState {
     WalReply reply = switch (command.getOperationCase()) {
       case FENCE -> {
         tables.put(id, table);
+        unchecked.add(id);
         yield table.fence(command.getWriter(), command.getFence());
       }
       case APPEND -> table.append(command.getWriter(), command.getAppend());
@@ -76,6 +80,7 @@ public final class WalState {
       case EXTENT -> table.ok();
       case DROP -> {
         tables.remove(id);
+        unchecked.remove(id);
         dropped.add(id);
         store.retain(id, 0, 0);
         yield table.ok();
@@ -91,6 +96,7 @@ public final class WalState {
     TableLog table = tables.computeIfAbsent(id, _ -> new TableLog(WalSnapshot.Table.newBuilder().setId(id)
         .setStart(seed.getOffset()).setEnd(seed.getOffset()).addAllEnds(seed.getEndsList())
         .setTopologyVersion(seed.getTopologyVersion()).build(), store));
+    unchecked.add(id);
     return table.hasReached(seed)
         ? table.ok()
         : table.refusal(Status.OUT_OF_ORDER, "the log is in use and cannot be seeded");
@@ -104,17 +110,32 @@ public final class WalState {
     return backlog.values().stream().map(TableLog::extent).toList();
   }
 
+  /** Must be called when a table is dropped or removed in the topology, or {@link #obsoleteTables} may miss it. */
+  public void recheck(int table) {
+    if (tables.containsKey(table)) {
+      unchecked.add(table);
+    }
+  }
+
+  /** Must be called after a topology snapshot. */
+  public void recheckAll() {
+    unchecked.addAll(tables.keySet());
+  }
+
   /** Tables that the topology proves dropped. Absence is proof only in a topology newer than one that had the table. */
   public List<Integer> obsoleteTables(Topology topology) {
     long version = topology.version();
     List<Integer> obsolete = new ArrayList<>();
-    tables.forEach((id, log) -> {
+    for (int id : List.copyOf(unchecked)) {
+      TableLog log = table(id);
       Table table = topology.table(id);
       boolean removed = table == null && log.topologyVersion() > 0 && version > log.topologyVersion();
       if (removed || (table != null && table.state() == TableState.DROPPING)) {
         obsolete.add(id);
+      } else if (table != null) {
+        unchecked.remove(id);
       }
-    });
+    }
     return obsolete;
   }
 

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalReply.Status;
+import io.pika.node.fairness.Share;
 import io.pika.node.wal.state.WalFormat;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -69,8 +70,26 @@ class GroupCommitTest {
     }
   }
 
+  @Test
+  void aTenantThatFloodsFromManyTablesDelaysAnotherByOneEntry() throws Exception {
+    Future<WalReply> flood = submit(1, 10);
+    Entry inFlight = entries.take();
+    for (int table = 100; !flood.isDone(); table++) {
+      flood = submit(new Share(1, 0), table, WalFormat.FRAGMENT_BYTES);
+    }
+    assertThat(submit(new Share(2, 0), 7, WalFormat.FRAGMENT_BYTES)).isNotDone();
+
+    inFlight.replies().complete(List.of(WalReply.getDefaultInstance()));
+    entries.take().replies().complete(List.of(WalReply.getDefaultInstance()));
+    assertThat(entries.take().commands()).extracting(WalCommand::getTable).containsExactly(7);
+  }
+
   private Future<WalReply> submit(int table, int bytes) {
-    return commits.submit(
+    return submit(new Share(0, table), table, bytes);
+  }
+
+  private Future<WalReply> submit(Share share, int table, int bytes) {
+    return commits.submit(share,
         WalCommand.newBuilder().setTable(table).setAppend(ByteString.copyFrom(new byte[bytes])).build());
   }
 }

@@ -68,6 +68,8 @@ class WalStateTest {
     state.apply(TestRecords.command(new Wal.Writer(8, 0, 0, 1, 1)).setFence(0).build());
     assertThat(state.obsoleteTables(topology(9))).isEmpty();
     assertThat(state.obsoleteTables(topology(11, TableState.READY))).isEmpty();
+    assertThat(state.obsoleteTables(topology(11))).as("a live table is not scanned again").isEmpty();
+    state.recheck(7);
     assertThat(state.obsoleteTables(topology(11, TableState.DROPPING))).containsExactly(7);
     assertThat(state.obsoleteTables(topology(11))).containsExactly(7);
   }
