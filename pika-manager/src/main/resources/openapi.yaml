@@ -976,7 +976,7 @@ components:
             assigned: {type: integer}
             silent: {type: integer}
             error: {type: string, description: Why the pool is not refilled; may be empty}
-            nodes: {type: array, items: {type: object, properties: {id: {type: integer}, name: {type: string}, state: {type: string, enum: [idle, starting, assigned, silent]}, table: {type: string}}}}
+            nodes: {type: array, items: {type: object, properties: {id: {type: integer}, name: {type: string}, state: {type: string, enum: [idle, starting, assigned, silent]}, tenant: {type: string}, table: {type: string, description: The first of its tables}, tables: {type: array, items: {type: string}}}}}
         walGroups:
           type: array
           items:

@@ -317,8 +317,8 @@ public final class NodeMain implements AutoCloseable {
     Replication replication = closing(new Replication(store.identity().nodeId(), node.topology, leadership,
         store, streams, timer, node.directory, () -> settings.get(NodeSettings.ACKS_TIMEOUT)));
     follow(settings, replication);
-    SlotExecutor executor = new SlotExecutor(store, node.roles.leadership(store, leadership),
-        node.roles.followers(store, replication.acknowledgements()), closing(workers(settings)),
+    SlotExecutor executor = new SlotExecutor(store, node.roles.leadership(leadership),
+        node.roles.followers(replication.acknowledgements()), closing(workers(settings)),
         closing(new DiskReaders()));
     WorkerShares shares = new WorkerShares(node.topology);
     executor.workers().shareBy(shares::shareOf);

@@ -10,7 +10,7 @@ import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.node.backup.BackupService;
 import io.pika.node.compute.Admission;
-import io.pika.node.compute.CommitQueue;
+import io.pika.node.compute.CommitQueues;
 import io.pika.node.compute.ComputeNode;
 import io.pika.node.compute.ComputeParts;
 import io.pika.node.compute.WarmUp;
@@ -35,7 +35,6 @@ import io.pika.node.settings.RoleList;
 import io.pika.node.storage.client.ReadClient;
 import io.pika.node.storage.server.HistoryService;
 import io.pika.node.storage.server.StorageServer;
-import io.pika.node.store.Store;
 import io.pika.node.store.format.StoreDirectory;
 import io.pika.node.wal.client.WalClient;
 import io.pika.node.wal.server.WalServer;
@@ -71,7 +70,7 @@ final class Roles implements AutoCloseable {
   private @Nullable CommitPath commitPath;
 
   /** What replaces the leadership and the followers of classic tables on a compute node. */
-  private record CommitPath(Admission admission, CommitQueue commits) {}
+  private record CommitPath(Admission admission, CommitQueues commits) {}
 
   /** The parts of the process that exist before the roles start. */
   record Node(Topology topology, NodeIdentity identity, Engine engine, NodeServer server, PeerStats peers,
@@ -125,20 +124,20 @@ final class Roles implements AutoCloseable {
 
   boolean isCompute() { return profile.roles().contains(NodeRole.COMPUTE); }
 
-  Leadership leadership(Store store, Leadership classic) {
-    return isCompute() ? commitPath(store).admission() : classic;
+  Leadership leadership(Leadership classic) {
+    return isCompute() ? commitPath().admission() : classic;
   }
 
-  Followers followers(Store store, Followers classic) {
-    return isCompute() ? commitPath(store).commits() : classic;
+  Followers followers(Followers classic) {
+    return isCompute() ? commitPath().commits() : classic;
   }
 
-  private CommitPath commitPath(Store store) {
+  private CommitPath commitPath() {
     if (commitPath == null) {
       // Shorter than the gateway's timeout, so that the client gets the error that names the WAL.
       Duration timeout = settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(4).dividedBy(5);
       commitPath = new CommitPath(new Admission(),
-          new CommitQueue(store.log()::endPosition, store.log()::wakeReaders, System::nanoTime, timeout));
+          new CommitQueues(System::nanoTime, timeout));
     }
     return commitPath;
   }
@@ -207,7 +206,7 @@ final class Roles implements AutoCloseable {
       public boolean isMember() { return node.control().isRegistered(); }
     };
     SlotExecutor executor = node.engine().executor().orElseThrow();
-    CommitPath path = commitPath(executor.store());
+    CommitPath path = commitPath();
     // Shorter than the gateway's timeout, so that the client gets the error that names the cause.
     ReadClient storage = new ReadClient(node.topology(), channels,
         settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5));

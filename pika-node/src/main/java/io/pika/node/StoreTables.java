@@ -7,15 +7,20 @@ import io.pika.node.store.transfer.SlotErasure;
 import java.io.IOException;
 import java.util.Set;
 
-/** The store's tables as the control plane deletes them. */
+/** The store's tables as the control plane deletes them. A compute node deletes its tables itself, when their assignments end. */
 record StoreTables(Store store) implements TableData {
   @Override
   public Set<Integer> tables() {
-    return store.tables();
+    return isRemote() ? Set.of() : store.tables();
   }
+
+  private boolean isRemote() { return store.slots().remote() != null; }
 
   @Override
   public void drop(int table) throws IOException {
+    if (isRemote()) {
+      return;
+    }
     try {
       store.dropTable(table);
     } catch (StoreException failure) {

@@ -71,7 +71,8 @@ final class ComputeRenewal {
   }
 
   private void retire(JsonNode node) throws ApiException, InterruptedException {
-    if (node.has("table")) {
+    // A tenant's other tables would keep the node. Its removal suspends them all, and sends new wakes elsewhere.
+    if (node.has("table") && !node.path("table").asString().contains("/")) {
       api.post("/tables/" + ManagerApi.part(node.path("table").asString()) + "/suspend", Map.of());
     } else {
       api.order("DELETE", "/nodes/" + node.path("id").asInt(), null);

@@ -1,19 +1,18 @@
 package io.pika.manager.control;
 
 import io.pika.core.model.Serverless.Phase;
+import io.pika.manager.plan.serverless.WakeQueue;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.TableRecord;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /** Tells the provisioner how many compute processes to run, and explains an empty pool. Thread-safe. */
 final class PoolSizer {
-  /** Gateways repeat a wake several times a second for as long as clients wait. */
-  private static final long WAKE_EXPIRY_MS = 2_000;
   /** A removed process gets this long to send its last replies and exit by itself. */
   private static final long KILL_DELAY_MS = 2_000;
   /** Without a provisioner, a service manager is expected to restart a removed process within this time. */
@@ -25,8 +24,7 @@ final class PoolSizer {
   private final ClusterState state;
   private final ServerlessControl.Options options;
   private final LongSupplier nowMs;
-  /** Time of the latest wake request, by table; at most max-compute-nodes entries. */
-  private final Map<Integer, Long> requestedAtMs = new HashMap<>();
+  private final WakeQueue waiting;
   private final ArrayDeque<Removed> toKill = new ArrayDeque<>();
   private long lastRemovalMs;
   private int target;
@@ -38,14 +36,25 @@ final class PoolSizer {
     this.state = state;
     this.options = options;
     this.nowMs = nowMs;
+    this.waiting = new WakeQueue(state, options.maxComputeNodes());
     // The previous term may have just removed one.
     this.lastRemovalMs = nowMs.getAsLong();
   }
 
-  synchronized void requested(int table) {
-    if (requestedAtMs.size() < options.maxComputeNodes()) {
-      requestedAtMs.put(table, nowMs.getAsLong());
+  /** Returns the part of the pool that the table may use now. */
+  synchronized ComputePool requested(int id, ComputePool pool) {
+    TableRecord table = state.table(id);
+    boolean needsSpare = table != null && WakeQueue.canWake(table) && pool.sharedNode(state, table).isEmpty();
+    if (table == null || (!needsSpare && waiting.nodesNeeded() == 0)) {
+      return pool;
     }
+    // A suspend may still finish before this request is decided. The table must not jump the queue then.
+    return new ComputePool(needsSpare ? waiting.request(table, pool.spares(), nowMs.getAsLong()) : List.of(),
+        pool.unusable());
+  }
+
+  synchronized void granted(TableRecord table) {
+    waiting.assigned(table);
   }
 
   synchronized void removed(NodeRecord node) {
@@ -60,9 +69,8 @@ final class PoolSizer {
       NodeRecord node = toKill.remove().node();
       options.provisioner().replace(node.info().profile().name(), node.startedAtMs());
     }
-    requestedAtMs.entrySet()
-        .removeIf(each -> now - each.getValue() > WAKE_EXPIRY_MS || !isSuspended(each.getKey()));
-    int wanted = assigned() + Math.max(options.poolSize(), requestedAtMs.size());
+    waiting.expire(now);
+    int wanted = assigned() + Math.max(options.poolSize(), waiting.nodesNeeded());
     int demand = state.config().walGroups().isEmpty() ? 0 : Math.min(options.maxComputeNodes(), wanted);
     boolean canWait = demand == target + 1 && idleNodes > 0;
     if (!canWait) {
@@ -104,11 +112,6 @@ final class PoolSizer {
   }
 
   private int assigned() {
-    return state.serverless().assigned().size();
-  }
-
-  private boolean isSuspended(int id) {
-    TableRecord table = state.table(id);
-    return table != null && table.isServerless() && table.asServerless().phase() == Phase.SUSPENDED;
+    return state.serverless().assignedNodes();
   }
 }

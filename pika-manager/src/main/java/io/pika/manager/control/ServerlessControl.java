@@ -5,6 +5,7 @@ import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.Serverless.Phase;
+import io.pika.core.model.SlotRange;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.manager.plan.Observations;
 import io.pika.manager.plan.Observed;
@@ -43,7 +44,7 @@ public final class ServerlessControl {
   private final WalPlanner wal;
   private final StoragePlanner storage;
   private final PoolSizer sizer;
-  /** By compute node: when its table entered its phase or first failed to wake. A new term starts the times again. */
+  /** By table: when it entered its phase or first failed to wake. A new term starts the times again. */
   private final Map<Integer, Long> phaseSinceMs = new HashMap<>();
 
   /**
@@ -94,8 +95,7 @@ public final class ServerlessControl {
 
   /** Also counts the table as waiting for a compute node. */
   public Request.WakeTable wakeRequest(int table) {
-    sizer.requested(table);
-    return new Request.WakeTable(table, compute.idle(), sizer.shortage());
+    return new Request.WakeTable(table, sizer.requested(table, compute.pool()), sizer.shortage());
   }
 
   /** Whether a wake that found the pool empty is worth repeating. */
@@ -105,21 +105,24 @@ public final class ServerlessControl {
 
   /** Empty if the node no longer has the table at that epoch, or the event is unknown. */
   public Optional<Request> requestFor(ComputeReport report) {
-    int node = report.getNodeId();
-    TableRecord table = state.tableOfCompute(node);
-    if (table == null || table.id() != report.getTable() || table.epoch() != report.getEpoch()) {
+    int id = report.getTable();
+    TableRecord table = state.table(id);
+    if (table == null || !table.isServerless() || table.computeNode() != report.getNodeId()
+        || table.epoch() != report.getEpoch()) {
       return Optional.empty();
     }
-    String error = report.getError().isEmpty() ? "see the log of compute node " + node : report.getError();
+    String error = report.getError().isEmpty() ? "see the log of its compute node" : report.getError();
     return Optional.ofNullable(switch (report.getEvent()) {
-      case COMPUTE_SERVING -> new Request.AdvanceActivation(node, Activation.of(Phase.ACTIVE, 0));
+      case COMPUTE_SERVING ->
+        new Request.AdvanceActivation(id, table.epoch(), Activation.of(Phase.ACTIVE, 0));
       case COMPUTE_WAKE_ERROR ->
-        new Request.AdvanceActivation(node, new Activation(Phase.WAKING, error, 0, Bytes.EMPTY));
-      case COMPUTE_IDLE -> new Request.AdvanceActivation(node, Activation.of(Phase.SUSPENDING, 0));
-      case COMPUTE_RELEASED -> new Request.AdvanceActivation(node,
+        new Request.AdvanceActivation(id, table.epoch(), new Activation(Phase.WAKING, error, 0, Bytes.EMPTY));
+      case COMPUTE_IDLE ->
+        new Request.AdvanceActivation(id, table.epoch(), Activation.of(Phase.SUSPENDING, 0));
+      case COMPUTE_RELEASED -> new Request.AdvanceActivation(id, table.epoch(),
           new Activation(Phase.SUSPENDED, "", report.getKeys(),
               Bytes.of(report.getIdleWaits().toByteArray())));
-      case COMPUTE_FAILED -> new Request.RemoveCompute(node, compute.idle(), error);
+      case COMPUTE_FAILED -> new Request.EndActivation(id, table.epoch(), compute.pool(), error);
       case COMPUTE_UNSPECIFIED, UNRECOGNIZED -> null;
     });
   }
@@ -149,17 +152,27 @@ public final class ServerlessControl {
   List<Request> plan() {
     detector.tick(state);
     long nowMs = detector.nowMs();
-    List<Request> steps = new ArrayList<>();
-    for (Request.RemoveCompute remove : compute.plan(detector.computeTimeoutMs(),
-        node -> nowMs - phaseSinceMs.computeIfAbsent(node, first -> nowMs))) {
-      NodeStatus status = status(remove.node());
-      LOG.warn("removing compute node {}: contact {}, silent for {} ms", remove.node(), status.contact(),
-          status.silentMs());
-      steps.add(remove);
-    }
+    List<Request> steps = new ArrayList<>(compute.plan(detector.computeTimeoutMs(),
+        table -> nowMs - phaseSinceMs.computeIfAbsent(table, first -> nowMs)));
+    steps.forEach(this::log);
     wal.plan(options.walGroups(), options.walMode()).ifPresent(steps::add);
     steps.addAll(storage.plan());
     return steps;
+  }
+
+  private void log(Request step) {
+    if (step instanceof Request.RemoveCompute remove) {
+      log("removing", remove.node());
+    } else if (step instanceof Request.EndActivation end
+        && state.table(end.table()) instanceof TableRecord table) {
+      log("taking table " + table.name() + " from", table.computeNode());
+    }
+  }
+
+  private void log(String action, int node) {
+    NodeStatus status = status(node);
+    LOG.warn("{} compute node {}: contact {}, silent for {} ms", action, node, status.contact(),
+        status.silentMs());
   }
 
   void provision() {
@@ -175,11 +188,14 @@ public final class ServerlessControl {
       TableRecord before = state.table(put.table().id());
       if (before != null) {
         tableChanged(before.asServerless(), put.table());
+        if (before.epoch() != put.table().epoch() && put.table().computeNode() != SlotRange.NO_LEADER) {
+          phaseSinceMs.remove(before.id());
+          sizer.granted(put.table());
+        }
       }
     } else if (change instanceof Change.NodeGone gone) {
       NodeRecord node = state.node(gone.id());
       if (node != null && node.has(NodeRole.COMPUTE)) {
-        phaseSinceMs.remove(node.id());
         sizer.removed(node);
       }
     }
@@ -189,7 +205,7 @@ public final class ServerlessControl {
     Serverless after = table.asServerless();
     String error = after.activation().error();
     if (before.phase() != after.phase() || before.activation().error().isEmpty() != error.isEmpty()) {
-      phaseSinceMs.remove(table.computeNode());
+      phaseSinceMs.remove(table.id());
       LOG.info("table {} is {} (epoch {}, compute node {}) {}", table.name(), after.phase(), table.epoch(),
           table.computeNode(), error);
     }

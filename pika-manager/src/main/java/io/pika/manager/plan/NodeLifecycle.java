@@ -53,15 +53,16 @@ public final class NodeLifecycle {
 
   /** Suspends the tables of stopping compute nodes. The next command wakes them elsewhere. */
   public List<Request> suspensions() {
-    return stoppingNodes().filter(node -> mustSuspend(node.id()))
-        .<Request>map(node -> new Request.AdvanceActivation(node.id(),
+    return stoppingNodes().flatMap(node -> state.tablesOfCompute(node.id()).stream())
+        .filter(this::mustSuspend)
+        .<Request>map(table -> new Request.AdvanceActivation(table.id(), table.epoch(),
             Serverless.Activation.of(Serverless.Phase.SUSPENDING, 0)))
         .toList();
   }
 
   /** What a stopping node should wait for; empty if it may exit. */
   public Optional<String> shutdownBlocker(int node) {
-    if (mustSuspend(node)) {
+    if (state.tablesOfCompute(node).stream().anyMatch(this::mustSuspend)) {
       return Optional.of("its table to suspend");
     }
     return groupsOf(node).filter(group -> mustTransfer(group, node)).findFirst()
@@ -114,9 +115,8 @@ public final class NodeLifecycle {
   }
 
   /** A suspend commits the last writes, which takes a WAL majority. */
-  private boolean mustSuspend(int node) {
-    TableRecord table = state.tableOfCompute(node);
-    return table != null && table.asServerless().phase() != Serverless.Phase.WAKING
+  private boolean mustSuspend(TableRecord table) {
+    return table.asServerless().phase() != Serverless.Phase.WAKING
         && state.config().walGroup(table.asServerless().walGroup())
             .filter(group -> group.members().stream().filter(this::isUp).count() > group.members().size() / 2)
             .isPresent();

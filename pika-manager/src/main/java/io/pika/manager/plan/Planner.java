@@ -235,6 +235,10 @@ public final class Planner {
   }
 
   private void replace(JobRecord job, Tables tables) {
+    if (state.tableOfCompute(job.subject()) != null) {
+      waiting.put(job.id(), "waiting for the tables of node " + job.subject() + " to suspend");
+      return;
+    }
     if (state.slotsLed(job.subject()) == 0) {
       steps.add(new Request.ForgetNode(job.id()));
       return;

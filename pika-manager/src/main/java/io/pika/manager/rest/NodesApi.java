@@ -71,8 +71,7 @@ final class NodesApi {
       return;
     }
     NodeRecord node = find(call);
-    boolean idleCompute = node.has(NodeRole.COMPUTE) && call.term().state().tableOfCompute(node.id()) == null;
-    if (!idleCompute && call.term().reports().of(node.id()).isAlive()) {
+    if (!node.has(NodeRole.COMPUTE) && call.term().reports().of(node.id()).isAlive()) {
       throw new ApiError(409, "node_alive", "node " + node.id() + " is alive at " + node.info().host() + ":"
           + node.info().clientPort(), "stop its process first, and wait until its lease has run out");
     }

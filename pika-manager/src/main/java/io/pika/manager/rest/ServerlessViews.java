@@ -108,8 +108,10 @@ final class ServerlessViews {
       ObjectNode node = nodes.addObject().put("id", member.node().id())
           .put("name", member.node().profile().name())
           .put("state", Views.word(member.state()));
-      if (member.table() != null) {
-        node.put("table", member.table().name());
+      if (!member.tables().isEmpty()) {
+        node.put("table", member.tables().getFirst().name()).put("tenant",
+            TenantNames.tenantOf(member.tables().getFirst().name()));
+        member.tables().stream().map(TableRecord::name).forEach(node.putArray("tables")::add);
       }
     }
     return json;

@@ -14,15 +14,18 @@ import java.util.Optional;
  *
  * <pre>
  * SUSPENDED -> WAKING -> ACTIVE -> SUSPENDING -> SUSPENDED
- * compute node lost: ACTIVE -> WAKING on a spare node; otherwise -> SUSPENDED
+ * compute node lost: ACTIVE -> WAKING on another node; otherwise -> SUSPENDED
  * </pre>
  *
- * The transaction that ends an assignment also removes the compute node. So a node without a table has never had one, and a node id
- * identifies one activation. Any assignment may be ended at any time: the WAL fences the old node.
+ * A tenant's tables share a compute node. The transaction that ends the node's last assignment also removes the node. So a node without a
+ * table has never had one, and a wake either joins the node before that or gets another. Table and epoch identify an assignment. Any
+ * assignment may be ended at any time: the WAL fences the old writer.
  */
 final class Activations {
   private static final Decision NOTHING = new Decision.Accepted(List.of(), 0);
   private static final int MAX_ERROR_CHARS = 500;
+  /** Bounds the threads and buffers of a compute process. */
+  private static final int MAX_ACTIVE_TABLES_PER_TENANT = 128;
 
   private Activations() {}
 
@@ -34,7 +37,12 @@ final class Activations {
     if (table.asServerless().phase() != Phase.SUSPENDED) {
       return NOTHING;
     }
-    return spare(state, wake.pool())
+    if (state.tablesSharingCompute(table.tenant()).size() >= MAX_ACTIVE_TABLES_PER_TENANT) {
+      return new Decision.Rejected(Refusal.conflict("too_many_active_tables",
+          "its tenant already has " + MAX_ACTIVE_TABLES_PER_TENANT + " active tables",
+          "suspend one, or lower suspend-after"));
+    }
+    return wake.pool().nodeFor(state, table)
         .<Decision>map(node -> new Decision.Accepted(List.of(assign(state, table, node)), table.id()))
         .orElseGet(() -> new Decision.Rejected(new Refusal(Refusal.Kind.UNAVAILABLE, "pool_empty",
             "the compute pool is empty: " + wake.shortage(), "")));
@@ -49,14 +57,14 @@ final class Activations {
   }
 
   static Decision advance(StateView state, Request.AdvanceActivation report) {
-    TableRecord table = state.tableOfCompute(report.node());
+    TableRecord table = state.table(report.table());
     Activation reached = report.reached();
     Phase expected = switch (reached.phase()) {
       case WAKING, ACTIVE -> Phase.WAKING;
       case SUSPENDING -> Phase.ACTIVE;
       case SUSPENDED -> Phase.SUSPENDING;
     };
-    if (table == null || table.asServerless().phase() != expected) {
+    if (table == null || table.epoch() != report.epoch() || table.asServerless().phase() != expected) {
       return NOTHING;
     }
     if (reached.phase() != Phase.SUSPENDED) {
@@ -69,20 +77,22 @@ final class Activations {
   }
 
   /** A waking table does not fail over: if loading it crashes nodes, it would use up the pool with no client waiting. */
-  static Decision removeCompute(StateView state, Request.RemoveCompute remove) {
-    if (state.node(remove.node()) == null) {
+  static Decision end(StateView state, Request.EndActivation end) {
+    TableRecord table = state.table(end.table());
+    if (table == null || table.epoch() != end.epoch() || table.computeNode() == SlotRange.NO_LEADER) {
       return NOTHING;
     }
-    Change gone = new Change.NodeGone(remove.node());
-    TableRecord table = state.tableOfCompute(remove.node());
-    if (table == null) {
-      return new Decision.Accepted(List.of(gone), remove.node());
-    }
     Phase phase = table.asServerless().phase();
-    Optional<Integer> spare = spare(state, remove.pool());
-    return new Decision.Accepted(phase == Phase.ACTIVE && spare.isPresent()
-        ? List.of(assign(state, table, spare.get()), gone)
-        : abort(state, table, phase == Phase.WAKING ? remove.error() : ""), remove.node());
+    Optional<Integer> successor = end.pool().nodeFor(state, table);
+    return new Decision.Accepted(phase == Phase.ACTIVE && successor.isPresent()
+        ? leave(state, table, assign(state, table, successor.get()))
+        : abort(state, table, phase == Phase.WAKING ? end.error() : ""), table.id());
+  }
+
+  static Decision removeCompute(StateView state, Request.RemoveCompute remove) {
+    return state.node(remove.node()) == null || !state.tablesOfCompute(remove.node()).isEmpty()
+        ? NOTHING
+        : new Decision.Accepted(List.of(new Change.NodeGone(remove.node())), remove.node());
   }
 
   /** Suspends a table without waiting for its compute node. */
@@ -94,20 +104,20 @@ final class Activations {
     long version = state.nextVersion();
     TableRecord after = table.with(suspended, version)
         .withRanges(ranges(table.slots(), table.epoch(), SlotRange.NO_LEADER), version);
-    return List.of(new Change.TablePut(after), new Change.NodeGone(table.computeNode()));
+    return leave(state, table, new Change.TablePut(after));
+  }
+
+  /** Adds the removal of the compute node if the table was its last. */
+  private static List<Change> leave(StateView state, TableRecord table, Change change) {
+    return state.tablesOfCompute(table.computeNode()).size() > 1
+        ? List.of(change)
+        : List.of(change, new Change.NodeGone(table.computeNode()));
   }
 
   private static Change assign(StateView state, TableRecord table, int node) {
     long version = state.nextVersion();
     return new Change.TablePut(table.with(inPhase(table, Phase.WAKING, ""), version)
         .withRanges(ranges(table.slots(), table.epoch() + 1, node), version));
-  }
-
-  private static Optional<Integer> spare(StateView state, List<Integer> pool) {
-    return pool.stream().filter(id -> {
-      NodeRecord node = state.node(id);
-      return node != null && node.stays() && state.tableOfCompute(id) == null;
-    }).findFirst();
   }
 
   private static Serverless inPhase(TableRecord table, Phase phase, String error) {

@@ -211,8 +211,13 @@ public final class ClusterState implements StateView {
   }
 
   @Override
-  public @Nullable TableRecord tableOfCompute(int node) {
-    return serverless.tableOfCompute(node);
+  public List<TableRecord> tablesOfCompute(int node) {
+    return serverless.tablesOfCompute(node);
+  }
+
+  @Override
+  public List<TableRecord> tablesSharingCompute(int tenant) {
+    return serverless.tablesSharingCompute(tenant);
   }
 
   @Override

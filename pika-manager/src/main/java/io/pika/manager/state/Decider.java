@@ -33,6 +33,7 @@ public final class Decider {
       case Request.OfServerless change -> ServerlessTables.change(state, change);
       case Request.AssignStorage assign -> ServerlessTables.assignStorage(state, assign);
       case Request.AdvanceActivation advance -> Activations.advance(state, advance);
+      case Request.EndActivation end -> Activations.end(state, end);
       case Request.RemoveCompute remove -> Activations.removeCompute(state, remove);
       case Request.PutWalGroup put -> putWalGroup(state, put.group());
       case Request.FinalizeUpgrade upgrade -> FeatureLevels.finalizeUpgrade(state, upgrade);

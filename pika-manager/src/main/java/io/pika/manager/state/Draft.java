@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -257,12 +258,20 @@ public final class Draft implements StateView {
   }
 
   @Override
-  public @Nullable TableRecord tableOfCompute(int node) {
-    TableRecord durable = base.tableOfCompute(node);
-    return durable != null && !tables.containsKey(durable.id())
-        ? durable
-        : tables.values().stream().flatMap(Optional::stream).filter(table -> table.computeNode() == node)
-            .findAny().orElse(null);
+  public List<TableRecord> tablesOfCompute(int node) {
+    return withDrafted(base.tablesOfCompute(node), table -> table.computeNode() == node);
+  }
+
+  @Override
+  public List<TableRecord> tablesSharingCompute(int tenant) {
+    return withDrafted(base.tablesSharingCompute(tenant),
+        table -> table.tenant() == tenant && ServerlessIndex.sharesCompute(table));
+  }
+
+  private List<TableRecord> withDrafted(List<TableRecord> durable, Predicate<TableRecord> filter) {
+    return Stream.concat(durable.stream().filter(table -> !tables.containsKey(table.id())),
+        tables.values().stream().flatMap(Optional::stream).filter(filter))
+        .sorted(Comparator.comparingInt(TableRecord::id)).toList();
   }
 
   @Override

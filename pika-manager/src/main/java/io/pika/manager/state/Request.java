@@ -101,14 +101,9 @@ public sealed interface Request {
   /**
    * Does nothing unless the table is suspended.
    *
-   * @param pool healthy compute nodes; the first that is still unassigned gets the table
-   * @param shortage the cause to name if there is none
+   * @param shortage the cause to name if no node can take it
    */
-  record WakeTable(int table, List<Integer> pool, String shortage) implements OfServerless {
-    public WakeTable {
-      pool = List.copyOf(pool);
-    }
-  }
+  record WakeTable(int table, ComputePool pool, String shortage) implements OfServerless {}
 
   record SuspendTable(int table) implements OfServerless {}
 
@@ -126,19 +121,17 @@ public sealed interface Request {
   /**
    * A compute node reports the state that its table has reached. Ignored unless the table is one step before it.
    */
-  record AdvanceActivation(int node, Activation reached) implements Request {}
+  record AdvanceActivation(int table, long epoch, Activation reached) implements Request {}
 
   /**
-   * Removes a compute node from the cluster. If its table is active it fails over, else it is suspended.
+   * Takes a table from its compute node. If the table is active it fails over, else it is suspended.
    *
-   * @param pool as in {@link WakeTable}
    * @param error recorded if the table was still waking; may be empty
    */
-  record RemoveCompute(int node, List<Integer> pool, String error) implements Request {
-    public RemoveCompute {
-      pool = List.copyOf(pool);
-    }
-  }
+  record EndActivation(int table, long epoch, ComputePool pool, String error) implements Request {}
+
+  /** Removes a compute node that has no table. One with tables is removed with its last activation. */
+  record RemoveCompute(int node) implements Request {}
 
   /** Creates a WAL group or changes its members. */
   record PutWalGroup(WalGroup group) implements Request {}

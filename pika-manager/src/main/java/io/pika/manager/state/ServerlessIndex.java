@@ -1,43 +1,84 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
+import io.pika.core.model.TableState;
+import io.pika.core.model.Tenant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Serverless tables by compute node, storage server and WAL group, so that planning never scans all tables. One writer, many readers. */
 public final class ServerlessIndex {
-  private final Map<Integer, TableRecord> byCompute = new ConcurrentHashMap<>();
+  private final Groups byCompute = new Groups(table -> table.computeNode() != SlotRange.NO_LEADER,
+      TableRecord::computeNode);
+  private final Groups byTenant = new Groups(ServerlessIndex::sharesCompute, TableRecord::tenant);
+  private final Map<Phase, Integer> countByPhase = new ConcurrentHashMap<>();
+  private final Map<Integer, String> wakeErrors = new ConcurrentHashMap<>();
   private final Map<Integer, Set<Integer>> byStorage = new ConcurrentSkipListMap<>();
   private final Map<Integer, Integer> countByWalGroup = new ConcurrentHashMap<>();
   private final Set<Integer> needingDescriptor = new ConcurrentSkipListSet<>();
 
+  /** The tables that pass a filter, by a key and then by id. */
+  private static final class Groups {
+    final Map<Integer, Map<Integer, TableRecord>> byKey = new ConcurrentHashMap<>();
+    private final Predicate<TableRecord> filter;
+    private final ToIntFunction<TableRecord> key;
+
+    Groups(Predicate<TableRecord> filter, ToIntFunction<TableRecord> key) {
+      this.filter = filter;
+      this.key = key;
+    }
+
+    void update(@Nullable TableRecord before, @Nullable TableRecord after) {
+      if (after != null && filter.test(after)) {
+        byKey.computeIfAbsent(key.applyAsInt(after), _ -> new ConcurrentSkipListMap<>()).put(after.id(),
+            after);
+      }
+      if (before != null && !before.equals(after)) {
+        byKey.computeIfPresent(key.applyAsInt(before), (_, tables) -> {
+          tables.remove(before.id(), before);
+          return tables.isEmpty() ? null : tables;
+        });
+      }
+    }
+
+    List<TableRecord> get(int group) {
+      return List.copyOf(byKey.getOrDefault(group, Map.of()).values());
+    }
+  }
+
   ServerlessIndex() {}
+
+  static boolean sharesCompute(TableRecord table) {
+    return table.tenant() != Tenant.DEFAULT_ID && table.computeNode() != SlotRange.NO_LEADER;
+  }
 
   /** Adds before it removes, so that readers never miss an entry that stays. */
   void update(@Nullable TableRecord before, @Nullable TableRecord after) {
+    byCompute.update(before, after);
+    byTenant.update(before, after);
+    updateStatus(before, after);
     if (after != null && after.needsDescriptor()) {
       needingDescriptor.add(after.id());
     } else if (before != null) {
       needingDescriptor.remove(before.id());
     }
     if (after != null && after.isServerless()) {
-      if (after.computeNode() != SlotRange.NO_LEADER) {
-        byCompute.put(after.computeNode(), after);
-      }
       byStorage.computeIfAbsent(storageOf(after), node -> new ConcurrentSkipListSet<>()).add(after.id());
       countByWalGroup.merge(after.asServerless().walGroup(), before == null ? 1 : 0, Integer::sum);
     }
     if (before == null || !before.isServerless()) {
       return;
-    }
-    if (after == null || after.computeNode() != before.computeNode()) {
-      byCompute.remove(before.computeNode());
     }
     if (after == null || storageOf(after) != storageOf(before)) {
       byStorage.computeIfPresent(storageOf(before), (node, tables) -> {
@@ -50,18 +91,57 @@ public final class ServerlessIndex {
     }
   }
 
+  private void updateStatus(@Nullable TableRecord before, @Nullable TableRecord after) {
+    count(after, 1);
+    count(before, -1);
+    if (after != null && isLive(after) && !after.asServerless().activation().error().isEmpty()) {
+      wakeErrors.put(after.id(), after.asServerless().activation().error());
+    } else if (before != null) {
+      wakeErrors.remove(before.id());
+    }
+  }
+
+  private void count(@Nullable TableRecord table, int delta) {
+    if (table != null && isLive(table)) {
+      countByPhase.merge(table.asServerless().phase(), delta,
+          (count, _) -> count + delta == 0 ? null : count + delta);
+    }
+  }
+
+  private static boolean isLive(TableRecord table) {
+    return table.isServerless() && table.state() != TableState.DROPPING;
+  }
+
   private static int storageOf(TableRecord table) {
     return table.asServerless().storage().node();
   }
 
-  @Nullable
-  TableRecord tableOfCompute(int node) {
+  List<TableRecord> tablesOfCompute(int node) {
     return byCompute.get(node);
+  }
+
+  List<TableRecord> tablesSharingCompute(int tenant) {
+    return byTenant.get(tenant);
+  }
+
+  /** The number of compute nodes that have tables. */
+  public int assignedNodes() {
+    return byCompute.byKey.size();
+  }
+
+  /** Omits phases without tables, and tables that are being dropped. */
+  public Map<Phase, Integer> countByPhase() {
+    return new TreeMap<>(countByPhase);
+  }
+
+  /** By table id. */
+  public SortedMap<Integer, String> wakeErrors() {
+    return new TreeMap<>(wakeErrors);
   }
 
   /** The tables that have a compute node, in no particular order. */
   public List<TableRecord> assigned() {
-    return List.copyOf(byCompute.values());
+    return byCompute.byKey.values().stream().flatMap(tables -> tables.values().stream()).toList();
   }
 
   /** Ids of the storage servers that have tables, ascending; includes nodes that were removed. */

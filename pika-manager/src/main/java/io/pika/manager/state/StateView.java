@@ -16,9 +16,16 @@ public interface StateView {
 
   ClusterConfig config();
 
-  /** The table that a compute node is assigned to. */
-  @Nullable
-  TableRecord tableOfCompute(int node);
+  /** The tables assigned to a compute node, by id. They have one tenant. */
+  List<TableRecord> tablesOfCompute(int node);
+
+  /** The first table of a compute node; null while the node is in the pool. */
+  default @Nullable TableRecord tableOfCompute(int node) {
+    return tablesOfCompute(node).stream().findFirst().orElse(null);
+  }
+
+  /** A tenant's tables that have a compute node, by id. Empty for the default tenant, whose tables share none. */
+  List<TableRecord> tablesSharingCompute(int tenant);
 
   /** Covers durable changes only. */
   ServerlessIndex serverless();

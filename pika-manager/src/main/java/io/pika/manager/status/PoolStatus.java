@@ -7,7 +7,6 @@ import io.pika.manager.control.Term;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.TableRecord;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The registered compute nodes.
@@ -21,7 +20,7 @@ public record PoolStatus(int target, int max, String error, List<Member> members
     IDLE, STARTING, ASSIGNED, SILENT
   }
 
-  public record Member(NodeInfo node, State state, @Nullable TableRecord table) {}
+  public record Member(NodeInfo node, State state, List<TableRecord> tables) {}
 
   static PoolStatus of(Term term) {
     ServerlessControl.Pool pool = term.serverless().pool();
@@ -31,12 +30,12 @@ public record PoolStatus(int target, int max, String error, List<Member> members
   }
 
   private static Member member(Term term, NodeInfo node, List<Integer> idle) {
-    TableRecord table = term.state().tableOfCompute(node.id());
+    List<TableRecord> tables = term.state().tablesOfCompute(node.id());
     if (term.serverless().status(node.id()).hasFailed()) {
-      return new Member(node, State.SILENT, table);
+      return new Member(node, State.SILENT, tables);
     }
     return new Member(node,
-        table != null ? State.ASSIGNED : idle.contains(node.id()) ? State.IDLE : State.STARTING, table);
+        !tables.isEmpty() ? State.ASSIGNED : idle.contains(node.id()) ? State.IDLE : State.STARTING, tables);
   }
 
   public long count(State state) {

@@ -1,17 +1,13 @@
 package io.pika.manager.status;
 
 import io.pika.core.model.NodeRole;
-import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.ServerlessIndex;
-import io.pika.manager.state.TableRecord;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * One snapshot of the serverless services. The REST API, alerts and metrics all read it, so they agree.
@@ -22,20 +18,8 @@ import java.util.TreeMap;
 public record ServerlessStatus(Map<Phase, Integer> tables, SortedMap<Integer, String> wakeErrors,
     PoolStatus pool,
     List<WalGroupHealth> walGroups, List<StorageHealth> storage) {
-  /** Makes one pass over all tables. */
   public static ServerlessStatus of(Term term) {
-    Map<Phase, Integer> byPhase = new EnumMap<>(Phase.class);
     ServerlessIndex index = term.state().serverless();
-    SortedMap<Integer, String> wakeErrors = new TreeMap<>();
-    for (TableRecord table : term.state().tablesByName().values()) {
-      Serverless serverless = table.serverless();
-      if (serverless != null) {
-        byPhase.merge(serverless.phase(), 1, Integer::sum);
-        if (!serverless.activation().error().isEmpty()) {
-          wakeErrors.put(table.id(), serverless.activation().error());
-        }
-      }
-    }
     List<WalGroupHealth> groups = term.state().config().walGroups().stream()
         .map(group -> WalGroupHealth.of(group, Heartbeats.of(term, group), index.countOfWalGroup(group.id())))
         .toList();
@@ -43,7 +27,8 @@ public record ServerlessStatus(Map<Phase, Integer> tables, SortedMap<Integer, St
         .filter(node -> node.has(NodeRole.STORAGE)).map(node -> new StorageHealth(node,
             Heartbeats.of(term, node.id()).getStorage(), index.countOfStorage(node.id())))
         .toList();
-    return new ServerlessStatus(byPhase, wakeErrors, PoolStatus.of(term), groups, storage);
+    return new ServerlessStatus(index.countByPhase(), index.wakeErrors(), PoolStatus.of(term), groups,
+        storage);
   }
 
   public int count(Phase phase) {

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /** Keeps the ledger and the alerts current. Its work follows what has changed, not the number of tenants. For one thread. */
 final class Accounting {
@@ -153,7 +152,7 @@ final class Accounting {
   /** A compute node's time is divided equally among its active tables. */
   private void sampleCompute(long elapsedMs) {
     for (NodeRecord node : state.nodes()) {
-      List<TableRecord> active = Stream.ofNullable(state.tableOfCompute(node.id()))
+      List<TableRecord> active = state.tablesOfCompute(node.id()).stream()
           .filter(table -> table.asServerless().phase() == Serverless.Phase.ACTIVE).toList();
       for (int i = 0; i < active.size(); i++) {
         computeMs.merge(identity(active.get(i)), (elapsedMs + i) / active.size(), Long::sum);

@@ -9,11 +9,13 @@ import io.pika.core.meta.Transaction;
 import io.pika.core.meta.Write;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.Limits;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenant;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
@@ -239,6 +241,10 @@ final class ServerlessSim implements AutoCloseable {
   Request creation(String name) {
     return new Request.CreateServerlessTable(name, 4, "", CrossSlot.REFUSE, 1000, 0,
         term.serverless().backends(), Origin.MANAGER);
+  }
+
+  void createTenant(String name) throws Exception {
+    accepted(new Request.CreateTenant(new Tenant(0, name, "", Limits.NONE, List.of()), 0));
   }
 
   int create(String name) throws Exception {

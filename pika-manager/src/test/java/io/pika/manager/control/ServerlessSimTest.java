@@ -6,6 +6,7 @@ import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
+import io.pika.core.model.Tenant;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.manager.state.JobRecord.Origin;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,13 +42,21 @@ final class ServerlessSimTest {
       sim.startServers();
       sim.start(NodeRole.WAL, NodeRole.STORAGE);
       sim.start(NodeRole.WAL, NodeRole.STORAGE);
-      for (int i = 0; i < TABLES; i++) {
-        reports.add(sim.report(sim.create("t" + i), ComputeEvent.COMPUTE_SERVING));
+      sim.createTenant("acme");
+      sim.createTenant("beta");
+      for (String name : seed % 2 == 0
+          ? List.of("a", "b", "c", "d")
+          : List.of("acme/a", "acme/b", "acme/c", "beta/a")) {
+        reports.add(sim.report(sim.create(name), ComputeEvent.COMPUTE_SERVING));
       }
       for (int step = 0; step < 500; step++) {
         act(sim, random);
         sim.run(100 + random.nextInt(600));
         sim.state().tables().values().forEach(table -> check(sim, table));
+        assertThat(assignments.keySet()).as("a used node never returns to the pool")
+            .allMatch(node -> sim.state().node(node) == null || sim.state().tableOfCompute(node) != null);
+        assertThat(sim.state().serverless().countByPhase()).isEqualTo(sim.state().tables().values().stream()
+            .collect(Collectors.toMap(table -> table.asServerless().phase(), _ -> 1, Integer::sum)));
         assertThat(sim.walMembers()).hasSize(3).doesNotHaveDuplicates()
             .filteredOn(sim.voters.getOrDefault(1, List.of())::contains).hasSizeGreaterThanOrEqualTo(2);
       }
@@ -89,10 +99,12 @@ final class ServerlessSimTest {
     assertThat(node == SlotRange.NO_LEADER).isEqualTo(table.asServerless().phase() == Phase.SUSPENDED);
     TableRecord before = Objects.requireNonNullElse(previous.put(table.id(), table), table);
     if (node != SlotRange.NO_LEADER) {
-      String assignment = table.name() + " at epoch " + table.epoch();
+      String assignment = table.tenant() != Tenant.DEFAULT_ID
+          ? "tenant " + table.tenant()
+          : table.name() + " at epoch " + table.epoch();
       assertThat(assignments.computeIfAbsent(node, first -> assignment)).isEqualTo(assignment);
       assertThat(sim.state().node(node)).isNotNull();
-      assertThat(sim.state().tableOfCompute(node)).isEqualTo(table);
+      assertThat(sim.state().tablesOfCompute(node)).contains(table);
       assertThat(table.epoch())
           .isGreaterThanOrEqualTo(before.epoch() + (node == before.computeNode() ? 0 : 1));
     }

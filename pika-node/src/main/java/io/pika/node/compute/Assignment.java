@@ -2,7 +2,6 @@ package io.pika.node.compute;
 
 import com.google.protobuf.ByteString;
 import io.pika.core.model.Serverless;
-import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.ComputeEvent;
@@ -16,11 +15,12 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One table at one epoch on this compute node: attach, serve, release. Runs on the role's thread. */
+/** One table at one epoch on this compute node: attach, serve, release, detach. Runs on a thread of its own. */
 final class Assignment {
   private static final Logger LOG = LoggerFactory.getLogger(Assignment.class);
   private static final Duration TICK = Duration.ofMillis(200);
@@ -38,63 +38,119 @@ final class Assignment {
     }
   }
 
-  private final ComputeParts parts;
-  private final Semaphore changes;
-  private final ComputeMetrics metrics;
-  private final Wal.Writer writer;
-  private final Wal wal;
-  private final WalShipper shipper;
-  private final Reports reports;
+  /**
+   * What the assignments of a process share.
+   *
+   * @param writerId see {@link Wal.Writer#id}
+   * @param isRetired whether the process is about to exit, as of the last {@link #follow}
+   */
+  record Host(ComputeParts parts, long writerId, ComputeMetrics metrics, BackgroundWork background,
+      BooleanSupplier isRetired) {}
 
-  /** @param changes released whenever the topology changes */
-  Assignment(ComputeParts parts, Table table, long writerId, Semaphore changes, ComputeMetrics metrics) {
-    this.parts = parts;
-    this.changes = changes;
-    this.metrics = metrics;
-    this.writer = new Wal.Writer(table.id(), 0, table.slots() - 1, table.range(0).epoch(), writerId);
-    this.wal = parts.wal().apply(Objects.requireNonNull(table.serverless()).walGroup());
-    this.shipper = new WalShipper(parts.store().log(), wal, writer, parts.commits(), metrics);
+  private final Host host;
+  private final ComputeParts parts;
+  private final Semaphore changes = new Semaphore(0);
+  private final Wal.Writer writer;
+  private final int walGroup;
+  private final Wal wal;
+  private final Reports reports;
+  /** Null once the topology has taken the table away. */
+  private volatile @Nullable Serverless current;
+  private volatile boolean failed;
+  /** Null until the table is attached. */
+  private @Nullable Attached attached;
+
+  private record Attached(AttachedTable table, CommitQueue commits, WalShipper shipper) {}
+
+  Assignment(Host host, Table table) {
+    this.host = host;
+    this.parts = host.parts;
+    this.writer = new Wal.Writer(table.id(), 0, table.slots() - 1, table.range(0).epoch(), host.writerId);
+    this.walGroup = Objects.requireNonNull(table.serverless()).walGroup();
+    this.wal = parts.wal().apply(walGroup);
     this.reports = new Reports(parts.manager(), writer);
+    this.current = table.serverless();
   }
 
-  /**
-   * Returns when the assignment is over. Replies that still wait then are never sent: the process exits, and gateways retry the reads at
-   * the successor.
-   */
-  void run() throws InterruptedException {
-    try (shipper) {
-      long keys = state().activation().keys();
-      AttachedTable table = attach();
-      if (table == null) {
-        reportUntilSuspended(Reports.of(ComputeEvent.COMPUTE_RELEASED).setKeys(keys));
-      } else {
-        run(table);
-      }
-    } catch (EndedException ended) {
-      LOG.info("table {} is no longer served here: {}", writer.table(), ended.getMessage());
+  static boolean isAssigned(Table table, int node) {
+    return table.isServerless() && table.state() != TableState.DROPPING && table.range(0).leader() == node;
+  }
+
+  long epoch() {
+    return writer.epoch();
+  }
+
+  /** Whether it serves its table, or still may. Any thread. */
+  boolean isLive() {
+    return current != null && !failed;
+  }
+
+  /** Called after each topology change. */
+  void follow() {
+    Table table = parts.topology().table(writer.table());
+    Serverless next = table != null && isAssigned(table, parts.self())
+        && table.range(0).epoch() == writer.epoch() ? table.serverless() : null;
+    if (current != null && !Objects.equals(current, next)) {
+      current = next;
+      changes.release();
     }
   }
 
-  private void run(AttachedTable table) throws EndedException, InterruptedException {
-    // The table is closed first, which ends the reads that background work waits for.
-    try (BackgroundWork background = new BackgroundWork(parts, table); table) {
-      shipper.start(table);
+  /**
+   * Returns when the assignment is over. Replies that still wait then get an error. If the process exits they are never sent, so that
+   * gateways retry the reads at the successor.
+   */
+  void run() throws InterruptedException {
+    try {
+      long keys = state().activation().keys();
+      attached = attach();
+      if (attached == null) {
+        reportUntilSuspended(Reports.of(ComputeEvent.COMPUTE_RELEASED).setKeys(keys));
+      } else {
+        run(attached);
+      }
+    } catch (EndedException ended) {
+      LOG.info("table {} is no longer served here: {}", writer.table(), ended.getMessage());
+      giveUp(String.valueOf(ended.getMessage()));
+    }
+    if (attached != null && !host.isRetired.getAsBoolean()) {
+      attached.commits.abort();
+      host.metrics.detached(attached.table);
+      parts.store().dropTable(writer.table());
+    }
+  }
+
+  private void run(Attached open) throws EndedException, InterruptedException {
+    AttachedTable table = open.table;
+    // The table is closed before the loader, which ends the reads that the loader waits for.
+    try (BackgroundWork.Loader loader = host.background.loader(writer.table(), table);
+        table;
+        WalShipper shipper = open.shipper) {
+      shipper.start();
       parts.admission().open(writer);
       try {
-        background.expireIfSmall(writer);
+        host.background.expireIfSmall(writer, table);
         reports.send(Reports.of(ComputeEvent.COMPUTE_SERVING));
-        background.start();
+        loader.start();
         serve(table);
       } finally {
         stopAdmitting();
       }
-      drain();
+      drain(open);
       ComputeReport.Builder released = Reports.of(ComputeEvent.COMPUTE_RELEASED)
           .setKeys(parts.store().keys(writer.table(), writer.fromSlot(), writer.toSlot()))
           .setIdleWaits(ByteString.copyFrom(parts.idleWaits().apply(writer.table())));
       release();
       table.saveHotSet();
       reportUntilSuspended(released);
+    }
+  }
+
+  /** Repeats the report of a failure until the manager has moved the table, or the process has no other table left. */
+  private void giveUp(String failure) throws InterruptedException {
+    while (current != null && !host.isRetired.getAsBoolean()) {
+      reports.send(Reports.of(ComputeEvent.COMPUTE_FAILED).setError(failure));
+      awaitChange(TICK);
     }
   }
 
@@ -107,13 +163,13 @@ final class Assignment {
   }
 
   /** Null if the table is being suspended before it could be served. */
-  private @Nullable AttachedTable attach() throws EndedException, InterruptedException {
+  private @Nullable Attached attach() throws EndedException, InterruptedException {
     long started = System.nanoTime();
     while (state().phase() != Serverless.Phase.SUSPENDING) {
       try {
-        AttachedTable table = fenceAndAttach();
-        metrics.attached(table, System.nanoTime() - started);
-        return table;
+        Attached open = fenceAndAttach();
+        host.metrics.attached(open.table, System.nanoTime() - started);
+        return open;
       } catch (WalException error) {
         retryAfter(error, error.kind() == WalException.Kind.UNAVAILABLE ? OUTAGE_GRACE : Duration.ZERO,
             started);
@@ -125,7 +181,7 @@ final class Assignment {
     return null;
   }
 
-  private AttachedTable fenceAndAttach() throws WalException, StorageException, InterruptedException {
+  private Attached fenceAndAttach() throws WalException, StorageException, InterruptedException {
     long started = System.nanoTime();
     Wal.Fenced fenced = wal.fence(writer);
     long fencedAt = System.nanoTime();
@@ -136,8 +192,12 @@ final class Assignment {
     if (!fenced.released()) {
       Thread.sleep(CommitQueue.SUCCESSOR_WAIT.minusNanos(attachNanos));
     }
-    parts.commits().commit(parts.store().log().endPosition(), started, fenced.extent());
-    return table;
+    parts.admission().assign(writer);
+    CommitQueue commits = parts.commits().open(writer.table(), table.frames(),
+        parts.topology().config().walGroup(walGroup).map(group -> group.members().size()).orElse(1));
+    commits.commit(table.frames().endPosition(), started, fenced.extent());
+    return new Attached(table, commits,
+        new WalShipper(parts.store().log(), table, wal, writer, commits, host.metrics));
   }
 
   private void retryAfter(Exception error, Duration grace, long startedNanos)
@@ -156,6 +216,7 @@ final class Assignment {
     long activeAt = System.nanoTime();
     for (Serverless state = state(); state.phase() != Serverless.Phase.SUSPENDING; state = state()) {
       table.advancePin();
+      table.trimCache();
       long count = parts.activity().applyAsLong(writer.table());
       if (state.phase() == Serverless.Phase.WAKING) {
         reports.send(Reports.of(ComputeEvent.COMPUTE_SERVING));
@@ -171,14 +232,13 @@ final class Assignment {
   }
 
   /** Returns when every command that ran here is committed and confirmed by the lease. */
-  private void drain() throws EndedException, InterruptedException {
+  private void drain(Attached open) throws EndedException, InterruptedException {
     long stopped = System.nanoTime();
-    long end = parts.store().log().endPosition();
-    while (parts.commits().mustHave(writer.table(), writer.fromSlot(), end)) {
+    while (open.commits.mustWait(Long.MAX_VALUE)) {
       pause(Duration.ofMillis(2));
     }
-    parts.commits().seal();
-    shipper.close();
+    open.commits.seal();
+    open.shipper.close();
     while (hasOpenRequests() && System.nanoTime() - stopped < MAX_STREAMING_AT_SUSPEND.toNanos()) {
       pause(TICK);
     }
@@ -194,42 +254,42 @@ final class Assignment {
   }
 
   private void stopAdmitting() {
-    parts.admission().close(parts.store().locks());
+    parts.admission().close(writer, parts.store().locks());
     parts.executor().recheckWaiting();
   }
 
   private boolean hasOpenRequests() {
-    return parts.store().snapshots().count() > 0 || parts.executor().isFetching();
+    return parts.store().snapshots().hasOpen(writer.table()) || parts.executor().isFetching(writer.table());
   }
 
   /** Waits for a topology change or the timeout, then does what is due in every phase. */
   private void pause(Duration timeout) throws EndedException, InterruptedException {
-    if (changes.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-      changes.drainPermits();
-    }
-    parts.commits().expire();
-    table();
+    awaitChange(timeout);
+    state();
     LogException disk = parts.store().log().failure();
-    String failure = disk == null ? shipper.failure() : disk.getMessage();
+    String shipping = attached == null ? null : attached.shipper.failure();
+    String failure = disk == null ? shipping : disk.getMessage();
     if (failure != null) {
       reports.send(Reports.of(ComputeEvent.COMPUTE_FAILED).setError(failure));
+      failed = true;
       throw new EndedException(failure);
     }
   }
 
-  private Table table() throws EndedException {
-    Table table = parts.topology().table(writer.table());
-    if (table == null || table.state() == TableState.DROPPING) {
-      throw new EndedException("it was dropped");
+  private void awaitChange(Duration timeout) throws InterruptedException {
+    if (changes.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+      changes.drainPermits();
     }
-    SlotRange range = table.range(0);
-    if (range.leader() != parts.self() || range.epoch() != writer.epoch() || !parts.manager().isMember()) {
-      throw new EndedException("it was suspended or reassigned");
+    if (attached != null) {
+      host.metrics.timedOut(attached.commits.expire());
     }
-    return table;
   }
 
   private Serverless state() throws EndedException {
-    return Objects.requireNonNull(table().serverless());
+    Serverless state = current;
+    if (state == null || host.isRetired.getAsBoolean()) {
+      throw new EndedException("it was suspended, reassigned or dropped");
+    }
+    return state;
   }
 }

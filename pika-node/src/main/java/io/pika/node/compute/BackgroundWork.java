@@ -6,10 +6,12 @@ import io.pika.node.store.api.StoreException;
 import io.pika.node.store.transfer.AttachedTable;
 import io.pika.node.wal.Wal;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What runs beside the commands of an attached table: expiry, prewarming and the search for big keys. */
+/** What runs beside the commands of the attached tables: expiry, prewarming and the search for big keys. */
 final class BackgroundWork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundWork.class);
   /** Up to this size, a table deletes its expired keys before it serves. In larger ones they are invisible, but count in DBSIZE for a while. */
@@ -20,26 +22,25 @@ final class BackgroundWork implements AutoCloseable {
   private static final Duration PREWARM_DELAY = Duration.ofMillis(100);
 
   private final ComputeParts parts;
-  private final AttachedTable table;
   private final Expirer expirer;
+  /** The search for big keys reads every key, which for a large table would download it after each wake. */
+  private final Set<Integer> fullyCached = ConcurrentHashMap.newKeySet();
   private final BigKeySearch bigKeys;
-  private final Thread prewarm = Thread.ofPlatform().daemon().name("prewarm").unstarted(this::prewarm);
 
-  BackgroundWork(ComputeParts parts, AttachedTable table) {
+  BackgroundWork(ComputeParts parts) {
     this.parts = parts;
-    this.table = table;
     this.expirer = new Expirer(parts.executor(), parts.clock());
-    this.bigKeys = new BigKeySearch(parts.executor());
+    this.bigKeys = new BigKeySearch(parts.executor(), () -> fullyCached);
   }
 
-  void expireIfSmall(Wal.Writer writer) {
+  void expireIfSmall(Wal.Writer writer, AttachedTable table) {
     if (writer.toSlot() - writer.fromSlot() >= MAX_SLOTS_AT_WAKE
         || parts.store().keys(writer.table(), writer.fromSlot(), writer.toSlot()) > MAX_KEYS_AT_WAKE) {
       return;
     }
     try {
       table.findDue();
-      expirer.catchUp(MAX_EXPIRY_AT_WAKE);
+      expirer.catchUp(writer.table(), MAX_EXPIRY_AT_WAKE);
     } catch (StoreException error) {
       LOG.warn("expired keys will be deleted later: {}", error.getMessage());
     }
@@ -47,32 +48,58 @@ final class BackgroundWork implements AutoCloseable {
 
   void start() {
     expirer.start();
-    prewarm.start();
+    bigKeys.start();
   }
 
-  private void prewarm() {
-    try {
-      Thread.sleep(PREWARM_DELAY);
-      // The search reads every key, which for a large table would download it after each wake.
-      if (table.prewarm()) {
-        bigKeys.start();
-      }
-    } catch (StoreException error) {
-      LOG.info("prewarming stopped: {}", error.getMessage());
-    } catch (InterruptedException stopping) {
-      Thread.currentThread().interrupt();
+  /** Finds one table's expiring keys and fills its cache. */
+  final class Loader implements AutoCloseable {
+    private final int id;
+    private final AttachedTable table;
+    private final Thread thread = Thread.ofPlatform().daemon().name("prewarm").unstarted(this::run);
+
+    private Loader(int id, AttachedTable table) {
+      this.id = id;
+      this.table = table;
     }
+
+    void start() {
+      thread.start();
+    }
+
+    private void run() {
+      try {
+        Thread.sleep(PREWARM_DELAY);
+        parts.store().findDue(id);
+        if (table.prewarm()) {
+          fullyCached.add(id);
+          bigKeys.leadersChanged();
+        }
+      } catch (StoreException error) {
+        LOG.info("prewarming stopped: {}", error.getMessage());
+      } catch (InterruptedException stopping) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    @Override
+    public void close() {
+      thread.interrupt();
+      try {
+        thread.join();
+      } catch (InterruptedException stopping) {
+        Thread.currentThread().interrupt();
+      }
+      fullyCached.remove(id);
+    }
+  }
+
+  Loader loader(int id, AttachedTable table) {
+    return new Loader(id, table);
   }
 
   @Override
   public void close() {
-    prewarm.interrupt();
     expirer.close();
-    try {
-      prewarm.join();
-    } catch (InterruptedException stopping) {
-      Thread.currentThread().interrupt();
-    }
     bigKeys.close();
   }
 }

@@ -8,8 +8,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds replies until everything they saw is committed in the WAL and no successor can have served in between.
+ * Holds the replies of one assignment until everything they saw is committed in the WAL and no successor can have served in between.
  *
  * <p>A successful append proves that this node was not fenced when the append began, and a successor waits longer than {@link #LEASE} after
  * fencing. So each append grants a read lease, counted from its start. A read that finds no lease waits for an empty append, which means
  * that an idle table needs no renewals. The queue is bounded by the peer server's limit on requests in flight, and by the timeout.
  */
-public final class CommitQueue implements Followers {
+final class CommitQueue {
   static final Duration LEASE = Duration.ofSeconds(1);
   /** The margin covers clocks that run at different rates. */
   static final Duration SUCCESSOR_WAIT = LEASE.plus(LEASE.dividedBy(10));
@@ -31,83 +29,85 @@ public final class CommitQueue implements Followers {
 
   private static final Logger LOG = LoggerFactory.getLogger(CommitQueue.class);
   private static final long LEASE_NANOS = LEASE.toNanos();
-  /** What WAIT reports: the WAL servers that a commit guarantees. */
-  private static final int QUORUM = 2;
+  static final Reply.Err ABORTED = Reply
+      .error("IOERR the table has left its compute node; the outcome of a write is unknown");
   private static final Reply.Err BEHIND = Reply
       .error("TRYAGAIN too many writes are waiting for the WAL; nothing was changed");
 
-  private record Waiter(long position, long sinceNanos, Kept then) {}
+  private record Waiter(long position, long sinceNanos, Followers.Kept then) {}
 
   private final LongSupplier logEnd;
+  private final LongSupplier uncommittedBytes;
   private final Runnable wakeShipper;
   private final LongSupplier nanoTime;
   private final Duration timeout;
-  private final LongAdder timeouts = new LongAdder();
   private List<Waiter> waiters = new ArrayList<>();
   /** A position of the node log. */
   private volatile long committed;
   private volatile long leaseEndNanos;
   private volatile boolean renewalWanted;
   private volatile boolean sealed;
+  private boolean aborted;
   /** Why the last append failed; null if it succeeded. */
   private volatile @Nullable String outage;
   private volatile Reply.@Nullable Err full;
 
-  /** @param timeout after which a reply is replaced by an error */
-  public CommitQueue(LongSupplier logEnd, Runnable wakeShipper, LongSupplier nanoTime, Duration timeout) {
+  /**
+   * Creates a queue without a lease.
+   *
+   * @param logEnd the end of the table's last frame in the node log
+   * @param timeout after which a reply is replaced by an error
+   */
+  CommitQueue(LongSupplier logEnd, LongSupplier uncommittedBytes, Runnable wakeShipper, LongSupplier nanoTime,
+      Duration timeout) {
     this.logEnd = logEnd;
+    this.uncommittedBytes = uncommittedBytes;
     this.wakeShipper = wakeShipper;
     this.nanoTime = nanoTime;
     this.timeout = timeout;
     this.leaseEndNanos = nanoTime.getAsLong();
   }
 
-  @Override
-  public boolean areAsked() {
-    return true;
+  /** A position may lie in the frames of other tables, which this one does not wait for. */
+  private long own(long position) {
+    return Math.min(position, logEnd.getAsLong());
   }
 
-  @Override
-  public boolean isSharedLog() { return true; }
-
-  @Override
-  public boolean mustHave(int table, int slot, long position) {
+  boolean mustWait(long position) {
     long leaseLeft = leaseEndNanos - nanoTime.getAsLong();
     if (leaseLeft < LEASE_NANOS / 2 && !renewalWanted) {
       renewalWanted = true;
       wakeShipper.run();
     }
-    return position > committed || (leaseLeft <= 0 && !sealed);
+    return own(position) > committed || (leaseLeft <= 0 && !sealed);
   }
 
-  @Override
-  public Reply.@Nullable Err tooFew(int table, int slot) {
+  /** Null if a write may begin. */
+  Reply.@Nullable Err writeRefusal() {
     String cause = outage;
     if (cause != null) {
       return Reply.error("CLUSTERDOWN " + cause + "; nothing was changed");
     }
-    return full == null && uncommittedBytes() > MAX_UNCOMMITTED_BYTES ? BEHIND : full;
+    return full == null && uncommittedBytes.getAsLong() > MAX_UNCOMMITTED_BYTES ? BEHIND : full;
   }
 
-  @Override
-  public void whenKept(int table, int from, int to, long position, Kept then) {
-    if (!mustHave(table, from, position) || !enqueue(table, from, position, then)) {
-      then.settled(null);
+  void whenCommitted(long position, Followers.Kept then) {
+    Reply.Err error = null;
+    if (mustWait(position)) {
+      synchronized (this) {
+        long now = nanoTime.getAsLong();
+        if (aborted) {
+          error = ABORTED;
+        } else if (mustWait(position)) {
+          waiters.add(new Waiter(own(position), now, then));
+          return;
+        }
+      }
     }
+    then.settled(error);
   }
 
-  private synchronized boolean enqueue(int table, int slot, long position, Kept then) {
-    long now = nanoTime.getAsLong();
-    return mustHave(table, slot, position) && waiters.add(new Waiter(position, now, then));
-  }
-
-  @Override
-  public void whenFollowed(int table, int from, int to, long position, int followers, long timeoutMs,
-      IntConsumer then) {
-    whenKept(table, from, to, position, error -> then.accept(error == null ? QUORUM : 0));
-  }
-
-  /** The WAL has the node log up to a position, by a call that began at the given time. */
+  /** The WAL has the table's records up to a position of the node log, by a call that began at the given time. */
   void commit(long position, long startedNanos, Wal.Extent extent) {
     long leaseEnd = startedNanos + LEASE_NANOS;
     Predicate<Waiter> covered = waiter -> waiter.position() <= position && waiter.sinceNanos() - leaseEnd < 0;
@@ -142,15 +142,25 @@ public final class CommitQueue implements Followers {
     settle(take(waiter -> waiter.position() <= committed), null);
   }
 
-  /** Fails the replies that have waited too long. */
-  void expire() {
+  boolean isSealed() { return sealed; }
+
+  /** The assignment is over: replies that would have to wait fail. */
+  void abort() {
+    synchronized (this) {
+      aborted = true;
+    }
+    settle(take(_ -> true), ABORTED);
+  }
+
+  /** Fails the replies that have waited too long, and returns their number. */
+  int expire() {
     long cutoff = nanoTime.getAsLong() - timeout.toNanos();
     List<Waiter> late = take(waiter -> waiter.sinceNanos() - cutoff <= 0);
     if (!late.isEmpty()) {
-      timeouts.add(late.size());
       settle(late, Reply.error("IOERR " + Objects.requireNonNullElse(outage, "no WAL quorum answered in time")
           + "; the outcome of a write is unknown"));
     }
+    return late.size();
   }
 
   private synchronized List<Waiter> take(Predicate<Waiter> ready) {
@@ -173,16 +183,9 @@ public final class CommitQueue implements Followers {
   }
 
   boolean wantsAppend() {
-    return renewalWanted || uncommittedBytes() > 0;
+    return renewalWanted || logEnd.getAsLong() > committed;
   }
 
   boolean isFull() { return full != null; }
 
-  long uncommittedBytes() {
-    return logEnd.getAsLong() - committed;
-  }
-
-  long timeouts() {
-    return timeouts.sum();
-  }
 }

@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  */
 public record ComputeParts(int self, Topology topology, Store store, SlotExecutor executor,
     Admission admission,
-    CommitQueue commits, IntFunction<Wal> wal, TableReads.Source storage, Manager manager,
+    CommitQueues commits, IntFunction<Wal> wal, TableReads.Source storage, Manager manager,
     IntToLongFunction activity,
     IntFunction<byte[]> idleWaits, LongSupplier peerConnections, InstantSource clock) {
   /** The manager, as a compute node sees it. */

@@ -3,18 +3,21 @@ package io.pika.node.compute;
 import io.pika.node.log.LogCursor;
 import io.pika.node.log.NodeLog;
 import io.pika.node.log.RecordHeader;
+import io.pika.node.log.TableFrames;
 import io.pika.node.store.transfer.AttachedTable;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends the node log to the WAL service. One append is in flight; what clients write meanwhile forms the next one (group commit).
+ * Appends one table's records from the node log to the WAL service. One append is in flight; what clients write meanwhile forms the next
+ * one (group commit). The log keeps the records, because only a flush trims it and a flush waits for their commit.
  */
 final class WalShipper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalShipper.class);
@@ -28,29 +31,32 @@ final class WalShipper implements AutoCloseable {
   private static final long THROTTLED_BYTES_PER_MS = 8 << 10;
   private static final long MAX_THROTTLE_MS = 250;
 
-  private final NodeLog log;
+  private final AttachedTable table;
+  private final TableFrames frames;
   private final Wal wal;
   private final Wal.Writer writer;
   private final CommitQueue commits;
   private final ComputeMetrics metrics;
   private final LogCursor cursor;
-  private final ByteBuffer reusable = ByteBuffer.allocate(BATCH_BYTES);
+  /** Grows up to {@link #BATCH_BYTES}, so that a quiet table keeps a small one. */
+  private ByteBuffer reusable = ByteBuffer.allocate(0);
   private volatile boolean stopped;
   private volatile @Nullable String failure;
 
-  /** Starts at the current end of the log, so it must be created before the first command is admitted. */
-  WalShipper(NodeLog log, Wal wal, Wal.Writer writer, CommitQueue commits, ComputeMetrics metrics) {
-    this.log = log;
+  /** Must be created before the first command is admitted. */
+  WalShipper(NodeLog log, AttachedTable table, Wal wal, Wal.Writer writer, CommitQueue commits,
+      ComputeMetrics metrics) {
+    this.table = table;
+    this.frames = table.frames();
     this.wal = wal;
     this.writer = writer;
     this.commits = commits;
     this.metrics = metrics;
-    this.cursor = new LogCursor(log, log.endPosition());
-    log.hold(this, cursor.position());
+    this.cursor = new LogCursor(log, frames.endPosition());
   }
 
-  void start(AttachedTable table) {
-    Thread.ofPlatform().daemon().name("wal-shipper").start(() -> run(table));
+  void start() {
+    Thread.ofPlatform().daemon().name("wal-shipper").start(this::run);
   }
 
   /** Why nothing will be committed any more; null while it works. */
@@ -59,13 +65,13 @@ final class WalShipper implements AutoCloseable {
     return failure;
   }
 
-  private void run(AttachedTable table) {
+  private void run() {
     try (cursor) {
       while (!stopped) {
-        log.awaitAppend(() -> stopped || commits.wantsAppend(),
+        frames.signal().await(() -> stopped || commits.wantsAppend(),
             commits.isFull() ? FULL_POLL.toNanos() : Long.MAX_VALUE);
         if (!stopped) {
-          ship(nextBatch(), table);
+          ship(nextBatch());
         }
       }
     } catch (WalException refused) {
@@ -81,27 +87,49 @@ final class WalShipper implements AutoCloseable {
   private ByteBuffer nextBatch() throws IOException, LogCursor.GoneException {
     ByteBuffer batch = reusable.clear();
     while (batch.position() < BATCH_BYTES / 2) {
-      ByteBuffer frame = cursor.next();
-      if (frame == null) {
+      TableFrames.Ref next = frames.poll();
+      if (next == null) {
         break;
       }
-      RecordHeader first = RecordHeader.peek(frame);
-      if (first.dropsTable()) {
-        // Only the attached table can be dropped, and no record follows that.
-        continue;
+      cursor.skipTo(next.position());
+      ByteBuffer frame = Objects.requireNonNull(cursor.next());
+      boolean unshared = frame.remaining() == next.recordBytes();
+      if (unshared && batch.position() == 0 && frame.remaining() > BATCH_BYTES) {
+        return frame;
       }
-      if (frame.remaining() > batch.remaining()) {
-        if (batch.position() == 0) {
-          return frame;
-        }
-        batch = ByteBuffer.allocate(batch.position() + frame.remaining()).put(batch.flip());
+      batch = withRoom(batch, next.recordBytes());
+      if (unshared) {
+        batch.put(frame);
+      } else {
+        copyOwnRecords(frame, batch);
       }
-      batch.put(frame);
     }
     return batch.flip();
   }
 
-  private void ship(ByteBuffer batch, AttachedTable table) throws WalException, InterruptedException {
+  private ByteBuffer withRoom(ByteBuffer batch, int bytes) {
+    if (batch.remaining() >= bytes) {
+      return batch;
+    }
+    int capacity = Math.max(batch.position() + bytes, Math.min(BATCH_BYTES, 2 * batch.capacity()));
+    ByteBuffer larger = ByteBuffer.allocate(capacity).put(batch.flip());
+    if (capacity <= BATCH_BYTES) {
+      reusable = larger;
+    }
+    return larger;
+  }
+
+  private void copyOwnRecords(ByteBuffer frame, ByteBuffer batch) {
+    while (frame.hasRemaining()) {
+      RecordHeader header = RecordHeader.peek(frame);
+      if (header.table() == writer.table()) {
+        batch.put(frame.slice(frame.position(), header.bytes()));
+      }
+      frame.position(frame.position() + header.bytes());
+    }
+  }
+
+  private void ship(ByteBuffer batch) throws WalException, InterruptedException {
     long firstTry = System.nanoTime();
     while (!stopped) {
       long started = System.nanoTime();
@@ -110,7 +138,6 @@ final class WalShipper implements AutoCloseable {
         metrics.appended(batch.remaining(), System.nanoTime() - firstTry);
         table.committed(batch.remaining(), extent.end());
         commits.commit(cursor.position(), started, extent);
-        log.hold(this, cursor.position());
         if (extent.retainedBytes() > extent.limitBytes() / 4 * 3) {
           Thread.sleep(Math.min(MAX_THROTTLE_MS, batch.remaining() / THROTTLED_BYTES_PER_MS));
         }
@@ -128,6 +155,6 @@ final class WalShipper implements AutoCloseable {
   @Override
   public void close() {
     stopped = true;
-    log.wakeReaders();
+    frames.signal().tell();
   }
 }

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rehearses a wake before the node joins the pool. A process wakes only one table, so otherwise every wake would open connections, link
+ * Rehearses a wake before the node joins the pool. A process serves only one tenant, so otherwise most wakes would open connections, link
  * classes and read data in the interpreter. A step that fails only makes the wake slower.
  */
 public final class WarmUp {
@@ -91,8 +91,8 @@ public final class WarmUp {
         parts.executor().workers(), null);
     Wal.Fenced fenced = new Wal.Fenced(new Wal.Extent(SAMPLE.id(), 0, 0, 0), List.of(SampleReads.END), true);
     try (AttachedTable table = new AttachedTable(parts.store(), (_, _) -> new SampleReads(), WRITER, fenced);
-        BackgroundWork background = new BackgroundWork(parts, table)) {
-      background.expireIfSmall(WRITER);
+        BackgroundWork background = new BackgroundWork(parts)) {
+      background.expireIfSmall(WRITER, table);
       readUncached(executor);
       FastPathExecutor commands = new FastPathExecutor(1, executor);
       execute(commands, "GET", "uncached");

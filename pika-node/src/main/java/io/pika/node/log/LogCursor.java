@@ -62,6 +62,12 @@ public final class LogCursor implements AutoCloseable {
     return found.records();
   }
 
+  /** Moves forward to the start of a frame. The log in between may have been trimmed. */
+  public void skipTo(long frame) {
+    position = frame;
+    until = Math.max(until, frame);
+  }
+
   private boolean more() throws IOException, GoneException {
     NodeLog.Readable readable = log.readable(position, start);
     if (readable == null) {

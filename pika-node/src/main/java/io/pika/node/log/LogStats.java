@@ -11,9 +11,4 @@ package io.pika.node.log;
  * @param broken a sync has failed; writes are refused
  */
 public record LogStats(long endPosition, long syncedPosition, long startPosition, int segments, long appends,
-    long failedAppends, long syncs, long syncNanos, boolean broken) {
-  /** The size of all records without their frames, in a log that was empty when it was opened. */
-  public long recordBytes() {
-    return endPosition - appends * Frame.HEADER_BYTES;
-  }
-}
+    long failedAppends, long syncs, long syncNanos, boolean broken) {}

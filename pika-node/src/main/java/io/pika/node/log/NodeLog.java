@@ -42,6 +42,7 @@ public final class NodeLog implements AutoCloseable {
   private volatile FsyncMode mode;
   private volatile long keepBytes;
   private final LogHolds holds = new LogHolds();
+  private final TableFrames.Index tableFrames = new TableFrames.Index();
 
   /** Guards the segments and the writing of frames; never held during a sync. */
   private final ReentrantLock appendLock = new ReentrantLock();
@@ -132,6 +133,7 @@ public final class NodeLog implements AutoCloseable {
         end = after;
         appends++;
         marks.offer(before);
+        tableFrames.appended(records, before, after);
         if (before == synced.get()) {
           wake();
         }
@@ -444,6 +446,11 @@ public final class NodeLog implements AutoCloseable {
   /** Has those look again who wait for an append or for something else. */
   public void wakeReaders() {
     appended.tell();
+  }
+
+  /** See {@link TableFrames.Index#follow}. */
+  public TableFrames follow(int table) {
+    return tableFrames.follow(table, end);
   }
 
   byte[] salt() {

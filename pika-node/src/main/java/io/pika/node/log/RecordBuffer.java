@@ -157,6 +157,10 @@ public final class RecordBuffer {
     end(0);
   }
 
+  ByteBuffer records() {
+    return bytes.slice(Frame.HEADER_BYTES, size());
+  }
+
   /** The frame with its header filled in, ready to be written. */
   ByteBuffer frame(byte[] salt, long position, long syncedTo) {
     return Frame.seal(bytes.duplicate().flip(), salt, position, syncedTo);

@@ -421,15 +421,17 @@ public final class Store implements AutoCloseable {
 
   /** Looks in RocksDB for slots with keys that expire, and puts them among the {@link #due} ones. */
   public void findDue() {
-    for (int table : tables()) {
-      try (SlotWalk walk = walk(table, 0, RecordBuffer.WHOLE_TABLE - 1)) {
-        for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
-          slots.findDue(table, slot);
-        }
-      } catch (StoreException e) {
-        LOG.warn("Expired keys of table {} may be deleted late: {}", table, e.getMessage());
-        scheduleLoaded(table);
+    tables().forEach(this::findDue);
+  }
+
+  public void findDue(int table) {
+    try (SlotWalk walk = walk(table, 0, RecordBuffer.WHOLE_TABLE - 1)) {
+      for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
+        slots.findDue(table, slot);
       }
+    } catch (StoreException e) {
+      LOG.warn("Expired keys of table {} may be deleted late: {}", table, e.getMessage());
+      scheduleLoaded(table);
     }
   }
 

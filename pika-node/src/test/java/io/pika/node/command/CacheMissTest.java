@@ -209,7 +209,7 @@ class CacheMissTest {
     slot.store.tellExpired(true);
     slot.bench.bench.nowMs += 20_000;
     new Expirer(slot.executor, () -> Instant.ofEpochMilli(slot.bench.bench.nowMs))
-        .catchUp(Duration.ofMinutes(1));
+        .catchUp(RemoteSlot.TABLE, Duration.ofMinutes(1));
     assertThat(slot.bench.announced).hasSize(1500).doesNotHaveDuplicates();
     assertThat(slot.onTable(slot.ranges::statistics)).isEqualTo("[:3, :0, :0, :999]");
   }

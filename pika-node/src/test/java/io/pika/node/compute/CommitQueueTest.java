@@ -15,11 +15,12 @@ class CommitQueueTest {
   private long now;
   private long logEnd;
   private final List<String> replies = new ArrayList<>();
-  private final CommitQueue queue = new CommitQueue(() -> logEnd, () -> {}, () -> now, Duration.ofSeconds(4));
+  private final CommitQueue queue = new CommitQueue(() -> logEnd, () -> logEnd, () -> {}, () -> now,
+      Duration.ofSeconds(4));
 
   private void reply(String name, long position) {
     logEnd = Math.max(logEnd, position);
-    queue.whenKept(1, 0, 0, position, error -> replies.add(error == null ? name : error.toString()));
+    queue.whenCommitted(position, error -> replies.add(error == null ? name : error.toString()));
   }
 
   @Test
@@ -66,30 +67,30 @@ class CommitQueueTest {
     queue.unavailable("WAL group 1 has no quorum");
     queue.expire();
     assertThat(replies).isEmpty();
-    assertThat(queue.tooFew(1, 0)).asString()
+    assertThat(queue.writeRefusal()).asString()
         .contains("CLUSTERDOWN WAL group 1 has no quorum; nothing was changed");
 
     now += 4 * LEASE;
     queue.expire();
     queue.commit(10, now, ROOM);
     assertThat(replies).singleElement().asString().contains("IOERR WAL group 1 has no quorum", "unknown");
-    assertThat(queue.tooFew(1, 0)).isNull();
+    assertThat(queue.writeRefusal()).isNull();
   }
 
   @Test
   void writesAreRefusedAtTheWalLimitUntilItIsTrimmed() {
     queue.commit(0, now, new Wal.Extent(1, 500, 1500, 1000));
-    assertThat(queue.tooFew(1, 0)).asString().contains("WALFULL", "object store", "limit 1000");
-    assertThat(queue.mustHave(1, 0, 0)).isFalse();
+    assertThat(queue.writeRefusal()).asString().contains("WALFULL", "object store", "limit 1000");
+    assertThat(queue.mustWait(0)).isFalse();
 
     queue.commit(0, now, new Wal.Extent(1, 501, 1500, 1000));
-    assertThat(queue.tooFew(1, 0)).isNull();
+    assertThat(queue.writeRefusal()).isNull();
   }
 
   @Test
   void uncommittedWritesAreBounded() {
     logEnd = CommitQueue.MAX_UNCOMMITTED_BYTES + 1;
-    assertThat(queue.tooFew(1, 0)).asString().contains("TRYAGAIN");
+    assertThat(queue.writeRefusal()).asString().contains("TRYAGAIN");
   }
 
   @Test

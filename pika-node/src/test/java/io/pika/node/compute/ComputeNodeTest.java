@@ -6,10 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.netty.buffer.Unpooled;
 import io.pika.core.model.Acks;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Limits;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenancy;
+import io.pika.core.model.Tenant;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.topology.Topology;
@@ -39,7 +42,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,14 +50,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real store and executor, with a WAL whose commits the test releases. */
 class ComputeNodeTest {
   private static final int TABLE = 5;
+  private static final int SIBLING = 6;
   private static final byte[] KEY = {'k'};
 
   @TempDir Path directory = Path.of("");
   private final Topology topology = new Topology();
   private final GatedWal wal = new GatedWal();
+  private final GatedWal siblingWal = new GatedWal();
   private final List<ComputeReport> reports = new CopyOnWriteArrayList<>();
   private final List<Object> outcomes = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Boolean> exited = new CompletableFuture<>();
+  private int tenant = Tenant.DEFAULT_ID;
   private Store store;
   private SlotExecutor executor;
   private ComputeNode node;
@@ -64,8 +69,7 @@ class ComputeNodeTest {
   void start() {
     store = Store.openRemote(directory, StoreOptions.DEFAULT, Clock.systemUTC());
     Admission admission = new Admission();
-    CommitQueue commits = new CommitQueue(store.log()::endPosition, store.log()::wakeReaders,
-        System::nanoTime, Duration.ofMinutes(1));
+    CommitQueues commits = new CommitQueues(System::nanoTime, Duration.ofMinutes(1));
     executor = new SlotExecutor(store, admission, commits, new Workers("long", 2, 16), null);
     ComputeParts.Manager manager = new ComputeParts.Manager() {
       @Override
@@ -76,8 +80,10 @@ class ComputeNodeTest {
       @Override
       public boolean isMember() { return true; }
     };
-    node = new ComputeNode(new ComputeParts(1, topology, store, executor, admission, commits, group -> wal,
-        new FakeStorage(), manager, table -> 0, table -> new byte[0], () -> 0, Clock.systemUTC()),
+    node = new ComputeNode(
+        new ComputeParts(1, topology, store, executor, admission, commits, this::walOf,
+            (table, pin) -> walOf(table).storage.open(table, pin), manager, table -> 0, table -> new byte[0],
+            () -> 0, Clock.systemUTC()),
         () -> exited.complete(true));
     node.start();
   }
@@ -85,6 +91,7 @@ class ComputeNodeTest {
   @AfterEach
   void stop() {
     wal.gate.complete(true);
+    siblingWal.gate.complete(true);
     node.close();
     executor.workers().close();
     store.abandon();
@@ -155,13 +162,98 @@ class ComputeNodeTest {
     assertThat(reported(ComputeEvent.COMPUTE_IDLE).getEpoch()).isEqualTo(2);
   }
 
+  @Test
+  void tablesInOneFrameCommitSeparately() {
+    wakeBoth();
+    executor.run(List.of(append(TABLE, 2), append(SIBLING, 2), append(SIBLING, 2), append(TABLE, 2)));
+    await().until(() -> outcomes.size() == 2);
+    assertThat(wal.extent(TABLE).end()).isZero();
+
+    wal.gate.complete(true);
+    await().until(() -> outcomes.size() == 4);
+    store.flush();
+    assertThat(wal.extent(TABLE).end()).isPositive().isEqualTo(siblingWal.extent(SIBLING).end());
+  }
+
+  @Test
+  void aTableWakesAgainOnTheSameProcessWhichExitsAfterTheLastTable() {
+    wakeBoth();
+    for (int epoch = 2; epoch < 6; epoch++) {
+      assertThat(outcome(append(SIBLING, epoch))).isEqualTo(Reply.of(epoch - 1));
+      apply(table(SIBLING, epoch, Serverless.Phase.SUSPENDING));
+      reported(ComputeEvent.COMPUTE_RELEASED);
+      // The suspend and the next wake arrive as one change, which also ends the only other assignment.
+      wake(table(SIBLING, epoch + 1, Serverless.Phase.WAKING), table(TABLE, 2, Serverless.Phase.SUSPENDED));
+      assertThat(outcome(append(SIBLING, epoch))).isEqualTo(Verdict.WRONG_EPOCH);
+    }
+    assertThat(exited).isNotDone();
+    apply(table(SIBLING, 6, Serverless.Phase.SUSPENDED));
+    await().until(exited::isDone);
+  }
+
+  @Test
+  void aFencedTableLeavesAloneAndItsLostWriteIsNeverConfirmedOrRead() {
+    wakeBoth();
+    executor.run(List.of(append(TABLE, 2)));
+    long lostPosition = store.log().endPosition();
+    wal.gate.complete(false);
+    assertThat(reported(ComputeEvent.COMPUTE_FAILED).getTable()).isEqualTo(TABLE);
+    assertThat(outcome(append(SIBLING, 2))).isEqualTo(Reply.of(1));
+    store.flush();
+
+    wal.gate.obtrudeValue(true);
+    wake(table(TABLE, 3, Serverless.Phase.WAKING));
+    assertThat(outcomes).containsExactly(Reply.of(1), CommitQueue.ABORTED);
+    assertThat(outcome(append(TABLE, 3))).isEqualTo(Reply.of(1));
+    executor.followers().whenKept(TABLE, 0, 0, lostPosition,
+        error -> outcomes.add(error == null ? Reply.OK : error));
+    assertThat(outcomes).last().isEqualTo(CommitQueue.ABORTED);
+  }
+
+  @Test
+  void aTableOfAnotherTenantEndsTheProcess() {
+    wakeBoth();
+    tenant++;
+    apply(table(7, 2, Serverless.Phase.WAKING));
+    await().until(exited::isDone);
+    assertThat(reports).noneMatch(report -> report.getTable() == 7);
+  }
+
+  private void wakeBoth() {
+    tenant = 1;
+    siblingWal.gate.complete(true);
+    wake(table(TABLE, 2, Serverless.Phase.WAKING));
+    wake(table(SIBLING, 2, Serverless.Phase.WAKING));
+  }
+
+  /** Applies one change, and waits until its first table serves. */
+  private void wake(Table... changed) {
+    apply(changed);
+    await().until(() -> reports.stream().anyMatch(report -> report.getEvent() == ComputeEvent.COMPUTE_SERVING
+        && report.getTable() == changed[0].id() && report.getEpoch() == changed[0].range(0).epoch()));
+    reports.clear();
+  }
+
   private void enter(Serverless.Phase phase) {
-    int leader = phase == Serverless.Phase.SUSPENDED ? SlotRange.NO_LEADER : 1;
-    Table table = new Table(TABLE, "shop", 1, TableState.READY, false, "", CrossSlot.REFUSE, Acks.NONE,
-        List.of(new SlotRange(0, 0, 2, leader, List.of(leader))), 0,
-        new Serverless(1, new Serverless.Storage(2, 1, "shop/"), 1, Serverless.Activation.of(phase, 0)));
+    apply(table(TABLE, 2, phase));
+  }
+
+  private void apply(Table... changed) {
     topology.apply(
-        new TopologyChange(topology.version() + 1, false, List.of(), List.of(table), List.of(), List.of()));
+        new TopologyChange(topology.version() + 1, false, List.of(), List.of(changed), List.of(), List.of()));
+  }
+
+  /** Each table has a WAL group with its own id. */
+  private Table table(int id, long epoch, Serverless.Phase phase) {
+    int leader = phase == Serverless.Phase.SUSPENDED ? SlotRange.NO_LEADER : 1;
+    return new Table(id, "t" + id, 1, TableState.READY, false, "", CrossSlot.REFUSE, Acks.NONE,
+        List.of(new SlotRange(0, 0, epoch, leader, List.of(leader))), 0,
+        new Serverless(id, new Serverless.Storage(2, 1, "shop/"), 1, Serverless.Activation.of(phase, 0)))
+        .with(new Tenancy(tenant, id, Limits.NONE));
+  }
+
+  private GatedWal walOf(int table) {
+    return table == TABLE ? wal : siblingWal;
   }
 
   private ComputeReport reported(ComputeEvent event) {
@@ -174,7 +266,28 @@ class ComputeNodeTest {
       keys.put(KEY, Entry.string(KEY, 0));
       return Reply.OK;
     };
-    executor.run(List.of(new SlotTask(TABLE, 0, 2, Request.of("SET", "k", "k"), set, new TaskReply() {
+    executor.run(List.of(task(TABLE, 2, set)));
+  }
+
+  /** Adds a byte to the key's value, and replies with its length. */
+  private SlotTask append(int table, long epoch) {
+    return task(table, epoch, (_, keys) -> {
+      Entry found = keys.find(KEY);
+      int length = found == null ? 1 : found.value().length + 1;
+      keys.put(KEY, Entry.string(new byte[length], 0));
+      return Reply.of(length);
+    });
+  }
+
+  private Object outcome(SlotTask task) {
+    int before = outcomes.size();
+    executor.run(List.of(task));
+    await().until(() -> outcomes.size() > before);
+    return outcomes.getLast();
+  }
+
+  private SlotTask task(int table, long epoch, KeyHandler handler) {
+    return new SlotTask(table, 0, epoch, Request.of("SET", "k", "k"), handler, new TaskReply() {
       @Override
       public void done(Reply reply) {
         outcomes.add(reply);
@@ -184,7 +297,7 @@ class ComputeNodeTest {
       public void refused(Verdict why) {
         outcomes.add(why);
       }
-    })));
+    });
   }
 
   private static final class GatedWal implements Wal {
@@ -192,11 +305,11 @@ class ComputeNodeTest {
     final CompletableFuture<Boolean> gate = new CompletableFuture<>();
     volatile List<SlotEnd> ends = List.of();
     volatile boolean released;
-    private final AtomicLong end = new AtomicLong();
+    final FakeStorage storage = new FakeStorage();
 
     @Override
     public Fenced fence(Writer writer) {
-      return new Fenced(extent(TABLE), ends, true);
+      return ends.isEmpty() ? storage.fence(writer.table()) : new Fenced(extent(TABLE), ends, true);
     }
 
     @Override
@@ -204,8 +317,8 @@ class ComputeNodeTest {
       if (!gate.join()) {
         throw new WalException(WalException.Kind.FENCED, "fenced");
       }
-      end.addAndGet(records.remaining());
-      return extent(TABLE);
+      storage.append(records.duplicate());
+      return extent(writer.table());
     }
 
     @Override
@@ -215,7 +328,7 @@ class ComputeNodeTest {
 
     @Override
     public Extent extent(int table) {
-      return new Extent(table, 0, end.get(), 1 << 20);
+      return storage.fence(table).extent();
     }
 
     @Override

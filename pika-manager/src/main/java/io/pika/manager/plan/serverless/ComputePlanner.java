@@ -3,6 +3,8 @@ package io.pika.manager.plan.serverless;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.Serverless.Phase;
+import io.pika.core.model.Tenant;
+import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the compute nodes that can take a table, and those that have to be removed. */
 public final class ComputePlanner {
@@ -48,33 +49,64 @@ public final class ComputePlanner {
     return state.nodes().stream().filter(node -> node.has(NodeRole.COMPUTE));
   }
 
+  /** Nodes that are merely slow stay usable: their tenant would otherwise get a second process. */
+  public ComputePool pool() {
+    return new ComputePool(idle(), nodes().map(NodeRecord::id).filter(id -> {
+      NodeStatus status = statuses.apply(id);
+      return status.heartbeat().getStopping() || isLost(status, Long.MAX_VALUE);
+    }).toList());
+  }
+
   /**
-   * Plans the removal of compute nodes that are leaving, lost or stuck.
+   * Plans the removal of compute nodes that are leaving, lost or stuck in a suspend, and the end of wakes that keep failing. A leaving node
+   * suspends its tables first.
    *
-   * @param phaseAgeMs by node: how long its table has been in its phase; for a failing wake, since the first error
+   * @param phaseAgeMs by table: how long it has been in its phase; for a failing wake, since the first error
    */
-  public List<Request.RemoveCompute> plan(long timeoutMs, IntToLongFunction phaseAgeMs) {
-    List<Integer> idle = idle();
-    List<Request.RemoveCompute> steps = new ArrayList<>();
+  public List<Request> plan(long timeoutMs, IntToLongFunction phaseAgeMs) {
+    ComputePool pool = pool();
+    List<Request> steps = new ArrayList<>();
     nodes().forEach(node -> {
-      TableRecord table = state.tableOfCompute(node.id());
-      Activation activation = table == null ? null : table.asServerless().activation();
-      if (node.leaving() || isLost(statuses.apply(node.id()), timeoutMs * timeouts(activation, idle))
-          || (activation != null && isStuck(activation, phaseAgeMs.applyAsLong(node.id())))) {
-        String error = activation == null || activation.error().isEmpty()
-            ? "compute node " + node.id() + " was lost"
-            : activation.error();
-        steps.add(new Request.RemoveCompute(node.id(), idle, error));
+      List<TableRecord> tables = state.tablesOfCompute(node.id());
+      List<TableRecord> stuck = tables.stream()
+          .filter(table -> isStuck(table.asServerless().activation(), phaseAgeMs.applyAsLong(table.id())))
+          .toList();
+      boolean remove = (node.leaving() && tables.stream().allMatch(ComputePlanner::isWaking))
+          || isLost(statuses.apply(node.id()), timeoutMs * timeouts(tables, pool))
+          || !stuck.stream().allMatch(ComputePlanner::isWaking);
+      if (remove && tables.isEmpty()) {
+        steps.add(new Request.RemoveCompute(node.id()));
+      } else if (!remove && node.leaving()) {
+        tables.stream().filter(table -> table.asServerless().phase() == Phase.ACTIVE).forEach(table -> steps
+            .add(new Request.AdvanceActivation(table.id(), table.epoch(),
+                Activation.of(Phase.SUSPENDING, 0))));
       }
+      (remove ? tables : stuck).forEach(
+          table -> steps.add(new Request.EndActivation(table.id(), table.epoch(), pool, error(table))));
     });
     return steps;
   }
 
-  private static int timeouts(@Nullable Activation activation, List<Integer> idle) {
-    if (activation == null) {
+  /** Tenants do not see node ids, from which they could count the wakes of others. */
+  private static String error(TableRecord table) {
+    String error = table.asServerless().activation().error();
+    String node = table.tenant() == Tenant.DEFAULT_ID
+        ? "compute node " + table.computeNode()
+        : "its compute node";
+    return error.isEmpty() ? node + " was lost" : error;
+  }
+
+  private static int timeouts(List<TableRecord> tables, ComputePool pool) {
+    if (tables.isEmpty()) {
       return TIMEOUTS_WHEN_IDLE;
     }
-    return idle.isEmpty() || activation.phase() == Phase.WAKING ? TIMEOUTS_WITHOUT_FAILOVER : 1;
+    return pool.spares().isEmpty() || tables.stream().allMatch(ComputePlanner::isWaking)
+        ? TIMEOUTS_WITHOUT_FAILOVER
+        : 1;
+  }
+
+  private static boolean isWaking(TableRecord table) {
+    return table.asServerless().phase() == Phase.WAKING;
   }
 
   private static boolean isLost(NodeStatus status, long timeoutMs) {

@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +39,7 @@ public final class BigKeySearch implements AutoCloseable {
   private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final SlotExecutor executor;
+  private final Supplier<Set<Integer>> tables;
   private final HeavyKeys heavy;
   /** The epochs at which slots were walked over. */
   private final Map<Slot, Long> searched = new HashMap<>();
@@ -45,6 +48,12 @@ public final class BigKeySearch implements AutoCloseable {
   private long workedNanos;
 
   public BigKeySearch(SlotExecutor executor) {
+    this(executor, executor.store()::tables);
+  }
+
+  /** Searches only the given tables. */
+  public BigKeySearch(SlotExecutor executor, Supplier<Set<Integer>> tables) {
+    this.tables = tables;
     this.executor = executor;
     this.heavy = executor.store().heavyKeys();
     this.thread = Thread.ofPlatform().name("big-key-search").daemon().unstarted(this::run);
@@ -79,7 +88,7 @@ public final class BigKeySearch implements AutoCloseable {
   /** Over all slots that are led here and were not when it came by last. */
   void round() throws InterruptedException {
     searched.keySet().removeIf(slot -> executor.leadership().epoch(slot.table(), slot.slot()) == 0);
-    for (int table : executor.store().tables()) {
+    for (int table : tables.get()) {
       for (int slot : slots(table)) {
         long epoch = executor.leadership().epoch(table, slot);
         Slot place = new Slot(table, slot);

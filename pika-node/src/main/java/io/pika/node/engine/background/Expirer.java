@@ -62,12 +62,14 @@ public final class Expirer implements AutoCloseable {
     thread.start();
   }
 
-  /** Before {@link #start}: deletes the keys that are due on the calling thread, without pauses, for at most the given time. */
-  public void catchUp(Duration limit) {
+  /** Deletes a table's due keys on the calling thread, without pauses, for at most the given time. */
+  public synchronized void catchUp(int table, Duration limit) {
     long now = clock.millis();
-    while (due.firstMs() <= now && clock.millis() - now < limit.toMillis()) {
-      turn();
-    }
+    List<DueSlots.Due> slots;
+    do {
+      slots = due.takeOf(table, now);
+      expired += slots.stream().mapToInt(this::expire).sum();
+    } while (!slots.isEmpty() && clock.millis() - now < limit.toMillis());
   }
 
   /** Keys deleted since the start. */
@@ -144,7 +146,7 @@ public final class Expirer implements AutoCloseable {
   }
 
   /** One turn over the slots that are due. Returns how many keys were deleted. */
-  int turn() {
+  synchronized int turn() {
     List<DueSlots.Due> slots = due.take(clock.millis(),
         WorkingSet.isNeeded(executor.store()) ? REMOTE_SLOTS_PER_TURN : SLOTS_PER_TURN);
     int deleted = 0;

@@ -235,6 +235,11 @@ public final class DelayedReplies {
   }
 
   private Reply underLease(RangeTask task, Reply reply, long lease) {
+    // The position was read after the command ran, so a later activation of the table may have confirmed it.
+    if (followers.isSharedLog()
+        && leadership.check(task.table(), task.from(), task.epoch()) == Verdict.WRONG_EPOCH) {
+      return SlotExecutor.NO_LEASE;
+    }
     return leadership.holds(lease) || !leadership.needsLease(task.table(), task.from())
         ? reply
         : SlotExecutor.NO_LEASE;

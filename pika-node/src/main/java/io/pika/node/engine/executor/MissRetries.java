@@ -10,6 +10,8 @@ import io.pika.proxy.protocol.Reply;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +25,16 @@ final class MissRetries {
 
   private final SlotExecutor executor;
   private final Semaphore places = new Semaphore(MAX_WAITING);
+  private final Set<Pipeline> pipelines = ConcurrentHashMap.newKeySet();
   private final Semaphore dryRuns = new Semaphore(MAX_DRY_RUNS);
 
   MissRetries(SlotExecutor executor) {
     this.executor = executor;
   }
 
-  boolean isIdle() { return places.availablePermits() == MAX_WAITING; }
+  boolean isFetching(int table) {
+    return pipelines.stream().anyMatch(pipeline -> pipeline.table == table);
+  }
 
   /** Null unless the owner's tasks are being repeated. */
   static @Nullable WorkingSet workingSet(@Nullable TaskOwner owner) {
@@ -47,7 +52,9 @@ final class MissRetries {
   /** Finishes at least the first task, which has missed, and gives the rest back to the owner. */
   void start(List<SlotTask> tasks, TaskOwner owner) {
     if (places.tryAcquire()) {
-      owner.execute(new Pipeline(tasks, owner)::attempt);
+      Pipeline pipeline = new Pipeline(tasks, owner);
+      pipelines.add(pipeline);
+      owner.execute(pipeline::attempt);
     } else {
       DelayedReplies.tellOne(tasks.getFirst(), SlotExecutor.refusal(tasks.getFirst(), FULL));
       owner.execute(() -> owner.back(tasks.subList(1, tasks.size())));
@@ -59,12 +66,15 @@ final class MissRetries {
     private final WorkingSet data = new WorkingSet(executor.store());
     private final TaskOwner owner;
     private List<SlotTask> tasks;
+    /** Of the task that missed last. */
+    private volatile int table;
     private int offloaded;
     /** Of the first task. */
     private int misses;
 
     Pipeline(List<SlotTask> tasks, TaskOwner owner) {
       this.tasks = tasks;
+      this.table = tasks.getFirst().table();
       this.owner = owner;
     }
 
@@ -112,6 +122,7 @@ final class MissRetries {
 
     private void fetch() {
       SlotTask first = tasks.getFirst();
+      table = first.table();
       boolean keepsMissing = ++misses % MISSES_PER_DRY_RUN == 0;
       Thread.ofVirtual().name("fetch").start(() -> {
         try {
@@ -137,6 +148,7 @@ final class MissRetries {
 
     private void finish() {
       data.close();
+      pipelines.remove(this);
       places.release();
       owner.back(tasks);
     }

@@ -564,8 +564,8 @@ public final class SlotExecutor {
   }
 
   /** Whether a client's command waits for remote data. */
-  public boolean isFetching() {
-    return !retries.isIdle();
+  public boolean isFetching(int table) {
+    return retries.isFetching(table);
   }
 
   public Workers workers() {

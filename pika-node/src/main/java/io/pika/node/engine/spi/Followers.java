@@ -52,7 +52,7 @@ public interface Followers {
   boolean areAsked();
 
   /**
-   * Whether all slots commit through one fenced log, the WAL service. Then a position is committed for all slots at once, so the fast path
+   * Whether the slots of a table commit through one fenced log, the WAL service. Then a position is committed for all slots at once, so the fast path
    * can wait for it, and the records inherited from earlier epochs are committed already.
    */
   default boolean isSharedLog() { return false; }

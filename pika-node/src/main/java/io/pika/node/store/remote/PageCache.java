@@ -21,17 +21,19 @@ import org.jspecify.annotations.Nullable;
 final class PageCache {
   private static final int MAX_VALUE_BYTES = 8 << 20;
 
-  private final long capacityBytes;
+  private final CacheBudget budget;
   private final List<ConcurrentSkipListMap<byte[], Page>> slots;
   /** The eviction queues, oldest first, with the slot of each page. */
   private final LinkedHashMap<Page, Integer> valuePages = new LinkedHashMap<>();
   private final LinkedHashMap<Page, Integer> keyPages = new LinkedHashMap<>();
   private long valuePageBytes;
   private long bytes;
+  /** {@link #bytes} after the last change, for readers without the lock. */
+  private volatile long publishedBytes;
   private long evictions;
 
-  PageCache(int slotCount, long capacityBytes) {
-    this.capacityBytes = capacityBytes;
+  PageCache(int slotCount, CacheBudget budget) {
+    this.budget = budget;
     this.slots = Stream.generate(() -> new ConcurrentSkipListMap<byte[], Page>(Layout.ORDER)).limit(slotCount)
         .toList();
   }
@@ -52,9 +54,16 @@ final class PageCache {
   /** Replaces what is cached of the page's range. */
   synchronized void put(int slot, Page page) {
     replace(slot, page);
-    while (bytes > capacityBytes) {
-      evictOne();
+    trim();
+  }
+
+  /** Evicts down to the table's limit, which falls as other tables fill their caches. */
+  synchronized void trim() {
+    long limitBytes = budget.limitBytes(this);
+    while (bytes > limitBytes) {
+      evictOne(limitBytes);
     }
+    publishedBytes = bytes;
   }
 
   private void replace(int slot, Page page) {
@@ -106,8 +115,8 @@ final class PageCache {
     }
   }
 
-  private void evictOne() {
-    boolean ofValues = valuePageBytes > capacityBytes / 2;
+  private void evictOne(long limitBytes) {
+    boolean ofValues = valuePageBytes > limitBytes / 2;
     LinkedHashMap<Page, Integer> queue = ofValues ? valuePages : keyPages;
     Map.Entry<Page, Integer> oldest = queue.firstEntry();
     for (int chances = queue.size(); chances > 0 && oldest.getKey().referenced; chances--) {
@@ -133,15 +142,15 @@ final class PageCache {
 
   /** Longer values are not cached. */
   int maxValueBytes() {
-    return Math.clamp(capacityBytes / 8, Page.SHORT_VALUE_BYTES, MAX_VALUE_BYTES);
+    return Math.clamp(capacityBytes() / 8, Page.SHORT_VALUE_BYTES, MAX_VALUE_BYTES);
   }
 
   long capacityBytes() {
-    return capacityBytes;
+    return budget.capacityBytes;
   }
 
-  synchronized long bytes() {
-    return bytes;
+  long bytes() {
+    return publishedBytes;
   }
 
   synchronized long evictions() {

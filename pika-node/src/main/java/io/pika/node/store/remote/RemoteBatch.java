@@ -7,16 +7,17 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A flush: for each slot, the changes of its frozen memtable and then its header. The changes stream into the cache under a version that
  * only the commit publishes, which avoids a second copy of the memtable. They cannot be discarded, so a failed batch must be repeated, as the
- * flusher does.
+ * flusher does. The uncommitted changes of a closed table are skipped, so that it cannot fail the flush of the others.
  */
 final class RemoteBatch implements EngineBatch {
   private final RemoteEngine engine;
   private final List<Runnable> atCommit = new ArrayList<>();
-  private final Map<RemoteSlot, SlotPatch> patches = new HashMap<>();
+  private final Map<RemoteSlot, Optional<SlotPatch>> patches = new HashMap<>();
   private long bytes;
 
   RemoteBatch(RemoteEngine engine) {
@@ -27,17 +28,19 @@ final class RemoteBatch implements EngineBatch {
   public void put(byte[] key, byte[] value) {
     bytes += (long) key.length + value.length;
     if (RemoteEngine.isSlotData(key)) {
-      patch(key).set(Layout.relative(key), value);
+      patch(key).ifPresent(patch -> patch.set(Layout.relative(key), value));
       return;
     }
     byte[] ownKey = key.clone();
     byte[] ownValue = value.clone();
     atCommit.add(() -> engine.local.put(ownKey, ownValue));
     if (Layout.tableOf(key) != Layout.OWN_TABLE) {
-      patch(key).finishPage();
       RemoteSlot slot = engine.slot(key);
+      patch(key).ifPresent(patch -> {
+        patch.finishPage();
+        atCommit.add(() -> slot.endFlush(Layout.header(ownValue).index()));
+      });
       patches.remove(slot);
-      atCommit.add(() -> slot.endFlush(Layout.header(ownValue).index()));
     }
   }
 
@@ -45,7 +48,7 @@ final class RemoteBatch implements EngineBatch {
   public void delete(byte[] key) {
     bytes += key.length;
     if (RemoteEngine.isSlotData(key)) {
-      patch(key).set(Layout.relative(key), null);
+      patch(key).ifPresent(patch -> patch.set(Layout.relative(key), null));
     } else {
       byte[] ownKey = key.clone();
       atCommit.add(() -> engine.local.remove(ownKey));
@@ -59,11 +62,11 @@ final class RemoteBatch implements EngineBatch {
     if (Arrays.equals(from, Layout.tableFrom(table))) {
       atCommit.add(() -> engine.drop(table));
     } else {
-      patch(from).deleteRange(Layout.relative(from), Layout.relative(to));
+      patch(from).ifPresent(patch -> patch.deleteRange(Layout.relative(from), Layout.relative(to)));
     }
   }
 
-  private SlotPatch patch(byte[] key) {
+  private Optional<SlotPatch> patch(byte[] key) {
     return patches.computeIfAbsent(engine.slot(key), slot -> slot.beginFlush(engine.table(key).wal));
   }
 

@@ -13,12 +13,14 @@ import io.pika.node.store.format.Layout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage engine that writes nothing: storage servers get the same effects from the WAL. It serves one attached table at a time.
+ * A storage engine that writes nothing: storage servers get the same effects from the WAL. It serves the attached tables.
  *
  * <p>Slot headers and the store's own keys are held in memory. An iterator without a slot prefix sees only those, which is enough to list
  * tables and slots. Slot data can be written only by the flusher; see {@link RemoteBatch}.
@@ -28,44 +30,46 @@ public final class RemoteEngine implements StorageEngine, RemoteReader {
   private static final int PREFIX_BYTES = Layout.prefix(0, 0).length;
 
   final NavigableMap<byte[], byte[]> local = new ConcurrentSkipListMap<>(Layout.ORDER);
-  private final long cacheBytes;
+  private final CacheBudget cacheBudget;
   private final EngineMaintenance maintenance = new NoMaintenance();
-  private volatile @Nullable RemoteTable attached;
+  private final Map<Integer, RemoteTable> attached = new ConcurrentHashMap<>();
 
   public RemoteEngine(long cacheBytes) {
-    this.cacheBytes = cacheBytes;
+    this.cacheBudget = new CacheBudget(cacheBytes);
   }
 
-  public long cacheBytes() {
-    return cacheBytes;
+  public CacheBudget cacheBudget() {
+    return cacheBudget;
   }
 
   public void attach(RemoteTable table) {
-    if (attached != null) {
-      throw new IllegalStateException("another table is attached");
+    if (serves(table.id)) {
+      throw new IllegalStateException("table " + table.id + " is attached already");
     }
     table.summaries
         .forEach((slot, summary) -> local.put(Layout.key(Layout.prefix(table.id, slot), Layout.HEADER_KEY),
             Layout.encode(Layout.SlotHeader.of(summary, FullSyncState.NEVER))));
-    attached = table;
+    cacheBudget.add(table.cache);
+    attached.put(table.id, table);
   }
 
   void drop(int table) {
-    if (serves(table)) {
-      close();
+    RemoteTable dropped = attached.remove(table);
+    if (dropped != null) {
+      cacheBudget.remove(dropped.cache);
+      dropped.close();
     }
     local.subMap(Layout.tableFrom(table), Layout.tableFrom(table + 1)).clear();
   }
 
   @Override
   public boolean serves(int table) {
-    RemoteTable current = attached;
-    return current != null && current.id == table;
+    return attached.containsKey(table);
   }
 
   RemoteTable table(byte[] key) {
-    RemoteTable table = attached;
-    if (table == null || table.id != Layout.tableOf(key) || Layout.slotOf(key) >= table.slots.size()) {
+    RemoteTable table = attached.get(Layout.tableOf(key));
+    if (table == null || Layout.slotOf(key) >= table.slots.size()) {
       throw new StoreException(StoreException.Kind.REMOTE, "the slot is not attached to this compute node");
     }
     return table;
@@ -154,7 +158,7 @@ public final class RemoteEngine implements StorageEngine, RemoteReader {
 
   @Override
   public void memtableFrozen(byte[] prefix) {
-    slot(prefix).freeze(table(prefix).wal.logged());
+    slot(prefix).freeze(table(prefix).wal.mark());
   }
 
   @Override
@@ -174,10 +178,6 @@ public final class RemoteEngine implements StorageEngine, RemoteReader {
 
   @Override
   public void close() {
-    RemoteTable table = attached;
-    attached = null;
-    if (table != null) {
-      table.close();
-    }
+    attached.keySet().forEach(this::drop);
   }
 }

@@ -4,6 +4,8 @@ import io.pika.node.storage.TableReads;
 import io.pika.node.store.format.CollectionIds;
 import io.pika.node.store.format.Layout;
 import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,8 @@ final class RemoteSlot implements PageSource {
   private long offset;
   /** The index of the last record at {@link #offset}. */
   private long index;
+  /** Like {@link #frozenOffset}, used only by the flusher. */
+  private WalOffsets.Mark frozenAt = new WalOffsets.Mark();
   private long frozenOffset;
   private int absentLookups;
   /** Ahead of {@link #version} during a flush. Guarded by the cache. */
@@ -115,22 +119,24 @@ final class RemoteSlot implements PageSource {
     }
   }
 
-  /** The memtable that is flushed next holds exactly the slot's records before this offset. */
-  synchronized void freeze(long walOffset) {
-    frozenOffset = walOffset;
+  /** The memtable that is flushed next holds exactly the slot's records before this mark. */
+  void freeze(WalOffsets.Mark mark) {
+    frozenAt = mark;
   }
 
-  /** Waits until storage servers can read the frozen memtable's records. */
-  SlotPatch beginFlush(WalOffsets wal) {
-    long needed;
+  /** Waits until storage servers can read the frozen memtable's records. Empty if the table is closed before. */
+  Optional<SlotPatch> beginFlush(WalOffsets wal) {
+    OptionalLong committed = wal.await(frozenAt);
+    if (committed.isEmpty()) {
+      return Optional.empty();
+    }
     long next;
     long flushedIndex;
     synchronized (this) {
-      needed = frozenOffset;
+      frozenOffset = committed.getAsLong();
       next = version + 1;
       flushedIndex = index;
     }
-    wal.await(needed);
     synchronized (cache) {
       cacheVersion = next;
     }
@@ -142,7 +148,7 @@ final class RemoteSlot implements PageSource {
       patch.deleteRange(Layout.element(CollectionIds.of(flushedIndex + 1, 0), Layout.NO_VALUE),
           Layout.STRAYS_KEY);
     }
-    return patch;
+    return Optional.of(patch);
   }
 
   synchronized void endFlush(long newestIndex) {

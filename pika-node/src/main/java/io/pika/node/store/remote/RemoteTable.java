@@ -22,13 +22,14 @@ public final class RemoteTable implements AutoCloseable {
   final List<RemoteSlot> slots;
 
   /** Reads the slot headers as of the fence, and nothing else. Fails unless they end exactly where the WAL does. */
-  public RemoteTable(Wal.Writer writer, Wal.Fenced fenced, TableReads reads, WalOffsets wal, long cacheBytes)
+  public RemoteTable(Wal.Writer writer, Wal.Fenced fenced, TableReads reads, WalOffsets wal,
+      CacheBudget budget)
       throws StorageException {
     this.id = writer.table();
     this.wal = wal;
     this.reads = reads;
     this.storage = new MeteredReads(reads);
-    this.cache = new PageCache(writer.toSlot() + 1, cacheBytes);
+    this.cache = new PageCache(writer.toSlot() + 1, budget);
     this.summaries = reads.attach(fenced);
     List<Wal.SlotEnd> ends = summaries.entrySet().stream()
         .map(slot -> new Wal.SlotEnd(slot.getKey(), slot.getValue().newest().index(),
@@ -65,6 +66,10 @@ public final class RemoteTable implements AutoCloseable {
   /** The oldest WAL offset that may still be read. It never decreases. */
   public long oldestOffset() {
     return slots.stream().mapToLong(RemoteSlot::oldestOffset).min().orElseThrow();
+  }
+
+  public void trimCache() {
+    cache.trim();
   }
 
   public RemoteStats stats() {

@@ -2,60 +2,89 @@ package io.pika.node.store.remote;
 
 import io.pika.node.store.api.StoreException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** How far the table's WAL is written and committed. Thread-safe. */
+/**
+ * How far the table's WAL is committed, and at which offsets its flushes end. Encryption lengthens the last record of an append, so an
+ * offset is known only once it is committed. Thread-safe.
+ */
 public final class WalOffsets {
   /** Longer than a compute node tolerates a WAL outage. */
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(30);
 
+  /** A point between two of the table's frames. */
+  static final class Mark {
+    /** Empty until it is committed. */
+    private OptionalLong offset = OptionalLong.empty();
+  }
+
   private final LongSupplier loggedBytes;
-  private final long origin;
+  /** The uncommitted marks, by the logged bytes before them. */
+  private final NavigableMap<Long, Mark> marks = new TreeMap<>();
+  private long committedBytes;
   private long committed;
   private boolean closed;
 
   /**
    * Starts at the fenced end of the WAL.
    *
-   * @param loggedBytes the size of all records in the node log. From now on, exactly those are appended to the WAL
+   * @param loggedBytes the size of the table's records in the node log since the fence. Exactly those are appended to the WAL
    */
   public WalOffsets(long end, LongSupplier loggedBytes) {
     this.loggedBytes = loggedBytes;
-    this.origin = end - loggedBytes.getAsLong();
     this.committed = end;
   }
 
-  /** Where the WAL will end once it has the whole node log. */
-  long logged() {
-    return origin + loggedBytes.getAsLong();
+  /** Marks the end of what the table has logged. */
+  synchronized Mark mark() {
+    Mark mark = marks.computeIfAbsent(loggedBytes.getAsLong(), _ -> new Mark());
+    resolveMarks(committedBytes);
+    return mark;
   }
 
   public synchronized long committed() {
     return committed;
   }
 
-  /** Records a commit. Fails if the WAL grew by a different amount, because reads would then name the wrong offsets. */
+  /** Records a commit. Fails if the WAL grew by too little, because reads would then name the wrong offsets. */
   public synchronized void commit(int bytes, long end) {
-    if (end != committed + bytes) {
-      throw new IllegalStateException("the WAL ends at offset " + end + " instead of " + (committed + bytes));
+    if (bytes == 0 ? end != committed : end < committed + bytes) {
+      throw new IllegalStateException(
+          "an append of " + bytes + " bytes at offset " + committed + " cannot end at " + end);
     }
+    resolveMarks(committedBytes + bytes - 1);
+    committedBytes += bytes;
     committed = end;
-    notifyAll();
+    resolveMarks(committedBytes);
   }
 
-  synchronized void await(long offset) {
+  private void resolveMarks(long throughBytes) {
+    while (!marks.isEmpty() && marks.firstKey() <= throughBytes) {
+      Map.Entry<Long, Mark> reached = marks.pollFirstEntry();
+      reached.getValue().offset = OptionalLong.of(committed + reached.getKey() - committedBytes);
+      notifyAll();
+    }
+  }
+
+  /** Returns the mark's WAL offset once it is committed; empty if the table is closed before. */
+  synchronized OptionalLong await(Mark mark) {
     long deadline = System.nanoTime() + COMMIT_TIMEOUT.toNanos();
     try {
-      while (committed < offset && !closed && deadline - System.nanoTime() > 0) {
+      while (mark.offset.isEmpty() && !closed && deadline - System.nanoTime() > 0) {
         TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
       }
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
     }
-    if (committed < offset) {
+    if (mark.offset.isEmpty() && !closed) {
       throw new StoreException(StoreException.Kind.REMOTE, "the WAL has not committed the buffered writes");
     }
+    return mark.offset;
   }
 
   synchronized void close() {

@@ -1,11 +1,11 @@
 package io.pika.node.store.slot;
 
-import java.util.concurrent.atomic.LongAdder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The slots in which a key expires, ordered by when the first one may: one entry a slot, however many keys. Any
@@ -78,6 +78,17 @@ public final class DueSlots {
       Due due = queue.removeFirst();
       bySlot.remove(new Slot(due.table(), due.slot()));
       taken.add(due);
+    }
+    return taken;
+  }
+
+  /** Takes out all due slots of one table. */
+  public synchronized List<Due> takeOf(int table, long nowMs) {
+    List<Due> taken = queue.stream().takeWhile(due -> due.atMs() <= nowMs).filter(due -> due.table() == table)
+        .toList();
+    for (Due due : taken) {
+      queue.remove(due);
+      bySlot.remove(new Slot(table, due.slot()));
     }
     return taken;
   }

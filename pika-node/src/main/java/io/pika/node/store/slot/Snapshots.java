@@ -161,6 +161,10 @@ public final class Snapshots {
     }
   }
 
+  public synchronized boolean hasOpen(int table) {
+    return open.stream().anyMatch(each -> each.table() == table);
+  }
+
   public synchronized int count() {
     return open.size();
   }

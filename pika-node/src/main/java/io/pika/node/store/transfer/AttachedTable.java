@@ -1,5 +1,6 @@
 package io.pika.node.store.transfer;
 
+import io.pika.node.log.TableFrames;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
 import io.pika.node.store.Store;
@@ -17,23 +18,29 @@ import java.util.stream.IntStream;
 /** A serverless table in a store from {@link Store#openRemote}. Until it is attached, the store refuses its slots. Thread-safe. */
 public final class AttachedTable implements AutoCloseable {
   private final Store store;
+  private final TableFrames frames;
   private final WalOffsets wal;
   private final AtomicLong pin;
   private final RemoteTable remote;
   private final Prewarmer prewarmer;
   private final List<SlotState> slots;
 
-  /** Attaches the table as of the fence. From then on, the caller must append the whole node log to the WAL and report each commit. */
+  /**
+   * Attaches the table as of the fence. From then on, the caller must append its {@link #frames} to the WAL and report each commit. It can be
+   * attached again after {@link #close} and {@link Store#dropTable}.
+   */
   public AttachedTable(Store store, TableReads.Source storage, Wal.Writer writer, Wal.Fenced fenced)
       throws StorageException {
     RemoteEngine engine = (RemoteEngine) store.engine();
     this.store = store;
-    this.wal = new WalOffsets(fenced.extent().end(), () -> store.log().stats().recordBytes());
+    this.frames = store.log().follow(writer.table());
+    this.wal = new WalOffsets(fenced.extent().end(), frames::loggedBytes);
     this.pin = new AtomicLong(fenced.extent().end());
     TableReads reads = storage.open(writer.table(), pin::get);
     try {
-      this.remote = new RemoteTable(writer, fenced, reads, wal, engine.cacheBytes());
+      this.remote = new RemoteTable(writer, fenced, reads, wal, engine.cacheBudget());
     } catch (StorageException failure) {
+      frames.close();
       reads.close();
       throw failure;
     }
@@ -41,11 +48,23 @@ public final class AttachedTable implements AutoCloseable {
     engine.attach(remote);
     this.slots = IntStream.rangeClosed(writer.fromSlot(), writer.toSlot())
         .mapToObj(slot -> store.slots().state(writer.table(), slot)).toList();
+    // Every reply of this activation then waits for a position after those of the previous one.
+    slots.forEach(slot -> slot.appendedAt(frames.endPosition()));
   }
 
-  /** The WAL has committed the next bytes of the node log, and now ends at the given offset. */
+  public TableFrames frames() {
+    return frames;
+  }
+
+  /** The WAL has committed the next bytes of the table's records, and now ends at the given offset. */
   public void committed(int bytes, long endOffset) {
     wal.commit(bytes, endOffset);
+    frames.shipped(bytes);
+  }
+
+  /** Gives back borrowed cache space that other tables need. Call it periodically. */
+  public void trimCache() {
+    remote.trimCache();
   }
 
   /** Moves idle slots to the end of the WAL, and the pin to the oldest offset still in use. Call it periodically. */
@@ -87,6 +106,7 @@ public final class AttachedTable implements AutoCloseable {
 
   @Override
   public void close() {
+    frames.close();
     remote.close();
   }
 }

@@ -43,7 +43,7 @@ public final class FakeStorage implements TableReads, TableReads.Source {
     return this;
   }
 
-  synchronized long append(ByteBuffer records) {
+  public synchronized long append(ByteBuffer records) {
     long start = boundaries.last() - records.position();
     while (records.hasRemaining()) {
       LogRecord record = LogRecord.decode(records);
@@ -75,7 +75,7 @@ public final class FakeStorage implements TableReads, TableReads.Source {
     return slots.computeIfAbsent(slot, _ -> new TreeMap<>(Layout.ORDER));
   }
 
-  synchronized Wal.Fenced fence(int table) {
+  public synchronized Wal.Fenced fence(int table) {
     return new Wal.Fenced(new Wal.Extent(table, 0, boundaries.last(), Long.MAX_VALUE),
         summaries.entrySet().stream()
             .map(slot -> new Wal.SlotEnd(slot.getKey(), slot.getValue().newest().index(),

@@ -51,7 +51,8 @@ class RemoteEngineSimTest {
         for (int step = 0; step < 500; step++) {
           step(node, random.nextInt(Activation.SLOTS));
           node.table.advancePin();
-          assertThat(node.table.stats().cacheBytes()).isLessThanOrEqualTo(node.engine.cacheBytes());
+          assertThat(node.table.stats().cacheBytes())
+              .isLessThanOrEqualTo(node.engine.cacheBudget().capacityBytes);
         }
         images.forEach(this::verify);
         images.clear();

@@ -141,7 +141,7 @@ class RemoteEngineTest {
     try (Activation node = wakeWith(10)) {
       boolean _ = node.execute(0, keys -> keys.delete(name(3)));
       node.table.close();
-      assertThatThrownBy(node.store::flush).hasMessageContaining("has not committed");
+      node.store.flush();
       assertThat(node.engine.get(stored(3))).isNotNull();
     }
   }

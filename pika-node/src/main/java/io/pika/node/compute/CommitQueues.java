@@ -1,0 +1,88 @@
+package io.pika.node.compute;
+
+import io.pika.node.engine.spi.Followers;
+import io.pika.node.log.TableFrames;
+import io.pika.proxy.protocol.Reply;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends each reply to the {@link CommitQueue} of its table. A reply can arrive here after its assignment has ended and the table has woken
+ * again. Its log position tells the assignments apart, so that a new one never confirms a write that an old one lost.
+ */
+public final class CommitQueues implements Followers {
+  /**
+   * A table's latest queue.
+   *
+   * @param fromPosition replies that wait for an earlier position belong to an assignment that was not drained
+   * @param quorum what WAIT reports: the WAL servers that a commit guarantees
+   */
+  private record Latest(CommitQueue queue, long fromPosition, int quorum) {}
+
+  private final Map<Integer, Latest> tables = new ConcurrentHashMap<>();
+  private final LongSupplier nanoTime;
+  private final Duration timeout;
+
+  /** Replies that wait for longer than the timeout are replaced by an error. */
+  public CommitQueues(LongSupplier nanoTime, Duration timeout) {
+    this.nanoTime = nanoTime;
+    this.timeout = timeout;
+  }
+
+  /** Starts the queue of an assignment, before it admits a command. */
+  CommitQueue open(int table, TableFrames frames, int walMembers) {
+    CommitQueue queue = new CommitQueue(frames::endPosition, frames::unshippedBytes, frames.signal()::tell,
+        nanoTime, timeout);
+    Latest previous = tables.get(table);
+    long from = previous != null && previous.queue.isSealed() ? previous.fromPosition : frames.endPosition();
+    tables.put(table, new Latest(queue, from, walMembers / 2 + 1));
+    return queue;
+  }
+
+  void retain(Predicate<Integer> kept) {
+    tables.keySet().removeIf(kept.negate());
+  }
+
+  @Override
+  public boolean areAsked() {
+    return true;
+  }
+
+  @Override
+  public boolean isSharedLog() { return true; }
+
+  @Override
+  public boolean mustHave(int table, int slot, long position) {
+    Latest latest = tables.get(table);
+    return latest == null || position < latest.fromPosition || latest.queue.mustWait(position);
+  }
+
+  @Override
+  public Reply.@Nullable Err tooFew(int table, int slot) {
+    Latest latest = tables.get(table);
+    return latest == null ? null : latest.queue.writeRefusal();
+  }
+
+  @Override
+  public void whenKept(int table, int from, int to, long position, Kept then) {
+    Latest latest = tables.get(table);
+    if (latest == null || position < latest.fromPosition) {
+      then.settled(CommitQueue.ABORTED);
+    } else {
+      latest.queue.whenCommitted(position, then);
+    }
+  }
+
+  @Override
+  public void whenFollowed(int table, int from, int to, long position, int followers, long timeoutMs,
+      IntConsumer then) {
+    Latest latest = tables.get(table);
+    whenKept(table, from, to, position,
+        error -> then.accept(error == null && latest != null ? latest.quorum : 0));
+  }
+}
