@@ -14,6 +14,10 @@ rpc-port: 9301
 # The secret that managers and nodes share: one word of at least 16 characters, such as the output of
 # "openssl rand -base64 32". Optional on loopback.
 cluster-secret-file: ""
+
+# Turns on encryption of the WAL and the object store. One key per line, each the output of "openssl rand -base64 32"; the first is
+# the current one. Keep a copy: nothing can be recovered without it. See docs/encryption.md.
+master-key-file: ""
 # PEM files that switch both ports to TLS. Nodes then need manager-ca-file. Changed files are reloaded.
 tls-cert-file: ""
 tls-key-file: ""

@@ -24,6 +24,28 @@ paths:
       description: Idempotent. Refused while a node does not support the level. Cannot be undone.
       x-role: admin
       responses: {"200": {$ref: "#/components/responses/Upgrade"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/encryption:
+    get:
+      summary: Get the status of encryption at rest
+      x-role: viewer
+      responses: {"200": {description: "{enabled, masterKey, keyrings, pending, error}; masterKey is a fingerprint"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/encryption/rotate:
+    post:
+      summary: Reread master-key-file and rewrap all tenant keys with its first key
+      description: Idempotent. Refused unless the file still has every master key in use.
+      x-role: admin
+      parameters: [{$ref: "#/components/parameters/wait"}]
+      responses: {"200": {description: "The status, with no keyring pending"}, "202": {description: "The status; rewrapping continues"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tenants/{tenant}/keys:
+    parameters: [{name: tenant, in: path, required: true, schema: {type: string}}]
+    get:
+      summary: List a tenant's encryption keys
+      x-role: viewer
+      responses: {"200": {description: "{tenant, keys: [{id, createdAt, current}]}"}, default: {$ref: "#/components/responses/Error"}}
+    post:
+      summary: Add a key that encrypts the tenant's new data
+      x-role: admin
+      responses: {"200": {description: "The tenant's keys"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/serverless:
     get:
       summary: Get the status of the compute pool, WAL groups, storage servers and gateways

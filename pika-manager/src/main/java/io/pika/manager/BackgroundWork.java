@@ -10,6 +10,7 @@ import io.pika.manager.task.NodeChannels;
 import io.pika.manager.task.Task;
 import io.pika.manager.task.TaskRunner;
 import io.pika.manager.task.Workers;
+import io.pika.manager.tenant.KeyMaintenance;
 import io.pika.manager.tenant.TenantMaintenance;
 import java.util.EnumMap;
 import java.util.List;
@@ -27,6 +28,7 @@ final class BackgroundWork implements AutoCloseable {
     workers = List.of(new Workers<>("tasks", terms, new TaskRunner(channels, tasks)),
         new Workers<>("backups", terms, new BackupScheduler(System::currentTimeMillis)),
         new Workers<>("tenants", terms, new TenantMaintenance()),
+        new Workers<>("keys", terms, new KeyMaintenance()),
         new Workers<>("descriptors", terms, new DescriptorPublisher(channels)));
     workers.forEach(Workers::start);
   }

@@ -1,7 +1,10 @@
 package io.pika.manager;
 
+import io.pika.core.encryption.KeyException;
+import io.pika.core.encryption.MasterKeys;
 import io.pika.core.journal.DirectoryDisk;
 import io.pika.core.journal.JournalException;
+import io.pika.core.meta.MetadataException;
 import io.pika.core.meta.MetadataStore;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.ProcessArguments.Outcome;
@@ -12,6 +15,7 @@ import io.pika.manager.control.Leader;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.ServerlessControl;
 import io.pika.manager.control.Term;
+import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.history.Recorder;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.provision.Provisioner;
@@ -84,7 +88,7 @@ public final class ManagerMain {
     Logger log = LoggerFactory.getLogger(ManagerMain.class);
     try {
       return serve(settings, newToken, log);
-    } catch (UnsafeSettings unsafe) {
+    } catch (UnsafeSettings | KeyException unsafe) {
       return say(log, WRONG_SETTINGS, unsafe.getMessage());
     } catch (JournalException refused) {
       return say(log, refused.kind() == JournalException.Kind.LOCKED ? DIRECTORY_IN_USE : DIRECTORY_REFUSED,
@@ -106,7 +110,7 @@ public final class ManagerMain {
   }
 
   private static int serve(Settings settings, AdminToken.When newToken, Logger log)
-      throws IOException, UnsafeSettings, InterruptedException {
+      throws IOException, UnsafeSettings, KeyException, InterruptedException {
     InetAddress address = Exposure.address(settings);
     String secret = Exposure.secret(settings);
     ServerIdentity identity = Exposure.identity(settings);
@@ -217,7 +221,8 @@ public final class ManagerMain {
   }
 
   private static Leader leader(Settings settings, MetadataStore store, Provisioner provisioner,
-      Consumer<String> fatal) {
+      Consumer<String> fatal) throws KeyException {
+    checkMasterKey(settings, store);
     Planner.Rules rules = new Planner.Rules(settings.get(ManagerSettings.MIN_NODES),
         settings.get(ManagerSettings.DEFAULT_TABLE)
             ? Planner.DefaultTable.WANTED
@@ -228,10 +233,21 @@ public final class ManagerMain {
         settings.get(ManagerSettings.WAL_MODE),
         settings.get(ManagerSettings.COMPUTE_TIMEOUT), settings.get(ManagerSettings.HEARTBEAT), provisioner);
     Leader.Options options = new Leader.Options(url(settings), settings.get(ManagerSettings.ELECTION_LEASE),
-        silence(settings), rules, serverless, UsageSettings.read(settings));
+        silence(settings), rules, serverless, UsageSettings.read(settings),
+        settings.get(ManagerSettings.MASTER_KEY_FILE));
     return new Leader(store, options,
         new Leader.Sources(System::currentTimeMillis, System::nanoTime, () -> UUID.randomUUID().toString()),
         fatal);
+  }
+
+  private static void checkMasterKey(Settings settings, MetadataStore store) throws KeyException {
+    MasterKeys masters = MasterKeys.read(settings.get(ManagerSettings.MASTER_KEY_FILE));
+    try {
+      Keyrings.checkSample(store, masters);
+    } catch (MetadataException unreachable) {
+      LoggerFactory.getLogger(ManagerMain.class).debug("the master key is checked when this manager leads",
+          unreachable);
+    }
   }
 
   private static NodeReports.Silence silence(Settings settings) {

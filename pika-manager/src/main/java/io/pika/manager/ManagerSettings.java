@@ -51,6 +51,9 @@ public final class ManagerSettings {
   public static final Setting<String> CLUSTER_SECRET_FILE = Setting.string("cluster-secret-file", "",
       "File with the secret shared by all processes of the cluster, at least 16 characters long. Optional on"
           + " loopback.");
+  public static final Setting<String> MASTER_KEY_FILE = Setting.string("master-key-file", "",
+      "File with master keys, one per line, each 32 bytes in base64. The first wraps the tenants' keys. With it, WAL records"
+          + " and objects are encrypted, and they cannot be read or recovered without it.");
   public static final Setting<Path> TLS_CERT_FILE = Setting.path("tls-cert-file", "",
       "PEM certificate chain, server certificate first. With it, port and rpc-port accept only TLS and nodes need"
           + " manager-ca-file. Reloaded when it changes.");
@@ -122,7 +125,8 @@ public final class ManagerSettings {
   }
 
   public static final SettingsSpec SPEC = SettingsSpec.of("pika-manager", DIR, BIND, PORT, RPC_PORT,
-      CLUSTER_SECRET_FILE, TLS_CERT_FILE, TLS_KEY_FILE, CLUSTER_CERT_FILE, CLUSTER_KEY_FILE, CLUSTER_CA_FILE,
+      CLUSTER_SECRET_FILE, MASTER_KEY_FILE, TLS_CERT_FILE, TLS_KEY_FILE, CLUSTER_CERT_FILE, CLUSTER_KEY_FILE,
+      CLUSTER_CA_FILE,
       BEHIND_PROXY, ALLOW_PLAIN_HTTP, DEFAULT_TABLE, MIN_NODES, HEARTBEAT, FAILOVER_AFTER, NODE_LEASE,
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,

@@ -28,7 +28,8 @@ final class ManagerSettingsTest {
     }
     assertThat(defaults).isEqualTo(new TreeMap<>(Map.ofEntries(Map.entry("dir", "data/manager"),
         Map.entry("bind", "127.0.0.1"), Map.entry("port", "9300"), Map.entry("rpc-port", "9301"),
-        Map.entry("cluster-secret-file", ""), Map.entry("allow-plain-http", "no"),
+        Map.entry("cluster-secret-file", ""), Map.entry("master-key-file", ""),
+        Map.entry("allow-plain-http", "no"),
         Map.entry("default-table", "no"), Map.entry("tls-cert-file", ""), Map.entry("tls-key-file", ""),
         Map.entry("cluster-cert-file", ""), Map.entry("cluster-key-file", ""),
         Map.entry("cluster-ca-file", ""),

@@ -17,6 +17,10 @@ import io.pika.node.compute.WarmUp;
 import io.pika.node.control.BackupOrders;
 import io.pika.node.control.ControlPlane;
 import io.pika.node.control.NodeIdentity;
+import io.pika.node.encryption.EncryptingWal;
+import io.pika.node.encryption.KeySource;
+import io.pika.node.encryption.ManagerKeys;
+import io.pika.node.encryption.StorageKeys;
 import io.pika.node.engine.Engine;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.Followers;
@@ -165,6 +169,10 @@ final class Roles implements AutoCloseable {
     return Optional.of(reporter);
   }
 
+  private static KeySource storageKeys(Node node, ObjectStore store) {
+    return new StorageKeys(new ManagerKeys(node.topology(), node.control().keys()), store);
+  }
+
   private BackupService startBackups(Node node, ObjectStore store) {
     HistoryService history = services.stream().filter(StorageServer.class::isInstance)
         .map(role -> ((StorageServer) role).history()).findFirst().orElse(null);
@@ -174,7 +182,8 @@ final class Roles implements AutoCloseable {
         .orElse(null);
     BackupService service = new BackupService(
         new BackupService.Options(node.identity().clusterId(), node.topology(), store,
-            settings.get(NodeSettings.DIR).resolve("backup"), node.clock(), data, history));
+            settings.get(NodeSettings.DIR).resolve("backup"), node.clock(), data, history,
+            storageKeys(node, store)));
     if (history == null) {
       closers.add(store::close);
     }
@@ -210,8 +219,11 @@ final class Roles implements AutoCloseable {
     // Shorter than the gateway's timeout, so that the client gets the error that names the cause.
     ReadClient storage = new ReadClient(node.topology(), channels,
         settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5));
+    ManagerKeys keys = new ManagerKeys(node.topology(), node.control().keys());
+    EncryptingWal.warmUp(keys);
     ComputeParts parts = new ComputeParts(node.server().self(), node.topology(), executor.store(),
-        executor, path.admission(), path.commits(), wal::group, storage,
+        executor, path.admission(), path.commits(),
+        group -> new EncryptingWal(wal.group(group), keys, settings.get(NodeSettings.DIR)), storage,
         manager,
         node.server()::activity, node.server()::idleWaits, node.peers().connections()::sum, node.clock());
     try (PeerPool peers = node.newPeerPool().get()) {
@@ -235,7 +247,7 @@ final class Roles implements AutoCloseable {
       add(StorageServer
           .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
               node.topology(), wal::group, objects, settings.get(NodeSettings.UPLOAD_INTERVAL),
-              settings.get(NodeSettings.STORAGE_CACHE)), node.server().meters()));
+              settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, objects)), node.server().meters()));
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
     try {

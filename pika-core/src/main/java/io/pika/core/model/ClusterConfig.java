@@ -7,12 +7,21 @@ import java.util.Optional;
  * The part of the topology that belongs to no table or node.
  *
  * @param featureLevel the finalized {@link FeatureLevel}
+ * @param keyEpoch 0 while encryption is off; grows when nodes must fetch their keys again
  */
-public record ClusterConfig(int featureLevel, List<WalGroup> walGroups) {
+public record ClusterConfig(int featureLevel, List<WalGroup> walGroups, long keyEpoch) {
   public static final ClusterConfig CLASSIC = new ClusterConfig(FeatureLevel.CLASSIC, List.of());
 
   public ClusterConfig {
     walGroups = List.copyOf(walGroups);
+  }
+
+  public ClusterConfig(int featureLevel, List<WalGroup> walGroups) {
+    this(featureLevel, walGroups, 0);
+  }
+
+  public ClusterConfig withNextKeyEpoch() {
+    return new ClusterConfig(featureLevel, walGroups, keyEpoch + 1);
   }
 
   public Optional<WalGroup> walGroup(int id) {

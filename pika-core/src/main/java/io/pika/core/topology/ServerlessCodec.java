@@ -35,7 +35,8 @@ public final class ServerlessCodec {
   }
 
   public static ClusterConfigEntry encode(ClusterConfig config) {
-    ClusterConfigEntry.Builder entry = ClusterConfigEntry.newBuilder().setFeatureLevel(config.featureLevel());
+    ClusterConfigEntry.Builder entry = ClusterConfigEntry.newBuilder().setFeatureLevel(config.featureLevel())
+        .setKeyEpoch(config.keyEpoch());
     config.walGroups().forEach(group -> entry.addWalGroupsBuilder().setId(group.id())
         .addAllFounders(group.founders()).addAllMembers(group.members()));
     return entry.build();
@@ -43,7 +44,8 @@ public final class ServerlessCodec {
 
   public static ClusterConfig decode(ClusterConfigEntry entry) {
     return new ClusterConfig(entry.getFeatureLevel(), entry.getWalGroupsList().stream()
-        .map(group -> new WalGroup(group.getId(), group.getFoundersList(), group.getMembersList())).toList());
+        .map(group -> new WalGroup(group.getId(), group.getFoundersList(), group.getMembersList())).toList(),
+        entry.getKeyEpoch());
   }
 
   public static ServerlessEntry encode(Serverless table) {

@@ -90,7 +90,7 @@ public final class BackupNodes {
         .map(NodeRecord::id).filter(node -> term.reports().of(node).isAlive()).toList();
   }
 
-  BackupAnswer onAny(BackupOrder.Builder order) throws InterruptedException {
+  public BackupAnswer onAny(BackupOrder.Builder order) throws InterruptedException {
     return onAny(order, Listener.NONE);
   }
 

@@ -55,7 +55,8 @@ final class RestoreBackup {
       job.save(Map.of(MANIFEST, backup.getManifest(), KEYS, Long.toString(backup.getKeys())));
       return;
     }
-    Replay replay = Replay.newBuilder().setAtMs(atMs).setScratch(job.value(BackupJobs.SCRATCH)).build();
+    Replay replay = Replay.newBuilder().setAtMs(atMs).setTable(job.job().subject())
+        .setScratch(job.value(BackupJobs.SCRATCH)).build();
     BackupAnswer replayed = nodes.onAny(BackupNodes.order(id).setReplay(replay),
         BackupNodes.progress(job, "bytes"));
     job.save(Map.of(MANIFEST, replayed.getManifest(), KEYS, Long.toString(replayed.getKeys())));

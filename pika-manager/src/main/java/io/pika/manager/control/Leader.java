@@ -1,10 +1,12 @@
 package io.pika.manager.control;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.encryption.KeyException;
 import io.pika.core.meta.Election;
 import io.pika.core.meta.Lease;
 import io.pika.core.meta.MetadataException;
 import io.pika.core.meta.MetadataStore;
+import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Request;
@@ -49,10 +51,11 @@ public final class Leader implements AutoCloseable {
    * @param electionLease how long after its silence somebody else may lead
    */
   public record Options(String name, Duration electionLease, NodeReports.Silence silence,
-      Planner.Rules rules, ServerlessControl.Options serverless, Metering.Options usage) {
+      Planner.Rules rules, ServerlessControl.Options serverless, Metering.Options usage,
+      String masterKeyFile) {
     public Options(String name, Duration electionLease, NodeReports.Silence silence, Planner.Rules rules,
         ServerlessControl.Options serverless) {
-      this(name, electionLease, silence, rules, serverless, UsageSettings.defaults());
+      this(name, electionLease, silence, rules, serverless, UsageSettings.defaults(), "");
     }
 
     public Options(String name, Duration electionLease, NodeReports.Silence silence, Planner.Rules rules) {
@@ -120,8 +123,8 @@ public final class Leader implements AutoCloseable {
         return;
       } catch (StateStore.Deposed deposed) {
         LOG.warn("{}", deposed.getMessage());
-      } catch (StateStore.UnknownLayout newer) {
-        fatal.accept(newer.getMessage());
+      } catch (StateStore.UnknownLayout | KeyException unusable) {
+        fatal.accept(unusable.getMessage());
         return;
       } catch (MetadataException trouble) {
         if (trouble.kind() == MetadataException.Kind.CLOSED) {
@@ -149,7 +152,7 @@ public final class Leader implements AutoCloseable {
     }
   }
 
-  private void lead() throws InterruptedException, StateStore.Deposed {
+  private void lead() throws InterruptedException, StateStore.Deposed, KeyException {
     long begun = sources.nanoTime().getAsLong();
     Lease lease = store.grant(options.electionLease());
     LeaseKeeper keeper = new LeaseKeeper(lease, options.electionLease(), sources.nanoTime(), begun);
@@ -169,6 +172,8 @@ public final class Leader implements AutoCloseable {
       Controller controller = new Controller(state, states, new Controller.Nodes(feed, reports, orders,
           new Overrides(sources.nanoTime())), options.rules(), options.serverless(), options.usage(),
           sources.nowMs());
+      Keyrings keyrings = new Keyrings(state, states, options.masterKeyFile(), controller::stop);
+      keyrings.load();
       keeper.whenLost(controller::stop);
       controller.submit(new Request.FoundCluster(sources.newId().get()));
       controller.pass();
@@ -176,7 +181,7 @@ public final class Leader implements AutoCloseable {
           state.cluster().clusterId(), state.tables().size(), state.nodes().size(),
           state.counters().topologyVersion(),
           TimeUnit.NANOSECONDS.toMillis(sources.nanoTime().getAsLong() - elected));
-      held = new Held(new Term(state, controller, feed, reports, orders), keeper);
+      held = new Held(new Term(state, controller, feed, reports, orders, keyrings), keeper);
       try (Metering metering = controller.metering()) {
         metering.start();
         controller.run();

@@ -3,6 +3,7 @@ package io.pika.manager.control;
 import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.OrderAnswer;
+import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Decision;
 import io.pika.manager.state.NodeRecord;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** What there is while this process leads: the state, and the ways to read and to change it. */
 public record Term(ClusterState state, Controller controller, TopologyFeed feed, NodeReports reports,
-    NodeOrders orders) {
+    NodeOrders orders, Keyrings keyrings) {
   public CompletableFuture<Decision> submit(Request request) {
     return controller.submit(request);
   }

@@ -43,6 +43,12 @@ final class ManagerMetrics {
         term -> term.state().counters().topologyVersion());
     gauge("pika_feature_level", "The cluster's finalized feature level",
         term -> term.state().config().featureLevel());
+    gauge("pika_encryption_enabled", "1 if new WAL records and objects are encrypted",
+        term -> Long.signum(term.state().config().keyEpoch()));
+    gauge("pika_encryption_keyrings", "Keyrings in the metadata store", term -> term.keyrings().size());
+    gauge("pika_encryption_pending_keyrings",
+        "Keyrings that wait to be rewrapped, or updated in the object store",
+        term -> term.keyrings().pending());
     gauge("pika_slots_without_leader", "Replicated slots without a leader",
         term -> term.controller().failover().stuck().stream().mapToInt(each -> each.to() - each.from() + 1)
             .sum());

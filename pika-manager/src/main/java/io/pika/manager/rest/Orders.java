@@ -108,7 +108,7 @@ final class Orders {
     }
   }
 
-  private static ApiError trouble(MetadataException trouble) {
+  static ApiError trouble(MetadataException trouble) {
     String message = "the manager cannot write its metadata: " + trouble.getMessage();
     return switch (trouble.kind()) {
       case UNAVAILABLE -> new ApiError(503, "store_unavailable", message, "nothing was changed; try again");

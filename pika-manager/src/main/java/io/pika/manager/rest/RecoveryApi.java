@@ -94,7 +94,9 @@ final class RecoveryApi {
     if (matches.isEmpty()) {
       throw new ApiError(404, "table_not_found",
           "the object store has no table " + Call.printable(nameOrPrefix) + " of another cluster",
-          "list the tables, and check the object-store setting");
+          catalog.entries().stream().filter(entry -> entry.name().isEmpty()).findFirst()
+              .map(entry -> "some tables cannot be read: " + entry.error())
+              .orElse("list the tables, and check the object-store setting"));
     }
     if (matches.size() > 1) {
       throw new ApiError(409, "ambiguous_table", "several tables are named " + Call.printable(nameOrPrefix),

@@ -111,6 +111,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new BackupsApi(passwords, nowMs).routes());
     all.addAll(new BackupPolicyApi(nowMs).routes());
     all.addAll(new UpgradeApi().routes());
+    all.addAll(new EncryptionApi().routes());
     all.addAll(new UsersApi(passwords).routes());
     all.addAll(new FailoverApi().routes());
     all.addAll(new VerificationApi(nowMs).routes());

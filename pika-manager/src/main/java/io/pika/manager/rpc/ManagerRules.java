@@ -3,6 +3,7 @@ package io.pika.manager.rpc;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.pika.core.grpc.CallerCheck;
+import io.pika.core.grpc.ComputeCaller;
 import io.pika.core.grpc.ComputeKeys;
 import io.pika.core.grpc.ComputeRules;
 import io.pika.core.grpc.ComputeTicket;
@@ -10,6 +11,7 @@ import io.pika.core.grpc.RefusalCounters;
 import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.HotKey;
+import io.pika.core.rpc.KeyServiceGrpc;
 import io.pika.core.rpc.NodeDirectoryGrpc;
 import io.pika.core.rpc.NodeProfileEntry;
 import io.pika.core.rpc.NodeWord;
@@ -45,6 +47,9 @@ final class ManagerRules {
         .filter(NodeDirectoryGrpc.getAttendMethod(), ManagerRules::attend)
         .allow(NodeDirectoryGrpc.getWatchTopologyMethod(),
             (caller, request) -> caller.is(request.getNodeId()))
+        .allow(KeyServiceGrpc.getGetTableKeysMethod(),
+            (caller, request) -> request.getTable() == ComputeCaller.WARM_UP_TABLE
+                || caller.runs(request.getTable()))
         // The service ignores a report on a table that the node does not run.
         .allow(NodeDirectoryGrpc.getReportComputeMethod(), (caller, report) -> caller.is(report.getNodeId()));
     return new CallerCheck<>(secret, this::authenticate, rules, refusals);

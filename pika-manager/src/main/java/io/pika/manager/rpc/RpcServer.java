@@ -71,6 +71,7 @@ public final class RpcServer implements AutoCloseable {
         .intercept(new ManagerRules(options.secret(), directory::term, refusals).check())
         .addService(directory)
         .addService(new UsageService(terms))
+        .addService(new KeyService(directory::term))
         .build().start();
   }
 

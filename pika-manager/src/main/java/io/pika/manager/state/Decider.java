@@ -36,6 +36,8 @@ public final class Decider {
       case Request.EndActivation end -> Activations.end(state, end);
       case Request.RemoveCompute remove -> Activations.removeCompute(state, remove);
       case Request.PutWalGroup put -> putWalGroup(state, put.group());
+      case Request.KeysChanged _ ->
+        new Decision.Accepted(List.of(new Change.ConfigPut(state.config().withNextKeyEpoch())), 0);
       case Request.FinalizeUpgrade upgrade -> FeatureLevels.finalizeUpgrade(state, upgrade);
       case Request.Depose depose -> Elections.depose(state, depose);
       case Request.Elect elect -> Elections.elect(state, elect);
@@ -323,7 +325,9 @@ public final class Decider {
     groups.add(group);
     groups.sort(Comparator.comparingInt(WalGroup::id));
     return new Decision.Accepted(
-        List.of(new Change.ConfigPut(new ClusterConfig(state.config().featureLevel(), groups))), group.id());
+        List.of(new Change.ConfigPut(
+            new ClusterConfig(state.config().featureLevel(), groups, state.config().keyEpoch()))),
+        group.id());
   }
 
   private static Decision createToken(StateView state, Request.CreateToken create, long nowMs) {

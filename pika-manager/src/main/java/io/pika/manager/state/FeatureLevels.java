@@ -57,7 +57,8 @@ public final class FeatureLevels {
           "restart these processes with the new version, or remove nodes that are gone for good"));
     }
     return new Decision.Accepted(
-        List.of(new Change.ConfigPut(new ClusterConfig(FeatureLevel.MAX, state.config().walGroups()))),
+        List.of(new Change.ConfigPut(
+            new ClusterConfig(FeatureLevel.MAX, state.config().walGroups(), state.config().keyEpoch()))),
         FeatureLevel.MAX);
   }
 }

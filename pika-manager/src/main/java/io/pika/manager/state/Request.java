@@ -389,6 +389,9 @@ public sealed interface Request {
   /** Changes nothing. When it is answered, the state shows all of every earlier transaction. */
   record Barrier() implements Request {}
 
+  /** Raises the key epoch; the first time, this turns encryption on. */
+  record KeysChanged() implements Request {}
+
   record PlaceTable(long job, List<SlotRange> ranges) implements Step {
     public PlaceTable {
       ranges = List.copyOf(ranges);

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * pika/1/login/9f86d0...    who has
  * pika/1/audit/00000000000003e9
  * pika/1/usage/...          the usage ledger, from level 2 on; not part of the state
+ * pika/1/keyring/UUID       a tenant's wrapped keys; not part of the state
  * pika/1/election/...       candidates (see {@link io.pika.core.meta.Election}); not part of the state
  * pika/1/election-level/... see {@link ManagerLevels}; not part of the state
  * </pre>
@@ -39,6 +40,7 @@ public final class Layout {
   public static final String ELECTION = "pika/1/election";
   static final String PREFIX = "pika/1/";
   public static final String USAGE = PREFIX + "usage/";
+  public static final String KEYRING = PREFIX + "keyring/";
   static final Bytes CLUSTER = Bytes.of(PREFIX + "cluster");
   static final Bytes CONFIG = Bytes.of(PREFIX + "config");
   static final Bytes COUNTERS = Bytes.of(PREFIX + "counters");

@@ -93,6 +93,9 @@ final class Records {
 
   static Bytes write(ClusterConfig config) {
     ObjectNode json = JSON.createObjectNode().put("level", config.featureLevel());
+    if (config.keyEpoch() > 0) {
+      json.put("keyEpoch", config.keyEpoch());
+    }
     for (WalGroup group : config.walGroups()) {
       ObjectNode entry = json.withArrayProperty("wal").addObject().put("id", group.id());
       group.founders().forEach(entry.putArray("founders")::add);
@@ -109,7 +112,8 @@ final class Records {
     }
     return new ClusterConfig(level,
         json.path("wal").valueStream().map(group -> new WalGroup(group.path("id").asInt(),
-            numbers(group.path("founders")), numbers(group.path("members")))).toList());
+            numbers(group.path("founders")), numbers(group.path("members")))).toList(),
+        json.path("keyEpoch").asLong(0));
   }
 
   static Bytes write(Counters counters) {

@@ -138,7 +138,8 @@ public final class StateStore {
       state.accept(new Change.ConfigPut(Records.config(value)));
     } else if (name.equals(Layout.COUNTERS)) {
       state.accept(new Change.CountersPut(Records.counters(value)));
-    } else if (!key.startsWith(Layout.ELECTION) && !key.startsWith(Layout.USAGE)) {
+    } else if (!key.startsWith(Layout.ELECTION) && !key.startsWith(Layout.USAGE)
+        && !key.startsWith(Layout.KEYRING)) {
       throw new UnknownLayout(key);
     }
   }

@@ -32,7 +32,8 @@ public final class TenantMaintenance implements Workers.Work<Integer> {
       step = TaskContext.await(term.submit(new Request.AdvanceTenant(id)));
     } while (step instanceof Decision.Accepted accepted && !accepted.changes().isEmpty());
     TenantRecord tenant = term.state().tenant(id);
-    if (tenant != null && Tenants.isRemovable(term.state(), id) && deleteBackups(term, tenant)) {
+    if (tenant != null && Tenants.isRemovable(term.state(), id) && deleteBackups(term, tenant)
+        && KeyMaintenance.destroyKeys(term, id)) {
       TaskContext.await(term.submit(new Request.RemoveTenant(id)));
     }
   }

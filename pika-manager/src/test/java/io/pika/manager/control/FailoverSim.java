@@ -10,6 +10,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.Order;
 import io.pika.manager.control.SimReplica.Entry;
+import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Decision;
@@ -120,7 +121,8 @@ final class FailoverSim {
         new Planner.Rules(1, Planner.DefaultTable.UNWANTED), () -> nowMs);
     controller.submit(new Request.FoundCluster("sim"));
     controller.pass();
-    term = new Term(state, controller, feed, reports, orders);
+    term = new Term(state, controller, feed, reports, orders,
+        new Keyrings(state, states, "", controller::stop));
   }
 
   private long nanos() {

@@ -13,6 +13,7 @@ import io.pika.core.rpc.TableState;
 import io.pika.core.rpc.TopologyUpdate;
 import io.pika.core.rpc.TwinsAnswer;
 import io.pika.core.rpc.TwinsOrder;
+import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Decision;
@@ -100,7 +101,7 @@ final class ManagerSim implements AutoCloseable {
     Term fresh = new Term(state, new Controller(state, states,
         new Controller.Nodes(feed, reports, orders, new Overrides(() -> nanos)), rules,
         () -> nanos / 1_000_000),
-        feed, reports, orders);
+        feed, reports, orders, new Keyrings(state, states, "", () -> {}));
     fresh.controller().submit(new Request.FoundCluster("sim-cluster"));
     fresh.controller().pass();
     return fresh;

@@ -24,6 +24,7 @@ import io.pika.core.rpc.Order;
 import io.pika.core.rpc.StorageStatus;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyCodec;
+import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.Provisioner;
@@ -143,7 +144,8 @@ final class ServerlessSim implements AutoCloseable {
     CompletableFuture<?> founded = controller.submit(new Request.FoundCluster("sim"));
     controller.pass();
     founded.getNow(null); // throws if the request failed
-    return new Term(state, controller, feed, reports, orders);
+    return new Term(state, controller, feed, reports, orders,
+        new Keyrings(state, states, "", controller::stop));
   }
 
   void restartManager() throws Exception {

@@ -45,6 +45,7 @@ final class Archives {
       return backup;
     }
     BackupPrefix prefix = new BackupPrefix(id);
+    BlockStore encrypting = blocks.encryptingFor(backup.getTable());
     Segment added = append.getSegment();
     Backup.Builder next = backup.toBuilder().setVersion(backup.getVersion() + 1)
         .setTableName(append.getTableName());
@@ -54,14 +55,14 @@ final class Archives {
       Map<Integer, SlotCheckpoint> slots = BackupImages.bySlot(checkpoints(backup));
       slots.putAll(BackupImages.bySlot(added.getSlotsList()));
       String key = prefix.newArchiveObject("segment");
-      blocks.putMessage(Block.BACKUP, key, added.toBuilder().setPrevious(archive.getNewestSegment())
+      encrypting.putMessage(Block.BACKUP, key, added.toBuilder().setPrevious(archive.getNewestSegment())
           .clearSlots().addAllSlots(slots.values()).build());
       archive.setNewestSegment(key).setSegments(archive.getSegments() + 1)
           .setBytes(archive.getBytes() + bytes(added.getDeltasList()));
     }
     if (!append.getTableDescriptor().isEmpty()) {
       next.addDescriptorsBuilder().setTimeMs(added.getUntilMs())
-          .setBlock(BackupImages.upload(blocks, Block.BACKUP,
+          .setBlock(BackupImages.upload(encrypting, Block.BACKUP,
               append.getTableDescriptor().asReadOnlyByteBuffer(), prefix.newArchiveObject("descriptor")));
     }
     return catalog.publish(next.build());

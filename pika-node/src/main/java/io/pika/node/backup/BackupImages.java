@@ -123,7 +123,7 @@ final class BackupImages {
   static BlockRef upload(BlockStore blocks, Block type, ByteBuffer content, String key)
       throws StorageException {
     try (Spool stored = blocks.newSpool()) {
-      BlockRef block = type.encode(content, key, stored);
+      BlockRef block = blocks.encode(type, content, key, stored);
       blocks.upload(key, stored.content());
       return block;
     }

@@ -9,8 +9,11 @@ import io.pika.core.rpc.BackupProto.Capture;
 import io.pika.core.rpc.BackupProto.Load;
 import io.pika.core.rpc.BackupProto.Replay;
 import io.pika.core.rpc.BackupProto.SlotSet;
+import io.pika.core.rpc.EncryptionProto.Keyring;
 import io.pika.core.rpc.StorageProto.Image;
 import io.pika.core.topology.Topology;
+import io.pika.node.encryption.KeyObjects;
+import io.pika.node.encryption.KeySource;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.objectstore.ObjectStore;
@@ -39,13 +42,14 @@ public final class BackupService implements AutoCloseable {
    */
   public record Options(String clusterId, Topology topology, ObjectStore objects, Path directory,
       InstantSource clock,
-      @Nullable Data data, @Nullable HistoryService history) {}
+      @Nullable Data data, @Nullable HistoryService history, KeySource keys) {}
 
   public record Data(Store store, Leadership leadership, Followers followers) {}
 
   private final Topology topology;
   private final BlockStore blocks;
   private final Catalog catalog;
+  private final KeyObjects keyObjects;
   private final BackupImages images;
   private final Archives archives;
   private final @Nullable ClassicTables classic;
@@ -57,7 +61,9 @@ public final class BackupService implements AutoCloseable {
 
   public BackupService(Options options) {
     topology = options.topology();
-    blocks = new BlockStore(options.objects(), new DiskCache(options.directory(), 0));
+    blocks = new BlockStore(options.objects(), new DiskCache(options.directory(), 0))
+        .withKeys(options.keys());
+    keyObjects = new KeyObjects(options.objects());
     catalog = new Catalog(blocks, options.clusterId());
     images = new BackupImages(blocks, catalog);
     archives = new Archives(blocks, catalog);
@@ -91,7 +97,8 @@ public final class BackupService implements AutoCloseable {
     BackupAnswer.Builder answer = BackupAnswer.newBuilder().setState(State.DONE);
     switch (order.getOperationCase()) {
       case CAPTURE -> answer.setManifest(capture(id, order.getCapture(), progress));
-      case COMMIT -> answer.addBackups(images.commit(order.getCommit(), progress));
+      case COMMIT -> answer
+          .addBackups(imagesOf(order.getCommit().getBackup().getTable()).commit(order.getCommit(), progress));
       case LIST -> answer.mergeFrom(catalog.list(order.getList().getBefore()).build());
       case DESCRIBE -> answer.mergeFrom(describe(id, order.getDescribe().getAtMs()));
       case VERIFY -> verify(catalog.require(id), progress);
@@ -103,9 +110,18 @@ public final class BackupService implements AutoCloseable {
       case APPEND -> answer.addBackups(archives.append(id, order.getAppend()));
       case REPLAY -> answer.mergeFrom(replay(catalog.require(id), order.getReplay(), progress));
       case LOAD -> load(order.getLoad(), progress);
+      case STORE_KEYRINGS -> {
+        for (Keyring keyring : order.getStoreKeyrings().getKeyringsList()) {
+          keyObjects.store(keyring);
+        }
+      }
       case OPERATION_NOT_SET -> throw StorageException.broken("it does not know this operation; upgrade it");
     }
     return answer;
+  }
+
+  private BackupImages imagesOf(int table) {
+    return new BackupImages(blocks.encryptingFor(table), catalog);
   }
 
   private String capture(String id, Capture capture, Progress progress) throws StorageException {
@@ -117,7 +133,7 @@ public final class BackupService implements AutoCloseable {
     Image image = table.isServerless()
         ? role(serverless).capture(table, prefix, progress)
         : role(classic).capture(capture.getSlots(), prefix, progress);
-    return images.store(image, table.slots(), prefix);
+    return imagesOf(table.id()).store(image, table.slots(), prefix);
   }
 
   private BackupAnswer describe(String id, long atMs) throws StorageException {
@@ -136,9 +152,11 @@ public final class BackupService implements AutoCloseable {
 
   private BackupAnswer replay(Backup backup, Replay replay, Progress progress) throws StorageException {
     BackupPrefix scratch = catalog.markPending(replay.getScratch());
-    Image image = new ArchiveReplay(blocks, backup, replay.getAtMs(), scratch, progress)
+    Image image = new ArchiveReplay(blocks.encryptingFor(replay.getTable()), backup, replay.getAtMs(),
+        scratch, progress)
         .run(archives.deltasUntil(backup, replay.getAtMs(), progress));
-    return BackupAnswer.newBuilder().setManifest(images.store(image, backup.getSlotCount(), scratch))
+    return BackupAnswer.newBuilder()
+        .setManifest(imagesOf(replay.getTable()).store(image, backup.getSlotCount(), scratch))
         .setKeys(Images.keys(image.getSlotsList())).build();
   }
 

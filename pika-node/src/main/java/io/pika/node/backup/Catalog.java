@@ -107,7 +107,7 @@ final class Catalog {
   /** Returns the newest entry, which is another writer's if that one took the version first. */
   Backup publish(Backup entry) throws StorageException {
     String key = String.format(Locale.ROOT, "%s%s/%016d.backup", ENTRIES, entry.getId(), entry.getVersion());
-    blocks.putMessage(Block.BACKUP, key, entry);
+    blocks.putUnencrypted(Block.BACKUP, key, entry);
     for (String version : versions(entry.getId())) {
       if (version.compareTo(key) < 0) {
         blocks.delete(version);
@@ -118,7 +118,7 @@ final class Catalog {
 
   /** To be called before the first object is written. */
   BackupPrefix markPending(String id) throws StorageException {
-    blocks.putMessage(Block.BACKUP, markers + id, Backup.newBuilder().setId(id).build());
+    blocks.putUnencrypted(Block.BACKUP, markers + id, Backup.newBuilder().setId(id).build());
     return new BackupPrefix(id);
   }
 

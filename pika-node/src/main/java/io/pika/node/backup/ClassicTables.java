@@ -38,7 +38,7 @@ final class ClassicTables {
   /** Takes one snapshot at a time, because each keeps a copy of its slot's write buffer. The image's time is that of the last. */
   Image capture(SlotSet share, BackupPrefix prefix, Progress progress) throws StorageException {
     share.getSlotsList().forEach(slot -> progress.expect(store.keysAbout(share.getTable(), slot, slot)));
-    try (ImageBuilder image = new ImageBuilder(blocks, prefix::newPack)) {
+    try (ImageBuilder image = new ImageBuilder(blocks.encryptingFor(share.getTable()), prefix::newPack)) {
       long timeMs = 0;
       for (int slot : share.getSlotsList()) {
         progress.checkNotCancelled();

@@ -85,7 +85,7 @@ final class LogArchiver {
     try {
       long start = findStart(tails);
       hold(prefix, Math.min(start, logEnd), ROUND_HOLD);
-      segment.addAllDeltas(uploadDeltas(start, tails, prefix, progress));
+      segment.addAllDeltas(uploadDeltas(share.getTable(), start, tails, prefix, progress));
     } catch (LogCursor.GoneException | IOException e) {
       throw new GapException("the node log cannot be read: " + e.getMessage());
     }
@@ -126,7 +126,7 @@ final class LogArchiver {
     return found.position();
   }
 
-  private List<BlockRef> uploadDeltas(long start, Map<Slot, Tail> tails, BackupPrefix prefix,
+  private List<BlockRef> uploadDeltas(int table, long start, Map<Slot, Tail> tails, BackupPrefix prefix,
       Progress progress)
       throws IOException, LogCursor.GoneException, StorageException {
     long end = tails.values().stream().mapToLong(tail -> tail.end.logEnd()).max().orElseThrow();
@@ -139,7 +139,7 @@ final class LogArchiver {
             collect(Objects.requireNonNull(cursor.next()), cursor.position(), tails, records);
           }
           if (records.size() > 0) {
-            deltas.add(BackupImages.upload(blocks, Block.DELTA, records.content(),
+            deltas.add(BackupImages.upload(blocks.encryptingFor(table), Block.DELTA, records.content(),
                 prefix.newArchiveObject("delta")));
           }
         }

@@ -80,7 +80,8 @@ final class OperationRunner implements AutoCloseable {
     ExecutorService pool = switch (order.getOperationCase()) {
       case CAPTURE, VERIFY, REPLAY, LOAD -> copies;
       case READ_LOG, APPEND -> archives;
-      case COMMIT, LIST, DESCRIBE, DELETE, LIST_PENDING, DISCARD, OPERATION_NOT_SET -> metadata;
+      case COMMIT, LIST, DESCRIBE, DELETE, LIST_PENDING, DISCARD, STORE_KEYRINGS, OPERATION_NOT_SET ->
+        metadata;
     };
     Progress progress = new Progress();
     return new Operation(pool.submit(() -> {

@@ -42,7 +42,8 @@ final class ServerlessTables {
       Deltas.read(blocks, source, source.getImage().getWalEnd(), source.getWalEnd(),
           (_, records) -> tail.add(records));
       try (ImageCursor entries = new ImageReader(blocks, source.getImage()).scanAll(tail)) {
-        return copy(entries, source.getSlotsList(), prefix::newPack, progress).setTimeMs(timeMs).build();
+        return copy(table, entries, source.getSlotsList(), prefix::newPack, progress).setTimeMs(timeMs)
+            .build();
       }
     }
   }
@@ -50,17 +51,19 @@ final class ServerlessTables {
   void load(Image source, Table table, Progress progress) throws StorageException {
     Serverless.Storage storage = Objects.requireNonNull(table.serverless()).storage();
     try (ImageCursor entries = new ImageReader(blocks, source).scanAll()) {
-      Image image = copy(entries, source.getSlotsList(), () -> ObjectName.newPack(storage, 1), progress)
+      Image image = copy(table, entries, source.getSlotsList(), () -> ObjectName.newPack(storage, 1),
+          progress)
           .setTimeMs(source.getTimeMs()).build();
       progress.checkNotCancelled();
       history.adopt(table.id(), BackupImages.manifest(image, table.slots()));
     }
   }
 
-  private Image.Builder copy(ImageCursor entries, List<SlotCheckpoint> slots, Supplier<String> packNames,
+  private Image.Builder copy(Table table, ImageCursor entries, List<SlotCheckpoint> slots,
+      Supplier<String> packNames,
       Progress progress) throws StorageException {
     progress.expect(Images.keys(slots));
-    try (ImageBuilder image = new ImageBuilder(blocks, packNames)) {
+    try (ImageBuilder image = new ImageBuilder(blocks.encryptingFor(table.id()), packNames)) {
       boolean more = entries.next();
       for (SlotCheckpoint slot : slots) {
         for (; more && entries.slot() == slot.getSlot(); more = entries.next()) {

@@ -10,6 +10,7 @@ import io.pika.core.topology.Topology;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseGrants;
+import io.pika.node.encryption.KeyCalls;
 import io.pika.node.quota.UsageReporter;
 import java.io.IOException;
 import java.time.Duration;
@@ -196,6 +197,10 @@ public final class ControlPlane implements AutoCloseable {
 
   public ActivationCalls activation() {
     return new ActivationCalls(manager, identity, membership::seen);
+  }
+
+  public KeyCalls keys() {
+    return new KeyClient(manager);
   }
 
   /** What a registered compute node presents to WAL and storage servers. It changes with the node's assignments. */

@@ -21,6 +21,7 @@ import io.pika.core.rpc.CreateDatabaseReply;
 import io.pika.core.rpc.CreateDatabaseRequest;
 import io.pika.core.rpc.HeartbeatReply;
 import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.core.rpc.KeyServiceGrpc;
 import io.pika.core.rpc.NodeDirectoryGrpc;
 import io.pika.core.rpc.NodeWord;
 import io.pika.core.rpc.Order;
@@ -167,6 +168,12 @@ public final class ManagerClient implements AutoCloseable {
   BlockingClientCall<?, TopologyUpdate> watch(WatchTopologyRequest request) {
     return NodeDirectoryGrpc.newBlockingV2Stub(channels.get(current.get()))
         .withDeadlineAfter(STREAM_DEADLINE.toSeconds(), TimeUnit.SECONDS).watchTopology(request);
+  }
+
+  <T> T callKeyService(Function<KeyServiceGrpc.KeyServiceBlockingStub, T> request)
+      throws ManagerRefusal, ManagerUnreachable {
+    return call(channel -> request.apply(KeyServiceGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)));
   }
 
   /** The line for orders. Whoever opened it cancels it when it is no longer wanted. */

@@ -1,5 +1,6 @@
 package io.pika.node.log;
 
+import io.pika.node.history.Position;
 import java.nio.ByteBuffer;
 
 /**
@@ -9,6 +10,11 @@ import java.nio.ByteBuffer;
 public final class RecordView {
   private static final int KEYS_AT = RecordBuffer.HEADER_BYTES - Long.BYTES;
   private static final int TIME_AT = KEYS_AT - Long.BYTES;
+
+  private static final int TABLE_AT = RecordBuffer.LENGTH_BYTES;
+  private static final int EPOCH_AT = TABLE_AT + Integer.BYTES + Short.BYTES;
+  /** Ends the effects of a decrypted record; the rest is unused. */
+  private static final byte PADDING = 5;
 
   /** Receives slices of the record's buffer. */
   public interface Effects {
@@ -30,15 +36,35 @@ public final class RecordView {
       throw new IllegalArgumentException("a record is shorter than its header");
     }
     bytes = in.slice(start, length);
-    header = RecordHeader.peek(bytes);
+    RecordHeader stored = RecordHeader.peek(bytes);
+    header = isDecrypted()
+        ? new RecordHeader(stored.bytes(), -1, stored.slot(),
+            new Position(~stored.position().epoch(), stored.position().index()))
+        : stored;
   }
+
+  /**
+   * Makes a decrypted record report the checksum of its ciphertext, from which the WAL computed the slot's digest. A checksum of the
+   * plaintext would reveal short values to the WAL. The record cannot grow, so the checksum replaces its table id, and an inverted epoch
+   * says so.
+   */
+  public static void markDecrypted(ByteBuffer header, int checksum) {
+    header.putInt(TABLE_AT, checksum).putLong(EPOCH_AT, ~header.getLong(EPOCH_AT));
+  }
+
+  /** Fills a decrypted record up to the length of its ciphertext. */
+  public static ByteBuffer padding(int bytes) {
+    return ByteBuffer.allocate(bytes).put(0, PADDING);
+  }
+
+  private boolean isDecrypted() { return bytes.getLong(EPOCH_AT) < 0; }
 
   public RecordHeader header() {
     return header;
   }
 
   public int checksum() {
-    return header.checksum(bytes);
+    return isDecrypted() ? bytes.getInt(TABLE_AT) : header.checksum(bytes);
   }
 
   public long timeMs() {
@@ -59,6 +85,7 @@ public final class RecordView {
         case RecordBuffer.PUT -> effects.put(field(in), field(in));
         case RecordBuffer.DELETE -> effects.delete(field(in));
         case RecordBuffer.DELETE_RANGE -> effects.deleteRange(field(in), field(in));
+        case PADDING -> in.position(in.limit());
         default -> throw new IllegalArgumentException("a record has an effect of unknown kind " + op);
       }
     }

@@ -1,5 +1,6 @@
 package io.pika.node.storage;
 
+import io.pika.node.objectstore.ObjectStoreException;
 import java.io.UncheckedIOException;
 
 /** A table could not be read or uploaded. The message names the cause and may be shown to clients. */
@@ -26,6 +27,11 @@ public final class StorageException extends Exception {
 
   public static StorageException broken(String message) {
     return new StorageException(Kind.BROKEN, message);
+  }
+
+  public static StorageException of(ObjectStoreException failure) {
+    String message = String.valueOf(failure.getMessage());
+    return failure.kind() == ObjectStoreException.Kind.UNAVAILABLE ? unavailable(message) : broken(message);
   }
 
   /** Describes whatever a storage server's job threw. */

@@ -492,7 +492,10 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     if (stamp.hasExpired(nowMs())) {
       return true;
     }
-    if (stamp.index() == slot.index() && stamp.digest() == slot.digest()) {
+    // After a wake, an encrypted table has the digest of its ciphertext. But a WAL never replaces a record within an epoch.
+    boolean sameRecords = stamp.digest() == slot.digest()
+        || (batch.mayMiss() && stamp.epoch() < epoch && slot.epoch() <= stamp.epoch());
+    if (stamp.index() == slot.index() && sameRecords) {
       return false;
     }
     if (stamp.epoch() != epoch || stamp.life() != slot.life()) {

@@ -46,6 +46,8 @@ public interface Wal {
    * Commits records, all or none. A writer makes one call at a time and repeats it unchanged until it knows the outcome. Success, also
    * of a repeated or empty call, proves that the writer was not fenced when the call began.
    *
+   * <p>Encryption lengthens the last record, so the log may grow by more than the given bytes.
+   *
    * @param records whole records of any size; may be empty. The buffer's position is not changed
    */
   Extent append(Writer writer, ByteBuffer records) throws WalException;

@@ -24,6 +24,7 @@ import io.pika.core.topology.TopologyChange;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.TopologyLeadership;
+import io.pika.node.encryption.KeySource;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.LogException;
 import io.pika.node.objectstore.ObjectStores;
@@ -77,7 +78,7 @@ class BackupServiceTest {
     return new BackupService(new BackupService.Options("cluster", topology,
         ObjectStores.open(directory.resolve("bucket").toString(), "", ""),
         directory.resolve("temporary"), InstantSource.system(),
-        new BackupService.Data(bench.store(), leadership, Followers.NOT_ASKED), null));
+        new BackupService.Data(bench.store(), leadership, Followers.NOT_ASKED), null, KeySource.NONE));
   }
 
   @AfterEach

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ final class FakeWal implements Wal {
   private final Map<Integer, ByteString> logs = new TreeMap<>();
   private final Map<Integer, Long> starts = new HashMap<>();
   final AtomicLong polls = new AtomicLong();
+  /** Every attempt, including those that failed. */
+  final List<ByteString> appends = new ArrayList<>();
+  boolean unavailable;
   volatile int readBytes = 1 << 20;
 
   synchronized void commit(int table, ByteBuffer records) {
@@ -66,8 +70,13 @@ final class FakeWal implements Wal {
   }
 
   @Override
-  public Extent append(Writer writer, ByteBuffer records) {
-    throw new AssertionError("a storage server does not append");
+  public Extent append(Writer writer, ByteBuffer records) throws WalException {
+    appends.add(ByteString.copyFrom(records.duplicate()));
+    if (unavailable) {
+      throw new WalException(WalException.Kind.UNAVAILABLE, "no quorum");
+    }
+    commit(writer.table(), records.duplicate());
+    return extent(writer.table());
   }
 
   @Override

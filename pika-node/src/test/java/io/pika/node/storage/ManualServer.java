@@ -4,6 +4,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.core.rpc.StorageProto.SlotCheckpoint;
+import io.pika.node.encryption.KeySource;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.storage.TableReads.At;
 import io.pika.node.storage.TableReads.Direction;
@@ -45,9 +46,13 @@ final class ManualServer {
   private final Deque<Runnable> merges = new ArrayDeque<>();
 
   ManualServer(Path parent, ObjectStore store, ModelTable model, long generation) {
+    this(parent, store, model, generation, KeySource.NONE);
+  }
+
+  ManualServer(Path parent, ObjectStore store, ModelTable model, long generation, KeySource keys) {
     this.model = model;
     directory = parent.resolve(UUID.randomUUID().toString());
-    blocks = new BlockStore(store, new DiskCache(directory, CACHE_BYTES));
+    blocks = new BlockStore(store, new DiskCache(directory, CACHE_BYTES)).withKeys(keys);
     table = new StoredTable(new StoredTable.Context(CLUSTER, blocks, new ManifestCache()),
         model.table(TableState.READY, Serverless.Phase.ACTIVE, 1, generation), model.wal());
     uploader = new TableUploader(table, new TableUploader.Executors(folds::add, merges::add));

@@ -24,6 +24,7 @@ import io.pika.core.rpc.StorageStatus;
 import io.pika.core.rpc.TableTiering;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
+import io.pika.node.encryption.KeySource;
 import io.pika.node.log.LogRecord;
 import io.pika.node.service.Credentials;
 import io.pika.node.service.ServiceChannels;
@@ -83,7 +84,8 @@ class StorageServerTest {
 
   private StorageServer start(int node, Duration interval) throws IOException {
     StorageServer server = StorageServer.start(new StorageServer.Options(node, ManualServer.CLUSTER,
-        directory.resolve("node" + node), topology, group -> wal, store, interval, 256 << 20));
+        directory.resolve("node" + node), topology, group -> wal, store, interval, 256 << 20,
+        KeySource.NONE));
     resources.push(server);
     serve(node, server.services());
     return server;

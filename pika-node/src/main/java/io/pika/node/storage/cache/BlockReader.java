@@ -58,7 +58,7 @@ public final class BlockReader {
         (downloaded ? usage.misses : usage.hits).increment();
       }
       if (Block.matches(block, stored.content())) {
-        type.decode(stored.content(), block.getObject(), out);
+        blocks.decode(type, stored.content(), block.getObject(), block.getOffset(), out);
         return true;
       }
     }

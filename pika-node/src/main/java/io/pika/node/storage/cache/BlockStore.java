@@ -3,13 +3,17 @@ package io.pika.node.storage.cache;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.pika.core.encryption.DataKey;
 import io.pika.core.rpc.StorageProto.BlockRef;
 import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.node.encryption.EncryptedBlock;
+import io.pika.node.encryption.KeySource;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.ObjectStoreException;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.Spool;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,11 +25,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The object store as tables use it: data is cached on write and on read, and verified wherever it comes from. Thread-safe. */
 public final class BlockStore {
+  private static final Logger LOG = LoggerFactory.getLogger(BlockStore.class);
+  private static final int NO_TABLE = -1;
   private static final long DEFAULT_MEMORY_BYTES = 8 << 20;
 
   private interface Request<T> {
@@ -33,12 +40,14 @@ public final class BlockStore {
   }
 
   private record Shared(MemoryCache indexPages, MemoryCache chunks, Executor prefetch,
-      Map<Integer, TableUsage> tables) {}
+      Map<Integer, TableUsage> tables, KeySource keys) {}
 
   private final ObjectStore objects;
   private final DiskCache cache;
   private final Shared shared;
   private final TableUsage usage;
+  /** The table whose key encrypts new blocks. */
+  private final int table;
 
   /** Has small memory caches, and makes every request on the caller's thread. */
   public BlockStore(ObjectStore objects, DiskCache cache) {
@@ -51,20 +60,59 @@ public final class BlockStore {
    */
   public BlockStore(ObjectStore objects, DiskCache cache, long memoryBytes, Executor prefetch) {
     this(objects, cache, new Shared(new MemoryCache(memoryBytes / 3 * 2), new MemoryCache(memoryBytes / 3),
-        prefetch, new ConcurrentHashMap<>()), new TableUsage());
+        prefetch, new ConcurrentHashMap<>(), KeySource.NONE), new TableUsage(), NO_TABLE);
   }
 
-  private BlockStore(ObjectStore objects, DiskCache cache, Shared shared, TableUsage usage) {
+  private BlockStore(ObjectStore objects, DiskCache cache, Shared shared, TableUsage usage, int table) {
     this.objects = objects;
     this.cache = cache;
     this.shared = shared;
     this.usage = usage;
+    this.table = table;
   }
 
-  /** A view with the same caches whose work is counted for a table. */
-  public BlockStore forTable(int table) {
+  /** A view that decrypts. While encryption is on, only the view of a table can write anything but {@link #putUnencrypted}. */
+  public BlockStore withKeys(KeySource keys) {
+    return new BlockStore(objects, cache,
+        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys), usage, table);
+  }
+
+  public KeySource keys() {
+    return shared.keys();
+  }
+
+  /** A view with the same caches that encrypts with a table's key, and whose work is counted for that table. */
+  public BlockStore forTable(int id) {
     return new BlockStore(objects, cache, shared,
-        shared.tables().computeIfAbsent(table, absent -> new TableUsage()));
+        shared.tables().computeIfAbsent(id, absent -> new TableUsage()), id);
+  }
+
+  /** Like {@link #forTable}, but keeps no state for the table. */
+  public BlockStore encryptingFor(int id) {
+    return new BlockStore(objects, cache, shared, usage, id);
+  }
+
+  /** Appends a block to the content of an object, encrypted if encryption is on. */
+  public BlockRef encode(Block type, ByteBuffer raw, String object, Spool out) throws StorageException {
+    Optional<DataKey> key = keys().forWriting(table);
+    if (key.isEmpty()) {
+      return type.encode(raw, object, out);
+    }
+    try (Spool plain = newSpool()) {
+      type.encode(raw, object, plain);
+      return EncryptedBlock.encrypt(plain.content(), key.get(), object, out);
+    }
+  }
+
+  void decode(Block type, ByteBuffer stored, String object, long offset, Spool out) throws StorageException {
+    if (!type.isEncrypted(stored)) {
+      type.decode(stored, object, out);
+      return;
+    }
+    try (Spool plain = newSpool()) {
+      EncryptedBlock.decrypt(stored, keys(), object, offset, plain);
+      type.decode(plain.content(), object, out);
+    }
   }
 
   public void forgetTable(int table) {
@@ -148,7 +196,7 @@ public final class BlockStore {
     try {
       return get(object, offset, length);
     } catch (ObjectStoreException e) {
-      throw translate(e);
+      throw StorageException.of(e);
     }
   }
 
@@ -162,6 +210,14 @@ public final class BlockStore {
   /** Writes an object of one block, bypassing the cache. Returns false if the name is taken. */
   public boolean putMessage(Block type, String object, MessageLite message) throws StorageException {
     try (Spool stored = newSpool()) {
+      encode(type, ByteBuffer.wrap(message.toByteArray()), object, stored);
+      return put(object, stored.content());
+    }
+  }
+
+  /** Like {@link #putMessage}, for bookkeeping without user data that must stay readable after a key is destroyed. */
+  public boolean putUnencrypted(Block type, String object, MessageLite message) throws StorageException {
+    try (Spool stored = newSpool()) {
       type.encode(ByteBuffer.wrap(message.toByteArray()), object, stored);
       return put(object, stored.content());
     }
@@ -171,7 +227,7 @@ public final class BlockStore {
     try {
       return type.parse(downloadBlock(type, object), object, parser);
     } catch (ObjectStoreException e) {
-      throw translate(e);
+      throw StorageException.of(e);
     }
   }
 
@@ -180,7 +236,7 @@ public final class BlockStore {
       for (long at = 0; stored.size() == at; at += BlockReader.MAX_GET_BYTES) {
         stored.write(get(object, at, BlockReader.MAX_GET_BYTES));
       }
-      type.decode(stored.content(), object, raw);
+      decode(type, stored.content(), object, 0, raw);
       return ByteString.copyFrom(raw.content());
     }
   }
@@ -193,24 +249,31 @@ public final class BlockStore {
       if (e.kind() == ObjectStoreException.Kind.NOT_FOUND) {
         return Optional.empty();
       }
-      throw translate(e);
+      throw StorageException.of(e);
     }
   }
 
+  /** Adds the table's keyring to those that the manifest lists. */
   public boolean putManifest(String object, Manifest manifest) throws StorageException {
-    return putMessage(Block.MANIFEST, object, manifest);
+    Manifest.Builder stored = manifest.toBuilder();
+    keys().forWriting(table).map(key -> key.id().keyring().toString())
+        .filter(id -> !manifest.getKeyringsList().contains(id)).ifPresent(stored::addKeyrings);
+    return putMessage(Block.MANIFEST, object, stored.build());
   }
 
   public Manifest readManifest(String object) throws StorageException {
     return readMessage(Block.MANIFEST, object, Manifest.parser());
   }
 
-  /** Keeps bytes in the disk cache only, as {@code | CRC32C u32 | bytes |}. The name must not be an object's key. */
+  /** Keeps bytes in the disk cache only, unless they cannot be encrypted now. The name must not be an object's key. */
   public void putLocal(String name, byte[] bytes) {
     cache.evict(name);
-    cache.write(name, 0,
-        ByteBuffer.allocate(Integer.BYTES + bytes.length).putInt(checksum(bytes)).put(bytes).flip(),
-        Access.POINT, new TableUsage());
+    try (Spool stored = newSpool()) {
+      encode(Block.LOCAL, ByteBuffer.wrap(bytes), name, stored);
+      cache.write(name, 0, stored.content(), Access.POINT, new TableUsage());
+    } catch (StorageException | UncheckedIOException e) {
+      LOG.debug("{} was not saved", name, e);
+    }
   }
 
   /** Null if the bytes were evicted or damaged. */
@@ -220,17 +283,12 @@ public final class BlockStore {
     while ((piece = cache.read(name, stored.size(), Integer.MAX_VALUE, Access.POINT)) != null) {
       stored = stored.concat(ByteString.copyFrom(piece));
     }
-    if (stored.size() < Integer.BYTES) {
+    try (Spool raw = newSpool()) {
+      decode(Block.LOCAL, stored.asReadOnlyByteBuffer(), name, 0, raw);
+      return ByteString.copyFrom(raw.content()).toByteArray();
+    } catch (StorageException | UncheckedIOException unreadable) {
       return null;
     }
-    byte[] bytes = stored.substring(Integer.BYTES).toByteArray();
-    return stored.asReadOnlyByteBuffer().getInt() == checksum(bytes) ? bytes : null;
-  }
-
-  private static int checksum(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return (int) crc.getValue();
   }
 
   /** Removes an object or local bytes from the disk cache. */
@@ -256,7 +314,7 @@ public final class BlockStore {
     try {
       objects.delete(object);
     } catch (ObjectStoreException e) {
-      throw translate(e);
+      throw StorageException.of(e);
     }
   }
 
@@ -265,14 +323,8 @@ public final class BlockStore {
     try {
       return request.send();
     } catch (ObjectStoreException e) {
-      throw translate(e);
+      throw StorageException.of(e);
     }
   }
 
-  private static StorageException translate(ObjectStoreException e) {
-    String message = String.valueOf(e.getMessage());
-    return e.kind() == ObjectStoreException.Kind.UNAVAILABLE
-        ? StorageException.unavailable(message)
-        : StorageException.broken(message);
-  }
 }

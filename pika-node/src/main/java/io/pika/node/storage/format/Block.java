@@ -36,12 +36,16 @@ public enum Block {
   /** What the manager needs to recreate a table. */
   DESCRIPTOR("PKDS"),
   /** A message of backup.proto. */
-  BACKUP("PKBK");
+  BACKUP("PKBK"),
+  /** Kept in the disk cache only, such as a hot set. */
+  LOCAL("PKLC");
 
   /** Version 2 adds layers and tombstones. The content of a version 1 block is valid in version 2. */
   private static final int VERSION = 2;
-  private static final int HEADER_BYTES = 8;
-  private static final int TRAILER_BYTES = 4;
+  /** An encrypted block of an earlier version. */
+  public static final int ENCRYPTED_VERSION = 3;
+  public static final int HEADER_BYTES = 8;
+  public static final int TRAILER_BYTES = 4;
   private static final int BUFFER_BYTES = 32 << 10;
   private static final int SAMPLE_BYTES = 4 << 10;
 
@@ -91,6 +95,12 @@ public enum Block {
         && trailer(stored) == expected.getChecksum();
   }
 
+  /** Whether these bytes are an intact block of this type that must be decrypted before {@link #decode}. */
+  public boolean isEncrypted(ByteBuffer stored) {
+    return stored.limit() >= HEADER_BYTES && stored.getInt(Integer.BYTES) == ENCRYPTED_VERSION
+        && stored.getInt(0) == magic && isIntact(stored);
+  }
+
   private static boolean isIntact(ByteBuffer stored) {
     if (stored.limit() < HEADER_BYTES + TRAILER_BYTES) {
       return false;
@@ -114,7 +124,7 @@ public enum Block {
       throw StorageException.broken(
           "object " + object + " has format version " + version
               + ", but this server reads only up to version "
-              + VERSION + "; upgrade the storage server");
+              + ENCRYPTED_VERSION + "; upgrade the storage server");
     }
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     try (Inflater inflater = new Inflater(true)) {

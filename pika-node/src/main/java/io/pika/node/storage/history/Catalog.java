@@ -17,8 +17,10 @@ import java.util.regex.Pattern;
 /** Finds the tables of all clusters in an object store, for a recovery without the manager's metadata. Thread-safe. */
 public final class Catalog {
   static final String RECOVERED_DIRECTORY = "recovered/";
-  private static final String TABLES = "tenants/default/tables/";
-  private static final Pattern TABLE_PREFIX = Pattern.compile("[\\w-]+/" + TABLES + "[\\w-]+/");
+  private static final String TENANTS = "tenants/";
+  private static final String TABLES = "tables/";
+  private static final Pattern TABLE_PREFIX = Pattern
+      .compile("[\\w-]+/" + TENANTS + "[\\w-]+/" + TABLES + "[\\w-]+/");
   private static final int PAGE_TABLES = 32;
   /** Leaves room in the reply for one more descriptor of the largest size. */
   private static final int PAGE_BYTES = 1 << 20;
@@ -39,24 +41,33 @@ public final class Catalog {
   public ListTablesReply list(String after) throws StorageException {
     ListTablesReply.Builder page = ListTablesReply.newBuilder();
     int examined = 0;
-    for (String prefix : prefixes().tailSet(after, false)) {
-      describe(prefix).ifPresent(page::addTables);
-      if (++examined == PAGE_TABLES || page.build().getSerializedSize() >= PAGE_BYTES) {
-        return page.setNext(prefix).build();
+    for (String tenant : tenants(after)) {
+      for (String prefix : blocks.listDirectories(tenant + TABLES)) {
+        if (prefix.compareTo(after) > 0 && isTablePrefix(prefix)) {
+          describe(prefix).ifPresent(page::addTables);
+          if (++examined == PAGE_TABLES || page.build().getSerializedSize() >= PAGE_BYTES) {
+            return page.setNext(prefix).build();
+          }
+        }
       }
     }
     return page.build();
   }
 
-  private NavigableSet<String> prefixes() throws StorageException {
-    NavigableSet<String> prefixes = new TreeSet<>();
+  /** The directories of the tenants that may have a table above this prefix. */
+  private NavigableSet<String> tenants(String after) throws StorageException {
+    NavigableSet<String> tenants = new TreeSet<>();
     for (String cluster : blocks.listDirectories("")) {
-      if (!cluster.startsWith(".")) {
-        blocks.listDirectories(cluster + TABLES).stream().filter(Catalog::isTablePrefix)
-            .forEach(prefixes::add);
+      if (!cluster.startsWith(".") && reaches(cluster, after)) {
+        blocks.listDirectories(cluster + TENANTS).stream().filter(tenant -> reaches(tenant, after))
+            .forEach(tenants::add);
       }
     }
-    return prefixes;
+    return tenants;
+  }
+
+  private static boolean reaches(String directory, String after) {
+    return directory.compareTo(after) > 0 || after.startsWith(directory);
   }
 
   private Optional<BucketTable> describe(String prefix) throws StorageException {

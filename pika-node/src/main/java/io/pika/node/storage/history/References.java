@@ -52,7 +52,7 @@ final class References {
 
   /** Does nothing if the key exists. */
   void put(String key, String holder, List<String> objects) throws StorageException {
-    blocks.putMessage(Block.REFERENCE, key,
+    blocks.putUnencrypted(Block.REFERENCE, key,
         Reference.newBuilder().setHolderPrefix(holder).addAllObjects(objects).build());
   }
 

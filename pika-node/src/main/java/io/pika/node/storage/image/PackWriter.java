@@ -55,7 +55,7 @@ final class PackWriter implements AutoCloseable {
       open = Pack.newBuilder().setObject(names.get());
       packs.put(open.getObject(), open);
     }
-    BlockRef block = type.encode(raw, open.getObject(), content);
+    BlockRef block = blocks.encode(type, raw, open.getObject(), content);
     open.setBytes(content.size());
     use(block);
     return block;
@@ -65,7 +65,7 @@ final class PackWriter implements AutoCloseable {
   Layer.Builder finish() throws StorageException {
     List<Pack> used = packs.values().stream().filter(pack -> pack.getLiveBytes() > 0).map(Pack.Builder::build)
         .toList();
-    BlockRef list = Block.PACK_LIST.encode(
+    BlockRef list = blocks.encode(Block.PACK_LIST,
         ByteBuffer.wrap(PackList.newBuilder().addAllPacks(used).build().toByteArray()),
         requireNonNull(open).getObject(), content);
     blocks.upload(list.getObject(), content.content());

@@ -79,7 +79,8 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
       try {
         BranchReply outcome = branchInto(target, request);
         if (outcome.hasCreated() && request.hasTargetDescriptor()) {
-          new Descriptors(context.blocks(), prefix(target)).put(request.getTargetDescriptor());
+          new Descriptors(context.blocks().encryptingFor(target.id()), prefix(target))
+              .put(request.getTargetDescriptor());
         }
         if (outcome.hasCreated() && request.hasSourcePrefix()) {
           catalog.markRecovered(request.getSourcePrefix(), prefix(target));
@@ -155,7 +156,8 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
     answer(reply, () -> {
       Table table = table(request.getTable());
       try {
-        new Descriptors(context.blocks(), prefix(table)).put(request.getTableDescriptor());
+        new Descriptors(context.blocks().encryptingFor(table.id()), prefix(table))
+            .put(request.getTableDescriptor());
       } finally {
         cleanUpIfDropped(table);
       }

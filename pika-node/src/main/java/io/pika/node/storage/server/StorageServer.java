@@ -10,6 +10,7 @@ import io.pika.core.rpc.StorageStatus;
 import io.pika.core.rpc.TableUpload;
 import io.pika.core.rpc.TieringStatus;
 import io.pika.core.topology.Topology;
+import io.pika.node.encryption.KeySource;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.quota.StorageMeter;
 import io.pika.node.service.Role;
@@ -47,7 +48,7 @@ public final class StorageServer implements Role {
    */
   public record Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
       ObjectStore objects,
-      Duration uploadInterval, long cacheBytes) {}
+      Duration uploadInterval, long cacheBytes, KeySource keys) {}
 
   private final Topology topology;
   private final MeteredObjectStore objects;
@@ -68,7 +69,7 @@ public final class StorageServer implements Role {
     cache = new DiskCache(options.directory(), options.cacheBytes());
     var context = new StoredTable.Context(options.clusterId(),
         new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
-            prefetch),
+            prefetch).withKeys(options.keys()),
         new ManifestCache());
     tables = new TableScheduler(options, context, probe, meter);
     history = new HistoryService(options, context, tables);

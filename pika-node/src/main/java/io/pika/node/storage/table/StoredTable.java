@@ -66,7 +66,7 @@ public final class StoredTable {
     history = new Manifests(blocks, storage.prefix());
     manifests = context.manifests();
     clusterId = context.clusterId();
-    log = new TableLog(wal, table.id());
+    log = new TableLog(wal, table.id(), blocks);
   }
 
   public Serverless.Storage storage() {

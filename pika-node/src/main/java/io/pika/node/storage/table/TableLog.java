@@ -1,7 +1,9 @@
 package io.pika.node.storage.table;
 
 import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.node.encryption.EncryptedAppend;
 import io.pika.node.storage.StorageException;
+import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.format.Spool;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
@@ -13,8 +15,10 @@ final class TableLog {
 
   private final Wal wal;
   private final int table;
+  private final BlockStore blocks;
 
-  TableLog(Wal wal, int table) {
+  TableLog(Wal wal, int table, BlockStore blocks) {
+    this.blocks = blocks;
     this.wal = wal;
     this.table = table;
   }
@@ -83,23 +87,68 @@ final class TableLog {
       return offset < end;
     }
 
-    /** Copies the next few megabytes, ending at a record boundary. */
+    /** Copies the next few megabytes. It ends at a record boundary, and inside an encrypted append only at the reader's end. */
     void next(Spool out) throws StorageException {
-      ByteBuffer prefix = ByteBuffer.allocate(Integer.BYTES);
+      ByteBuffer header = ByteBuffer.allocate(EncryptedAppend.HEADER_BYTES);
       while (hasNext() && out.size() < SEGMENT_BYTES) {
-        for (prefix.clear(); prefix.hasRemaining();) {
-          prefix.put(take(prefix.remaining()));
+        long start = offset;
+        if (start + header.capacity() > end) {
+          throw invalidRecord(start);
         }
-        int length = prefix.getInt(0);
-        long recordEnd = offset + length;
-        if (length < 0 || recordEnd > end) {
-          throw StorageException.broken("the WAL has no valid record at offset " + (offset - Integer.BYTES));
+        for (header.clear(); header.hasRemaining();) {
+          header.put(take(header.remaining()));
         }
-        out.writeInt(length);
-        while (offset < recordEnd) {
-          out.write(take((int) (recordEnd - offset)));
+        long recordEnd = start + Integer.BYTES + header.flip().getInt(0);
+        if (recordEnd < offset || recordEnd > end) {
+          throw invalidRecord(start);
+        }
+        EncryptedAppend.Span append = EncryptedAppend.span(header);
+        if (append == null) {
+          out.write(header);
+          copyUntil(recordEnd, out);
+        } else {
+          decrypt(start, header, append, out);
         }
       }
+    }
+
+    /** Decrypts the whole append around the record whose header was just read, and copies it from that record on. */
+    private void decrypt(long record, ByteBuffer header, EncryptedAppend.Span append, Spool out)
+        throws StorageException {
+      long start = record - append.distance();
+      long appendEnd = start + append.bytes();
+      if (start < 0 || appendEnd < offset || (appendEnd > end && appendEnd > extent().end())) {
+        throw invalidRecord(record);
+      }
+      try (Spool stored = blocks.newSpool()) {
+        if (start == record) {
+          stored.write(header);
+        } else {
+          offset = start;
+          fetched = ByteBuffer.allocate(0);
+        }
+        copyUntil(appendEnd, stored);
+        String name = "the WAL record at offset " + start;
+        offset = Math.min(offset, end);
+        if (start == record && offset == appendEnd) {
+          EncryptedAppend.decrypt(stored.content(), blocks.keys(), name, out::write);
+          return;
+        }
+        try (Spool plain = blocks.newSpool()) {
+          EncryptedAppend.decrypt(stored.content(), blocks.keys(), name, plain::write);
+          out.write(plain.content().slice(append.distance(), (int) (offset - record)));
+        }
+      }
+    }
+
+    private void copyUntil(long to, Spool out) throws StorageException {
+      while (offset < to) {
+        out.write(take((int) (to - offset)));
+      }
+    }
+
+    private static StorageException invalidRecord(long at) {
+      return StorageException.broken("the WAL has no valid record at offset " + at);
     }
 
     private ByteBuffer take(int maxBytes) throws StorageException {

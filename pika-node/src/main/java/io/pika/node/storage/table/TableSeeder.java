@@ -43,6 +43,9 @@ public final class TableSeeder {
       Manifest content = target.withIdentity(cut(covering, origin.cutMs())).setOriginTimeMs(origin.timeMs())
           .build();
       ManifestContents.spotCheck(target.blocks, content);
+      for (String keyring : content.getKeyringsList()) {
+        target.blocks.keys().adopt(target.table.id(), keyring);
+      }
       return seedWal(new Branches(target.blocks).share(origin.prefix(), content, target.storage.prefix()));
     } catch (StorageException e) {
       throw source.diagnose(e, covering.getNumber());

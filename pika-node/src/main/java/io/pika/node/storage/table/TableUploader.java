@@ -74,7 +74,7 @@ public final class TableUploader {
       try (Spool records = table.blocks.newSpool(); Spool object = table.blocks.newSpool()) {
         reader.next(records);
         chain.extend(records.content(), "the WAL");
-        BlockRef block = Block.DELTA.encode(records.content(), names.get(), object);
+        BlockRef block = table.blocks.encode(Block.DELTA, records.content(), names.get(), object);
         table.checkNotRetired();
         table.blocks.upload(block.getObject(), object.content());
         // Times never decrease along the log, even if a clock does.

@@ -1,0 +1,88 @@
+package io.pika.node.encryption;
+
+import com.google.protobuf.ByteString;
+import io.pika.core.encryption.DataKey;
+import io.pika.core.grpc.ComputeCaller;
+import io.pika.core.model.Table;
+import io.pika.core.rpc.EncryptionProto.Keyring;
+import io.pika.core.rpc.EncryptionProto.KeysReply;
+import io.pika.core.rpc.EncryptionProto.WrappedKey;
+import io.pika.core.topology.Topology;
+import io.pika.node.storage.StorageException;
+import java.util.NoSuchElementException;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The keys that this node has fetched from the manager. They are kept in memory only. Thread-safe. */
+public final class ManagerKeys {
+  private final Topology topology;
+  private final KeyCalls manager;
+  /** By keyring id, and by {@link #tenantEntry}. */
+  private final KeyCache cache;
+
+  public ManagerKeys(Topology topology, KeyCalls manager) {
+    this.topology = topology;
+    this.manager = manager;
+    this.cache = new KeyCache(this::epoch);
+  }
+
+  private long epoch() {
+    return topology.config().keyEpoch();
+  }
+
+  private static String tenantEntry(int tenant) {
+    return "tenant " + tenant;
+  }
+
+  boolean isEnabled() { return epoch() > 0; }
+
+  /** Rehearses a fetch, and returns a dummy key. The manager refuses the call, since no table has this id. */
+  DataKey warmUp() {
+    var _ = manager.tableKeys(ComputeCaller.WARM_UP_TABLE);
+    KeysReply reply = KeysReply.newBuilder().addSecrets(ByteString.copyFrom(new byte[DataKey.SECRET_BYTES]))
+        .setKeyring(Keyring.newBuilder().setId(new UUID(0, 0).toString()).setAdopted(true)
+            .addKeys(WrappedKey.getDefaultInstance()))
+        .build();
+    return new KeyCache(this::epoch)
+        .get(tenantEntry(0), () -> CompletableFuture.completedFuture(reply).thenApply(UnwrappedKeyring::new))
+        .join().current();
+  }
+
+  /** Does not block. */
+  CompletableFuture<UnwrappedKeyring> ofTable(int id) {
+    Table table = topology.table(id);
+    return table == null
+        ? CompletableFuture.failedFuture(new NoSuchElementException())
+        : cache.get(tenantEntry(table.tenant()), () -> fetch(() -> manager.tableKeys(id)));
+  }
+
+  /** Empty if the manager does not have the keyring. */
+  UnwrappedKeyring cached(String id) throws StorageException {
+    return UnwrappedKeyring
+        .await(cache.get(id, () -> fetch(() -> manager.open(Keyring.newBuilder().setId(id).build()))));
+  }
+
+  UnwrappedKeyring open(Keyring stored) throws StorageException {
+    return UnwrappedKeyring.await(fetch(() -> manager.open(stored)));
+  }
+
+  void adopt(int table, Keyring stored) throws StorageException {
+    UnwrappedKeyring.await(fetch(() -> manager.adopt(table, stored)));
+  }
+
+  /** Caches the reply for both reads and writes, so that either goes on if the manager fails after the other. */
+  private CompletableFuture<UnwrappedKeyring> fetch(Supplier<CompletableFuture<KeysReply>> call) {
+    long requestEpoch = epoch();
+    return call.get().thenApply(reply -> {
+      UnwrappedKeyring keyring = new UnwrappedKeyring(reply);
+      if (!keyring.isEmpty()) {
+        cache.offer(keyring.wrapped.getId(), requestEpoch, keyring);
+        if (!keyring.wrapped.getAdopted()) {
+          cache.offer(tenantEntry(keyring.wrapped.getHolders(0)), requestEpoch, keyring);
+        }
+      }
+      return keyring;
+    });
+  }
+}
