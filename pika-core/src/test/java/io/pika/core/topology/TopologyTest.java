@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.Acks;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Limits;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenancy;
+import io.pika.core.model.Tenant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -50,5 +53,29 @@ class TopologyTest {
     assertThat(topology.replicatedTables()).containsExactly(table(1, Acks.NONE, 1, 2));
     apply(true, List.of(followed), List.of());
     assertThat(topology.replicatedTables()).containsExactly(followed);
+  }
+
+  @Test
+  void aDatabaseNumberBelongsToOneTenantAndPassesToANewTable() {
+    Tenancy third = new Tenancy(1, 3, Limits.NONE);
+    Table old = table(7, Acks.NONE, 1).with(third);
+    Table next = table(8, Acks.NONE, 1).with(third);
+    Table dropping = new Table(7, old.name(), 1, TableState.DROPPING, false, "", old.ranges()).with(third);
+    Tenant acme = new Tenant(1, "acme", "", Limits.NONE, List.of());
+    topology.apply(TopologyCodec.decode(TopologyCodec.encode(
+        new TopologyChange(1, true, List.of(), List.of(old), List.of(), List.of()).withTenants(List.of(acme),
+            List.of()))));
+    assertThat(topology.tenant("acme")).isEqualTo(acme);
+    assertThat(topology.database(1, 3)).isEqualTo(old);
+    assertThat(topology.database(2, 3)).isNull();
+    assertThat(topology.database(Tenant.DEFAULT_ID, 7)).isNull();
+
+    apply(false, List.of(next, dropping), List.of());
+    apply(false, List.of(next), List.of(7));
+    assertThat(topology.tablesOf(1)).containsExactly(next);
+
+    apply(true, List.of(), List.of());
+    assertThat(topology.tenant("acme")).isNull();
+    assertThat(topology.tablesOf(1)).isEmpty();
   }
 }

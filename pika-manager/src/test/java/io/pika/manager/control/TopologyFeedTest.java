@@ -3,14 +3,17 @@ package io.pika.manager.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Limits;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenant;
 import io.pika.core.rpc.TopologyUpdate;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Counters;
 import io.pika.manager.state.Replication;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TenantRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,9 @@ final class TopologyFeedTest {
   void aSnapshotOfManyTablesComesInChunksOfWhichOnlyTheLastIsComplete() throws Exception {
     for (int id = 1; id <= 20_000; id++) {
       state.evolve(new Change.TablePut(table(id)));
+      state.evolve(new Change.TenantPut(
+          new TenantRecord(new Tenant(id, "tenant-" + id, "hash", Limits.NONE, List.of()), 0, false,
+              TenantRecord.DEFAULT.sequences(), 0)));
     }
     state.evolve(counters(7));
     TopologyFeed.Next next = new TopologyFeed(state).after(0, 0);
@@ -33,6 +39,7 @@ final class TopologyFeedTest {
     assertThat(chunks.stream().filter(TopologyUpdate::getComplete)).hasSize(1);
     assertThat(chunks.getLast().getComplete()).isTrue();
     assertThat(chunks.stream().mapToInt(TopologyUpdate::getTablesCount).sum()).isEqualTo(20_000);
+    assertThat(chunks.stream().mapToInt(TopologyUpdate::getTenantsCount).sum()).isEqualTo(20_000);
   }
 
   @Test

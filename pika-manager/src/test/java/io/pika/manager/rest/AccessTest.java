@@ -179,10 +179,11 @@ final class AccessTest {
   void aManagerThatStandsByCanBeMeasuredWithAToken() throws Exception {
     TokenRecord good = new TokenRecord(1, "prometheus", Role.VIEWER, Tokens.hash("good"), 0, 0);
     TokenRecord old = new TokenRecord(2, "old", Role.VIEWER, Tokens.hash("old"), 0, 5);
+    TokenRecord tenant = new TokenRecord(3, "acme/ci", Role.ADMIN, Tokens.hash("tenant"), 0, 0);
     try (
         RestServer standby = new RestServer(
             new RestServer.Options(RestTestServer.ANYWHERE, "test", 1, RestTestServer.SELF),
-            () -> null, new Standby(() -> "http://leading:9300", () -> List.of(good, old), () -> 10),
+            () -> null, new Standby(() -> "http://leading:9300", () -> List.of(good, old, tenant), () -> 10),
             new Recorder(new FakeDisk(), () -> null, () -> 0), new NodeChannels("", null), new SecureRandom(),
             () -> 10);
         HttpClient http = HttpClient.newHttpClient()) {
@@ -194,6 +195,8 @@ final class AccessTest {
         assertThat(http.send(metrics.setHeader("Authorization", "Bearer " + token).build(),
             HttpResponse.BodyHandlers.ofString()).statusCode()).as(token).isEqualTo(401);
       }
+      assertThat(http.send(metrics.setHeader("Authorization", "Bearer tenant").build(),
+          HttpResponse.BodyHandlers.ofString()).statusCode()).isEqualTo(403);
       HttpResponse<String> answer = http.send(metrics.setHeader("Authorization", "Bearer good").build(),
           HttpResponse.BodyHandlers.ofString());
       assertThat(answer.statusCode()).isEqualTo(200);

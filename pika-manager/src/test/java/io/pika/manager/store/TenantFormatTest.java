@@ -1,0 +1,74 @@
+package io.pika.manager.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.pika.core.bytes.Bytes;
+import io.pika.core.meta.Compare;
+import io.pika.core.meta.EmbeddedMetadataStore;
+import io.pika.core.meta.MetadataStore;
+import io.pika.core.meta.Write;
+import io.pika.core.model.Cidr;
+import io.pika.core.model.Limits;
+import io.pika.core.model.Tenancy;
+import io.pika.core.model.Tenant;
+import io.pika.core.rpc.TableDescriptor;
+import io.pika.core.topology.TenantCodec;
+import io.pika.manager.state.Change;
+import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.JobRecord;
+import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.TenantRecord;
+import io.pika.manager.task.Descriptors;
+import io.pika.manager.transfer.MetadataTransfer;
+import io.pika.testkit.disk.FakeDisk;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The fixtures are what clusters with tenants have stored; they must never be edited. */
+final class TenantFormatTest {
+  private static final Path FIXTURES = Path.of("src/test/resources/fixtures");
+  private static final Tenant ACME = new Tenant(3, "acme", "hash", new Limits(1, 2, 3, 4, 5, 6, 7),
+      List.of(Cidr.parse("10.0.0.0/8")));
+  private static final Tenancy SHOP = new Tenancy(3, 16, new Limits(0, 0, 8, 0, 0, 0, 0));
+
+  @Test
+  void tenantsAreImportedReadWrittenAndExportedUnchanged() throws Exception {
+    List<Write.Put> fixture = Files.readAllLines(FIXTURES.resolve("tenants.txt")).stream()
+        .map(line -> line.split(" ", 2))
+        .map(parts -> new Write.Put(Bytes.of(parts[0]), Bytes.of(parts[1]))).toList();
+    try (MetadataStore store = EmbeddedMetadataStore.open(new FakeDisk(),
+        EmbeddedMetadataStore.Bounds.DEFAULT, () -> 1)) {
+      MetadataTransfer.Place place = new MetadataTransfer.Place(store, "test");
+      MetadataTransfer.fill(place, fixture);
+      ClusterState state = new StateStore(store, new Compare.Absent(Layout.MOVED)).load();
+      TenantRecord tenant = Objects.requireNonNull(state.tenant("acme"));
+      TableRecord table = state.tablesOf(3).getFirst();
+      JobRecord job = Objects.requireNonNull(state.job(5));
+
+      assertThat(tenant)
+          .isEqualTo(new TenantRecord(ACME, 4, true, new TenantRecord.Sequences(6, 17, 2, 1), 7));
+      assertThat(table.table().tenancy()).isEqualTo(SHOP);
+      assertThat(job.origin().owner()).isEqualTo(new JobRecord.Owner(3, 1, 16));
+      assertThat(state.unfinishedTenants()).as("a new leader resumes the deletion").containsExactly(3);
+      assertThat(Stream.<Change>of(new Change.CountersPut(state.counters()), new Change.JobPut(job),
+          new Change.TablePut(table),
+          new Change.TenantPut(tenant)).map(Layout::write).toList()).isEqualTo(fixture);
+      assertThat(MetadataTransfer.read(place)).isEqualTo(fixture);
+    }
+  }
+
+  @Test
+  void aDescriptorWithATenantIsRead() throws Exception {
+    TableDescriptor table = Descriptors.parse(
+        ByteString.fromHex(Files.readString(FIXTURES.resolve("table-descriptor-v1-tenant.txt")).strip()));
+
+    assertThat(TenantCodec.decode(table.getTenant())).isEqualTo(ACME);
+    assertThat(TenantCodec.decode(table.getTenancy())).isEqualTo(SHOP);
+    assertThat(table.getTenantCreatedMs()).isEqualTo(4);
+  }
+}
