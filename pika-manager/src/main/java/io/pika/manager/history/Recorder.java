@@ -140,7 +140,7 @@ public final class Recorder implements AutoCloseable {
   private static Occurrence occurrence(Alert alert, Occurrence.Kind kind) {
     boolean over = kind == Occurrence.Kind.ALERT_ENDED;
     return Occurrence.of(kind, over ? Alert.Severity.INFO : alert.code().severity(),
-        (over ? "no longer: " : "") + alert.text()).ofNode(alert.node());
+        (over ? "no longer: " : "") + alert.text()).ofNode(alert.node()).ofTenant(alert.tenant());
   }
 
   private static SortedMap<Integer, Alerts.Alone> alone(Term term) {

@@ -3,6 +3,7 @@ package io.pika.manager.rest;
 import io.grpc.StatusRuntimeException;
 import io.pika.core.model.Limits;
 import io.pika.core.model.TableState;
+import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.BackupProto.Backup;
 import io.pika.core.rpc.BackupProto.Backup.Trigger;
 import io.pika.core.rpc.TableDescriptor;
@@ -147,6 +148,7 @@ final class BackupsApi {
   private static Optional<TableRecord> liveTable(Call call, Backup backup) {
     return Optional.ofNullable(call.term().state().table(backup.getTable()))
         .filter(table -> table.state() == TableState.READY
+            && TenantNames.tenantOf(table.name()).equals(TenantNames.tenantOf(backup.getTableName()))
             && backup.getClusterId().equals(call.term().state().cluster().clusterId()));
   }
 

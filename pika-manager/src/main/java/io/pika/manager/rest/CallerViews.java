@@ -72,7 +72,9 @@ record CallerViews(Term term, Caller caller) {
       return id;
     }
     TableRecord table = term.state().table(id);
-    return table == null || table.state() == TableState.DROPPING ? -1 : table.database();
+    return table == null || !caller.maySee(table.tenant()) || table.state() == TableState.DROPPING
+        ? -1
+        : table.database();
   }
 
   /** The jobs that the caller may see, newest first. */

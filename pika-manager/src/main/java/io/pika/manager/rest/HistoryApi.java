@@ -1,6 +1,5 @@
 package io.pika.manager.rest;
 
-import io.pika.core.model.Tenant;
 import io.pika.manager.history.AlertBook;
 import io.pika.manager.history.History;
 import io.pika.manager.history.Occurrence;
@@ -13,6 +12,7 @@ import io.pika.manager.state.TableRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -179,11 +179,10 @@ final class HistoryApi {
   ObjectNode alerts(CallerViews views) {
     ObjectNode json = Call.object();
     ArrayNode list = json.putArray("alerts");
-    for (AlertBook.Standing standing : recorder.alerts()) {
+    for (AlertBook.Standing standing : views.caller().isTenant()
+        ? alertsOfTenant(views)
+        : recorder.alerts()) {
       Alert alert = standing.alert();
-      if (!views.caller().maySee(Tenant.DEFAULT_ID)) {
-        continue;
-      }
       ObjectNode one = list.addObject().put("code", Views.word(alert.code()))
           .put("severity", Views.word(alert.code().severity())).put("text", alert.text())
           .put("hint", alert.hint())
@@ -197,5 +196,14 @@ final class HistoryApi {
       }
     }
     return json;
+  }
+
+  /** The recorder's list is bounded and may lack them; such an alert is dated to the current hour. */
+  private List<AlertBook.Standing> alertsOfTenant(CallerViews views) {
+    long hourMs = Instant.ofEpochMilli(nowMs.getAsLong()).truncatedTo(ChronoUnit.HOURS).toEpochMilli();
+    return views.term().metering().alerts().of(views.caller().tenant()).stream()
+        .map(alert -> recorder.alerts().stream().filter(known -> known.alert().equals(alert)).findFirst()
+            .orElseGet(() -> new AlertBook.Standing(alert, hourMs)))
+        .toList();
   }
 }

@@ -134,8 +134,7 @@ final class LivePicture {
       term.state().tablesByName().values().stream().limit(FIRST_TABLES)
           .forEach(table -> shown.add(table.id()));
     } else if (now != versionBefore) {
-      term.state().tables().values().stream().filter(table -> table.changedVersion() > versionBefore)
-          .forEach(table -> shown.add(table.id()));
+      shown.addAll(term.state().tablesChangedAfter(versionBefore));
     }
     versionBefore = version < 0 ? now : version;
     version = now;

@@ -2,6 +2,7 @@ package io.pika.manager.rest;
 
 import io.pika.manager.history.Occurrence;
 import io.pika.manager.state.JobRecord;
+import io.pika.manager.state.TenantRecord;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,14 +13,16 @@ final class TenantTimeline {
   /** Takes and returns the oldest first. The ids are derived from times, because gaps in the cluster's would count foreign events. */
   static List<Occurrence> of(CallerViews views, List<Occurrence> all) {
     List<Occurrence> own = new ArrayList<>();
+    TenantRecord tenant = views.term().state().tenant(views.caller().tenant());
     long id = 0;
     for (Occurrence event : all) {
-      if (event.tenant() == views.caller().tenant()) {
+      // Metadata that was restored from an old copy may have issued the id again.
+      if (tenant != null && event.tenant() == tenant.id() && event.atMs() >= tenant.createdAtMs()) {
         id = Math.max(id + 1, event.atMs());
         String table = views.caller().visibleName(event.table());
         JobRecord job = views.term().state().job(event.job());
         own.add(new Occurrence(id, event.atMs(), event.kind(), event.severity(), text(event, table), 0, table,
-            job == null ? 0 : views.jobId(job), event.tenant()));
+            job == null || !views.isVisible(job) ? 0 : views.jobId(job), event.tenant()));
       }
     }
     return own;

@@ -7,6 +7,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,8 @@ public final class ClusterState implements StateView {
   private final ConcurrentHashMap<Integer, Long> slotsLed = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, Long> replicasHeld = new ConcurrentHashMap<>();
   private final ConcurrentSkipListSet<Integer> replicated = new ConcurrentSkipListSet<>();
+  private final ConcurrentSkipListSet<TableVersion> versions = new ConcurrentSkipListSet<>(
+      Comparator.comparingLong(TableVersion::version).thenComparingInt(TableVersion::table));
   private final ConcurrentSkipListSet<Integer> backedUp = new ConcurrentSkipListSet<>();
   private final ConcurrentSkipListMap<Long, JobRecord> jobs = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<Long, JobRecord> runningJobs = new ConcurrentSkipListMap<>();
@@ -55,6 +58,8 @@ public final class ClusterState implements StateView {
   private volatile ClusterConfig config = ClusterConfig.CLASSIC;
   private volatile ClusterRecord cluster = ClusterRecord.NONE;
   private volatile Counters counters = Counters.FIRST;
+
+  private record TableVersion(long version, int table) {}
 
   public void evolve(Change change) {
     switch (change) {
@@ -111,6 +116,9 @@ public final class ClusterState implements StateView {
     TableRecord before = tables.put(table.id(), table);
     serverless.update(before, table);
     tenants.addTable(table);
+    if (versions.add(new TableVersion(table.changedVersion(), table.id())) && before != null) {
+      versions.remove(new TableVersion(before.changedVersion(), before.id()));
+    }
     if (table.attachedVersion(AttachmentKind.BACKUP) != 0) {
       backedUp.add(table.id());
     }
@@ -138,6 +146,7 @@ public final class ClusterState implements StateView {
     serverless.update(before, null);
     if (before != null) {
       tenants.removeTable(before);
+      versions.remove(new TableVersion(before.changedVersion(), id));
       tablesByName.remove(before.name(), before);
       count(before.dataRanges(), -1);
     }
@@ -260,6 +269,11 @@ public final class ClusterState implements StateView {
   /** The tables that ever had a backup policy, a backup or a BGSAVE, by id. */
   public List<TableRecord> tablesWithBackups() {
     return backedUp.stream().map(tables::get).filter(Objects::nonNull).toList();
+  }
+
+  /** The ids of the tables whose last change is newer than a topology version. */
+  public List<Integer> tablesChangedAfter(long version) {
+    return versions.tailSet(new TableVersion(version + 1, 0)).stream().map(TableVersion::table).toList();
   }
 
   /** All tables, by id. */

@@ -2,7 +2,11 @@ package io.pika.manager.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.BackupProto.Commit;
+import io.pika.core.rpc.MeteredTable;
+import io.pika.core.rpc.TableTraffic;
+import io.pika.core.rpc.UsageBatch;
 import io.pika.manager.backup.BackupJobs;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
@@ -13,6 +17,7 @@ import io.pika.manager.state.Decision;
 import io.pika.manager.state.JobKind;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
+import io.pika.manager.state.TableRecord;
 import io.pika.manager.task.Task;
 import io.pika.manager.task.TaskRunner;
 import io.pika.manager.task.Workers;
@@ -21,8 +26,10 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
 
 /** A {@link ServerlessFixture} whose jobs run to their end. Paths are below /api/v1, and bodies are JSON with single quotes. */
@@ -102,6 +109,23 @@ final class TenantFixture implements AutoCloseable {
     operator.ok("POST", "/tables/" + encoded + "/backups", "");
     operator.ok("PUT", "/accounts/" + encoded, "{'role':'admin','password':'correct horse battery'}");
     server.term().submit(new Request.CreateToken(name, Role.VIEWER, Tokens.hash(name), 0)).join();
+  }
+
+  /** Records usage of a tenant's table that exhausts the tenant's allowance and raises an alert. */
+  void exhaustAllowance(String name) throws Exception {
+    TableRecord table = Objects.requireNonNull(state().table(name));
+    operator.ok("PUT", "/tenants/" + TenantNames.tenantOf(name), "{'limits':{'monthlyRequestUnits':10}}");
+    UsageBatch batch = UsageBatch.newBuilder().setSequence(table.id())
+        .setHour((int) (server.nowMs.get() / 3_600_000))
+        .addTraffic(TableTraffic.newBuilder().setRequestUnits(20)
+            .setTable(MeteredTable.newBuilder().setId(table.id()).setTenant(table.tenant()).setName(name)))
+        .build();
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> server.term().metering().record(batch));
+    settle();
+  }
+
+  void addCompute() {
+    cluster.addCompute();
   }
 
   ClusterState state() {

@@ -52,7 +52,7 @@ final class TenantIsolationTest {
       Map.entry("{user}", "{'rules':['+set']}"), Map.entry("{account}", "{'role':'viewer'}"),
       Map.entry("{tenant}", "{'allowList':['192.0.2.0/24']}"));
   /** The positive controls that reach their subject and are then refused for its state. */
-  private static final Map<String, String> OWN_REFUSALS = Map.of("POST /tables/{table}/wake", "pool_empty",
+  private static final Map<String, String> OWN_REFUSALS = Map.of(
       "POST /jobs/{job}/cancel", "job_over", "DELETE /session", "no_session", "PUT /session/password",
       "no_account");
   private static final List<String> FOREIGN_NAMES = List.of("rival/secret", "default/hidden", "hidden",
@@ -68,10 +68,13 @@ final class TenantIsolationTest {
     rival = shared.createTenant("rival");
     shared.populate("rival/secret");
     shared.populate("hidden");
+    shared.exhaustAllowance("rival/secret");
     acmeAlone = alone.createTenant("acme");
     acmeShared = shared.createTenant("acme");
     alone.populate("acme/orders");
     shared.populate("acme/orders");
+    alone.exhaustAllowance("acme/orders");
+    shared.exhaustAllowance("acme/orders");
   }
 
   @AfterEach
@@ -149,6 +152,10 @@ final class TenantIsolationTest {
       for (String name : List.of("rival/secret", "rival/new", "default/new")) {
         assertThat(compare(route, path, name).status()).as("%s as %s", route.path(), name).isEqualTo(400);
       }
+    }
+    if (lastSegment(route).equals("wake")) {
+      alone.addCompute();
+      shared.addCompute();
     }
     // The names that others use are free in this tenant.
     String name = Map.of("rename", "orders", "branches", "secret", "restore", "rival")
@@ -281,7 +288,7 @@ final class TenantIsolationTest {
         BufferedReader busy = events(http, shared, acmeShared)) {
       String lastTable = "\"name\":\"orders-branch\"";
       assertThat(readUntil(busy, lastTable)).isEqualTo(readUntil(quiet, lastTable))
-          .contains("event: occurrence", "event: table");
+          .contains("event: occurrence", "event: table", "budget-exhausted", "alert-began");
 
       shared.populate("rival/more");
       shared.populate("hidden-too");
