@@ -143,7 +143,8 @@ final class TablesApiTest {
 
   @Test
   void namesThatAreNoneAreRefused() throws Exception {
-    for (String name : List.of("", "17", "-x", "a b", "../../etc", "a/b/c", "a/", "/b", "x\\u0000", "\\u00e4", "%41",
+    for (String name : List.of("", "17", "-x", "a b", "../../etc", "a/b/c", "a/", "/b", "x\\u0000", "\\u00e4",
+        "%41",
         "a".repeat(64), "<script>", "shop\\n")) {
       Answer answer = post(TABLES, "{\"name\":\"" + name + "\",\"slots\":1}");
       assertThat(answer.status()).as("name %s", name).isEqualTo(400);
