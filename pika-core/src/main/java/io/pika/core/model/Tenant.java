@@ -1,6 +1,6 @@
 package io.pika.core.model;
 
-import java.net.InetAddress;
+import io.pika.core.net.Cidr;
 import java.util.List;
 
 /**
@@ -24,10 +24,6 @@ public record Tenant(int id, String name, String passwordHash, Limits limits, Li
 
   public Tenant withPasswordHash(String hash) {
     return new Tenant(id, name, hash, limits, allowList);
-  }
-
-  public boolean allows(InetAddress client) {
-    return allowList.isEmpty() || allowList.stream().anyMatch(network -> network.contains(client));
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.pika.core.topology;
 
-import io.pika.core.model.Cidr;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
+import io.pika.core.net.Cidr;
 import io.pika.core.rpc.LimitsEntry;
 import io.pika.core.rpc.TenancyEntry;
 import io.pika.core.rpc.TenantEntry;

@@ -1,8 +1,8 @@
 package io.pika.manager.rest;
 
-import io.pika.core.model.Cidr;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenant;
+import io.pika.core.net.Cidr;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;

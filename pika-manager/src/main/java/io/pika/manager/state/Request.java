@@ -2,7 +2,6 @@ package io.pika.manager.state;
 
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
-import io.pika.core.model.Cidr;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Limits;
@@ -12,6 +11,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
 import io.pika.core.model.WalGroup;
+import io.pika.core.net.Cidr;
 import io.pika.manager.state.JobRecord.Origin;
 import java.util.List;
 import java.util.Map;

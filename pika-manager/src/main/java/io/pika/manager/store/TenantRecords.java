@@ -1,10 +1,10 @@
 package io.pika.manager.store;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.core.model.Cidr;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
+import io.pika.core.net.Cidr;
 import io.pika.manager.state.TenantRecord;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -3,11 +3,11 @@ package io.pika.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pika.core.model.Cidr;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
+import io.pika.core.net.Cidr;
 import io.pika.core.tls.PemFiles;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.node.log.FsyncMode;

@@ -3,6 +3,7 @@ package io.pika.node.server.session;
 import io.pika.core.model.AttachmentSet;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
+import io.pika.core.net.Cidr;
 import io.pika.node.acl.User;
 import io.pika.node.pubsub.OwnChannels;
 import io.pika.node.pubsub.Subscriber;
@@ -263,7 +264,7 @@ public final class Session {
   /** Scans the allow list only when the tenant has changed. A hot path. */
   @SuppressWarnings("ReferenceEquality") // Each change makes a new object.
   public boolean isAllowedBy(Tenant current) {
-    if (admittedBy != current && address != null && current.allows(address.getAddress())) {
+    if (admittedBy != current && address != null && Cidr.allows(current.allowList(), address.getAddress())) {
       admittedBy = current;
     }
     return admittedBy == current;

@@ -1,7 +1,8 @@
-package io.pika.core.model;
+package io.pika.core.net;
 
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,6 +32,11 @@ public record Cidr(InetAddress network, int prefixBits) {
     InetAddress network = InetAddress.ofLiteral(parts.group(1));
     String bits = parts.group(2);
     return new Cidr(network, bits == null ? network.getAddress().length * Byte.SIZE : Integer.parseInt(bits));
+  }
+
+  /** An empty allow list admits every address. */
+  public static boolean allows(List<Cidr> allowList, InetAddress client) {
+    return allowList.isEmpty() || allowList.stream().anyMatch(network -> network.contains(client));
   }
 
   public boolean contains(InetAddress address) {

@@ -1,4 +1,4 @@
-package io.pika.core.model;
+package io.pika.core.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
