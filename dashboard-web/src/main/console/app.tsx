@@ -17,6 +17,8 @@ import { SettingsPage } from './pages/settings';
 import { NewTablePage } from './pages/table-new';
 import { TablePage } from './pages/table';
 import { TablesPage } from './pages/tables';
+import { TenantPage } from './pages/tenant';
+import { TenantsPage } from './pages/tenants';
 import { TimelinePage } from './pages/timeline';
 import { useNow } from './ui/clock';
 import { Fence } from './ui/fence';
@@ -24,7 +26,9 @@ import { Icon, type IconName } from './ui/icons';
 import { note, Notes } from './ui/orders';
 import { Button, Page, Quiet } from './ui/parts';
 import { Link, usePlace } from './ui/route';
+import { useOwnTenant } from './ui/scope';
 import { dark, paint } from './ui/theme';
+import { UsagePanel } from './ui/usage';
 import { forget, who } from './ui/who';
 import { language, say, speak, t, type Key } from './words/words';
 
@@ -33,6 +37,8 @@ const PLACES: { path: string; icon: IconName; title: Key }[] = [
   { path: 'nodes', icon: 'nodes', title: 'nodes' },
   { path: 'tables', icon: 'tables', title: 'tables' },
   { path: 'serverless', icon: 'serverless', title: 'serverless' },
+  { path: 'tenants', icon: 'tenants', title: 'tenants' },
+  { path: 'usage', icon: 'usage', title: 'usage' },
   { path: 'backups', icon: 'backups', title: 'backups' },
   { path: 'jobs', icon: 'jobs', title: 'jobs' },
   { path: 'timeline', icon: 'timeline', title: 'timeline' },
@@ -40,6 +46,8 @@ const PLACES: { path: string; icon: IconName; title: Key }[] = [
   { path: 'access', icon: 'access', title: 'access' },
   { path: 'settings', icon: 'settings', title: 'settings' },
 ];
+
+const TENANT_PLACES = new Set(['', 'tables', 'usage', 'backups', 'jobs', 'access', 'settings']);
 
 export function App() {
   const known = useStore(who);
@@ -58,7 +66,10 @@ function Opening() {
 
 function Frame() {
   const [first = '', ...rest] = usePlace();
-  const place = PLACES.find((each) => each.path === first);
+  const tenant = useOwnTenant();
+  const places = PLACES.filter((each) => !tenant || TENANT_PLACES.has(each.path));
+  const ownPage = tenant !== undefined && first === 'tenants' && rest[0] === tenant;
+  const place = places.find((each) => each.path === (ownPage ? '' : first));
   useEffect(() => {
     document.title = place ? `${rest[0] && rest[0] !== 'new' ? `${rest[0]} – ` : ''}${t(place.title)} – Pika` : 'Pika';
   }, [first, rest[0]]);
@@ -68,9 +79,9 @@ function Frame() {
       <nav class="rail" aria-label={t('pages')}>
         <Link to="/" class="brand" aria-label="Pika"><img src="/icon.svg" alt="" width="26" height="26" /><b>Pika</b></Link>
         <ul>
-          {PLACES.map((each) => (
+          {places.map((each) => (
             <li key={each.path}>
-              <Link to={`/${each.path}`} aria-current={each.path === first ? 'page' : undefined}><Icon name={each.icon} /><span>{t(each.title)}</span></Link>
+              <Link to={`/${each.path}`} aria-current={each === place ? 'page' : undefined}><Icon name={each.icon} /><span>{t(each.title)}</span></Link>
             </li>
           ))}
         </ul>
@@ -78,19 +89,21 @@ function Frame() {
       </nav>
       <div class="stage">
         <LineState />
-        <Fence key={`${first}/${rest.join('/')}`}>{pageOf(first, rest)}</Fence>
+        <Fence key={`${first}/${rest.join('/')}`}>{pageOf(place && first, rest, tenant)}</Fence>
       </div>
     </>
   );
 }
 
-function pageOf(first: string, rest: string[]): ComponentChildren {
+function pageOf(first: string | undefined, rest: string[], tenant?: string): ComponentChildren {
   const [name, view] = rest;
   switch (first) {
-    case '': return <OverviewPage />;
+    case '': return tenant ? <TenantPage name={tenant} /> : <OverviewPage />;
     case 'nodes': return name ? <NodePage key={name} id={Number(name)} /> : <NodesPage />;
     case 'tables': return !name ? <TablesPage /> : name === 'new' && !view ? <NewTablePage /> : <TablePage key={name} name={name} view={view ?? 'slots'} />;
     case 'serverless': return name === 'new' ? <NewTablePage initialKind="serverless" /> : <ServerlessPage />;
+    case 'tenants': return !name ? <TenantsPage /> : view === 'new-table' ? <NewTablePage initialKind="serverless" tenant={name} /> : <TenantPage name={name} view={view} />;
+    case 'usage': return <Page title={t('usage')}><UsagePanel tenant={tenant} /></Page>;
     case 'backups': return <BackupsPage />;
     case 'jobs': return name ? <JobPage key={name} id={Number(name)} /> : <JobsPage />;
     case 'timeline': return <TimelinePage />;

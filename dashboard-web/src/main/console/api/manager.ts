@@ -2,6 +2,7 @@
 import { path, request, type Query } from './request';
 import type { Backup, BackupPolicy, BackupStatus, Branch, NewBranch, Recovery, Restore, Timeline } from './restore';
 import type { ServerlessStatus, Upgrade } from './serverless';
+import type { Encryption, Keyring, Limits, MonthUsage, Tenant, Usage, UsageQuery } from './tenants';
 import type {
   Account, Activation, Alert, AuditEntry, BigKey, Cluster, Failover, History, HotKey, Job, JobStatus, MoveOrder, NewTable, Node, Occurrence, Placement, Plan, Role, Seen, Session,
   SlotRange, SlowCommand, Table, Token, User,
@@ -10,7 +11,7 @@ import type {
 const get = <T>(route: string, query?: Query) => request<T>('GET', route, { query });
 const post = <T>(route: string, body?: unknown, query?: Query, seen?: Seen) => request<T>('POST', route, { body, query, seen });
 const put = <T>(route: string, body: unknown, seen?: Seen) => request<T>('PUT', route, { body, seen });
-const remove = <T>(route: string, seen?: Seen) => request<T>('DELETE', route, { seen });
+const remove = <T>(route: string, seen?: Seen, query?: Query) => request<T>('DELETE', route, { seen, query });
 const DRY_RUN = { 'dry-run': true };
 const WAIT = { wait: 20 };
 
@@ -60,6 +61,7 @@ export const tables = {
   setCrossSlot: (table: string, crossSlot: Table['crossSlot'], seen?: Seen) => put<Job>(`/tables${path(table)}/cross-slot`, { crossSlot }, seen),
   setReplication: (table: string, replicas: number, acks: string, seen?: Seen) =>
     put<Job>(`/tables${path(table)}/replication`, { replicas, acks }, seen),
+  setLimits: (table: string, limits: Limits) => put<Table>(`/tables${path(table)}/limits`, limits),
   doubleSlots: (table: string, seen?: Seen) => post<Job>(`/tables${path(table)}/double`, undefined, undefined, seen),
   users: (table: string) => get<{ users: User[] }>(`/tables${path(table)}/users`).then((answer) => answer.users),
   putUser: (table: string, user: string, rights: { rules: string[]; enabled: boolean; password?: string }, seen?: Seen) =>
@@ -96,6 +98,29 @@ export const backups = {
 export const recovery = {
   find: () => get<Recovery>('/recovery'),
   start: (choice: { tables?: string[]; as?: string }) => post<Recovery>('/recovery', choice),
+};
+
+export const tenants = {
+  page: (query: { after?: string; prefix?: string; limit?: number }) => get<{ tenants: Tenant[]; next?: string }>('/tenants', query),
+  one: (tenant: string) => get<Tenant>(`/tenants${path(tenant)}`),
+  create: (name: string, password?: string) => post<Tenant>('/tenants', { name, password }),
+  change: (tenant: string, changes: { limits?: Limits; allowList?: string[] }, seen?: Seen) => put<Tenant>(`/tenants${path(tenant)}`, changes, seen),
+  setPassword: (tenant: string, password: string) => put<Tenant>(`/tenants${path(tenant)}/password`, { password }),
+  removePassword: (tenant: string) => remove<Tenant>(`/tenants${path(tenant)}/password`),
+  remove: (tenant: string) => remove(`/tenants${path(tenant)}`, undefined, { force: true, wait: 3 }),
+};
+
+export const usage = {
+  hourly: (query: UsageQuery) => get<Usage>('/usage', query),
+  csv: (query: UsageQuery) => get<Blob>('/usage.csv', query),
+  month: (tenant: string) => get<MonthUsage>('/usage/month', { tenant }),
+};
+
+export const encryption = {
+  status: () => get<Encryption>('/encryption'),
+  rotate: () => post<Encryption>('/encryption/rotate'),
+  keys: (tenant: string) => get<Keyring>(`/tenants${path(tenant)}/keys`),
+  addKey: (tenant: string) => post<Keyring>(`/tenants${path(tenant)}/keys`),
 };
 
 export const upgrade = {

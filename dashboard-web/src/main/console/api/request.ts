@@ -70,7 +70,8 @@ export async function request<T>(method: string, route: string, options: Options
     throw options.signal?.aborted ? cause : new ApiError(0, 'no_answer', 'the manager is unreachable');
   }
   if (response.type === 'opaqueredirect') throw new ApiError(307, 'not_leading', 'another manager is the leader');
-  const body = await response.json().catch(() => null);
+  const isCsv = response.headers.get('Content-Type')?.startsWith('text/csv');
+  const body = await (isCsv ? response.blob() : response.json()).catch(() => null);
   if (response.ok && body !== null) return body as T;
   if (response.ok) throw new ApiError(0, 'no_answer', 'the response was incomplete');
   if (response.status === 401 && route !== '/session') whenLoggedOut();

@@ -1,6 +1,7 @@
 /** What the manager answers, as its OpenAPI document has it. What newer managers add is optional here. */
 import type { Lineage } from './restore';
 import type { NodeRole, ServerlessTable } from './serverless';
+import type { Limits } from './tenants';
 
 export type Role = 'viewer' | 'operator' | 'admin';
 export type Severity = 'info' | 'warning' | 'error';
@@ -13,6 +14,8 @@ export interface Session {
   account?: string;
   token?: string;
   role: Role;
+  /** Absent for a cluster-wide session. */
+  tenant?: string;
   csrf?: string;
   expiresAt?: string;
 }
@@ -92,6 +95,9 @@ export interface Table {
   bytes?: number;
   serverless?: ServerlessTable;
   lineage?: Lineage;
+  tenant?: string;
+  database?: number;
+  limits?: Limits;
 }
 
 /** The response to a suspend or wake. */

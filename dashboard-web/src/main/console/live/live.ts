@@ -26,9 +26,12 @@ const DRAW_MS = 500;
 const EVENTS = ['cluster', 'node', 'node-gone', 'table', 'job', 'alert', 'occurrence'] as const;
 
 let stop: () => void = () => {};
+/** A tenant's session may not read the cluster or its nodes. */
+let clusterWide = true;
 
-export function start(): void {
+export function start(tenant?: string): void {
   stop();
+  clusterWide = tenant === undefined;
   const line = new Follower();
   stop = () => line.end();
 }
@@ -137,9 +140,12 @@ function heard(): void {
 }
 
 async function readLists(): Promise<void> {
+  const startedBy = stop;
   const [summary, allNodes, firstTables, newestJobs, alerts] = await Promise.all([
-    cluster.summary(), nodes.all(), tables.page({ limit: 1000 }), jobs.page({ limit: 100 }), cluster.alerts().catch(unsaid),
+    clusterWide ? cluster.summary() : undefined, clusterWide ? nodes.all() : [],
+    tables.page({ limit: 1000 }), jobs.page({ limit: 100 }), cluster.alerts().catch(unsaid),
   ]);
+  if (startedBy !== stop) return; // The answers belong to the previous session, which may be another tenant's.
   const before = picture.value;
   const nowMs = Date.now();
   const rated = withRates(before.nodes, heardAtMs.value, allNodes, nowMs);

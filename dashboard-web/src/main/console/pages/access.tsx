@@ -8,6 +8,7 @@ import { Confirm, Dialog } from '../ui/dialog';
 import { useOrder } from '../ui/orders';
 import { Answer, Badge, Button, Card, may, Page, Quiet, Select, Text, Trouble } from '../ui/parts';
 import { Rows } from '../ui/rows';
+import { ClusterWide, useOwnTenant } from '../ui/scope';
 import { who } from '../ui/who';
 import { say, t } from '../words/words';
 
@@ -16,11 +17,12 @@ const ROLES: Role[] = ['viewer', 'operator', 'admin'];
 export function AccessPage() {
   const session = useStore(who);
   if (!session || !may(session.role, 'admin')) return <Page title={t('access')}><Quiet icon="info">{t('access.onlyAdmins')}</Quiet></Page>;
-  return <Page title={t('access')}><div class="columns"><Accounts /><Tokens /></div><Audit /></Page>;
+  return <Page title={t('access')}><div class="columns"><Accounts /><Tokens /></div><ClusterWide><Audit /></ClusterWide></Page>;
 }
 
 function RoleField({ role, onChange }: { role: Role; onChange: (role: Role) => void }) {
-  return <Select label={t('role')} value={role} onChange={onChange} hint={t(`role.${role}.hint`)} choices={ROLES.map((value) => ({ value, text: t(`role.${value}`) }))} />;
+  const own = useOwnTenant();
+  return <Select label={t('role')} value={role} onChange={onChange} hint={own && role !== 'viewer' ? t(`role.${role}.tenantHint`) : t(`role.${role}.hint`)} choices={ROLES.map((value) => ({ value, text: t(`role.${value}`) }))} />;
 }
 
 function Accounts() {
@@ -48,6 +50,7 @@ function Accounts() {
 }
 
 function EditAccount({ account, onClose }: { account: Account; onClose: () => void }) {
+  const own = useOwnTenant();
   const isNew = account.name === '';
   const [name, setName] = useState(account.name);
   const [role, setRole] = useState(account.role);
@@ -56,7 +59,7 @@ function EditAccount({ account, onClose }: { account: Account; onClose: () => vo
   return (
     <Dialog title={isNew ? t('account.new') : account.name} onClose={onClose}>
       <form onSubmit={(event) => { event.preventDefault(); void save(); }}>
-        {isNew && <Text label={t('name')} value={name} onInput={setName} required autofocus />}
+        {isNew && <Text label={t('name')} value={name} onInput={setName} required autofocus hint={own ? t('access.loginAs', { name: `${own}/${name || '…'}` }) : t('access.scopeHint')} />}
         <RoleField role={role} onChange={setRole} />
         <Text label={t('password')} value={password} onInput={setPassword} type="password" autocomplete="new-password" required={isNew} hint={isNew ? t('account.passwordHint') : t('account.passwordStays')} />
         <Trouble error={state.error} onLook={onClose} />
@@ -105,7 +108,7 @@ function MakeToken({ onClose }: { onClose: () => void }) {
         </>
       ) : (
         <form onSubmit={(event) => { event.preventDefault(); void make(); }}>
-          <Text label={t('name')} value={name} onInput={setName} required autofocus hint={t('token.nameHint')} />
+          <Text label={t('name')} value={name} onInput={setName} required autofocus hint={<>{t('token.nameHint')} <ClusterWide>{t('access.scopeHint')}</ClusterWide></>} />
           <RoleField role={role} onChange={setRole} />
           <Text label={t('token.days')} value={days} onInput={setDays} type="number" min={1} max={3650} hint={t('token.daysHint')} />
           <Trouble error={state.error} />

@@ -11,6 +11,7 @@ import { Answer, Badge, Button, Card, For, Page, Trouble } from '../ui/parts';
 import { NewNameField, RelatedJobs } from '../ui/restore';
 import { Link, to } from '../ui/route';
 import { Rows } from '../ui/rows';
+import { ClusterWide } from '../ui/scope';
 import { ErrorNotice } from '../ui/serverless';
 import { say, t } from '../words/words';
 
@@ -21,12 +22,12 @@ export function BackupsPage() {
   return (
     <Page title={t('backups')}>
       <BackupList />
-      <For role="admin">
+      <ClusterWide><For role="admin">
         <Card title={t('recovery')} aside={<Button onClick={() => setSearches(searches + 1)}>{t('recovery.search')}</Button>} class="stack">
           <p class="prose">{t('recovery.text')}</p>
           {searches > 0 && <StoredTables key={searches} />}
         </Card>
-      </For>
+      </For></ClusterWide>
     </Page>
   );
 }

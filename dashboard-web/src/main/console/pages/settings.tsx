@@ -3,8 +3,10 @@ import { useState } from 'preact/hooks';
 import { session as api } from '../api/manager';
 import { line, picture } from '../live/live';
 import { useStore } from '../live/store';
+import { EncryptionCard } from '../ui/encryption';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, Page, Switch, Text, Trouble } from '../ui/parts';
+import { ClusterWide } from '../ui/scope';
 import { paint, theme } from '../ui/theme';
 import { UpgradeCard } from '../ui/upgrade';
 import { who } from '../ui/who';
@@ -17,8 +19,7 @@ export function SettingsPage() {
       <div class="columns">
         <Look />
         {session?.account && <Password />}
-        <About />
-        <UpgradeCard />
+        <ClusterWide><About /><UpgradeCard /><EncryptionCard /></ClusterWide>
       </div>
     </Page>
   );

@@ -4,12 +4,14 @@ import { backups as api } from '../api/manager';
 import type { BackupStatus } from '../api/restore';
 import type { Table } from '../api/types';
 import { hasRole } from '../derive/serverless';
+import { localName } from '../derive/tenants';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { BackupList } from '../ui/backup-list';
 import { note, useOrder } from '../ui/orders';
 import { Answer, Button, Card, For, Select, Text, Trouble } from '../ui/parts';
+import { ClusterWide } from '../ui/scope';
 import { ErrorNotice } from '../ui/serverless';
 import { say, t } from '../words/words';
 
@@ -53,8 +55,8 @@ function Schedule({ table, policy, onSaved }: { table: Table; policy: BackupStat
         <Text label={t('schedule.every')} value={every} onInput={setEvery} maxLength={20} hint={t('schedule.everyHint')} />
         <Text label={t('schedule.keep')} value={keep} onInput={setKeep} type="number" min={1} required />
       </div>
-      {!table.serverless && <Select label={t('schedule.archive')} value={archive ? 'on' : 'off'} onChange={(chosen) => setArchive(chosen === 'on')}
-        hint={t('schedule.archiveHint')} choices={[{ value: 'off', text: t('schedule.off') }, { value: 'on', text: t('schedule.on') }]} />}
+      {!table.serverless && <ClusterWide><Select label={t('schedule.archive')} value={archive ? 'on' : 'off'} onChange={(chosen) => setArchive(chosen === 'on')}
+        hint={t('schedule.archiveHint')} choices={[{ value: 'off', text: t('schedule.off') }, { value: 'on', text: t('schedule.on') }]} /></ClusterWide>}
       <Trouble error={order.error} />
       <footer><Button kind="main" type="submit" busy={order.busy}>{t('save')}</Button></footer>
     </form>
@@ -64,12 +66,12 @@ function Schedule({ table, policy, onSaved }: { table: Table; policy: BackupStat
 function Export({ table: { id, name, password } }: { table: Table }) {
   const alive = useStore(picture).nodes.filter((node) => node.state === 'alive');
   const node = alive.find((each) => hasRole(each, 'gateway')) ?? alive.find((each) => hasRole(each, 'data'));
-  const login = password ? `--user ${name} --askpass` : `-n ${id}`;
+  const login = password || name.includes('/') ? `--user ${name} --askpass` : `-n ${id}`;
   return (
     <Card title={t('export')} class="stack">
       <p class="prose">{t('export.text')}</p>
-      <code class="secret">./pika export {name} {name}.rdb</code>
-      {node && <code class="secret">redis-cli -h {node.host} -p {node.clientPort} {login} --rdb {name}.rdb</code>}
+      <code class="secret">./pika export {name} {localName(name)}.rdb</code>
+      {node && <code class="secret">redis-cli -h {node.host} -p {node.clientPort} {login} --rdb {localName(name)}.rdb</code>}
     </Card>
   );
 }

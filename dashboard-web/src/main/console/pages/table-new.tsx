@@ -11,44 +11,47 @@ import { Button, Card, Page, Select, Switch, Text, Trouble } from '../ui/parts';
 import { PlacementPreview } from '../ui/placement';
 import { RetentionField } from '../ui/restore';
 import { go, to } from '../ui/route';
+import { useOwnTenant } from '../ui/scope';
 import { SuspendAfterField } from '../ui/serverless';
 import { say, t } from '../words/words';
 
-const NAME = /^[A-Za-z_][A-Za-z0-9_.-]{0,62}$/;
+const NAME = /^([a-z][a-z0-9-]*\/)?[A-Za-z_][A-Za-z0-9_.-]{0,62}$/;
 const SLOTS = [1, 8, 64, 256, 1024, 4096, 16384];
 const DEFAULT_SLOTS = { classic: '64', serverless: '1' };
 
 type Kind = keyof typeof DEFAULT_SLOTS;
 
-export function NewTablePage({ initialKind = 'classic' }: { initialKind?: Kind }) {
+export function NewTablePage({ initialKind = 'classic', tenant }: { initialKind?: Kind; tenant?: string }) {
+  const own = useOwnTenant();
   const nodes = useStore(picture).nodes.filter((node) => hasRole(node, 'data') && node.state === 'alive' && !node.draining && !node.leaving);
-  const [name, setName] = useState('');
+  const prefix = tenant && !own ? `${tenant}/` : '';
+  const [name, setName] = useState(prefix);
   const [password, setPassword] = useState('');
-  const [kind, setKind] = useState(initialKind);
+  const [kind, setKind] = useState<Kind>(own ? 'serverless' : initialKind);
   const [suspendAfter, setSuspendAfter] = useState(DEFAULT_SUSPEND_AFTER);
   const [retention, setRetention] = useState(DEFAULT_RETENTION);
-  const [slots, setSlots] = useState(DEFAULT_SLOTS[initialKind]);
+  const [slots, setSlots] = useState(DEFAULT_SLOTS[kind]);
   const [replicas, setReplicas] = useState('1');
   const [acks, setAcks] = useState('0');
   const [crossSlot, setCrossSlot] = useState<Table['crossSlot']>('refuse');
   const serverless = kind === 'serverless';
   const ofKind = serverless ? { serverless, suspendAfter, retention } : { replicas: Number(replicas), acks };
   const table: NewTable = { name, slots: Number(slots), ...ofKind, crossSlot, ...(password ? { password } : {}) };
-  const [create, state] = useOrder(() => api.create(table), () => go(to.table(name)));
-  const wrong = name !== '' && !NAME.test(name);
+  const [create, state] = useOrder(() => api.create(table), (job) => go(to.table(job.table ?? name)));
+  const wrong = name !== '' && name !== prefix && !NAME.test(name);
   return (
     <Page title={t('table.new')}>
       <div class="with-side">
         <Card>
           <form class="form" onSubmit={(event) => { event.preventDefault(); void create(); }}>
-            <div class="field">
+            {!own && <div class="field">
               <span class="label">{t('type')}</span>
               <Switch label={t('type')} value={kind} onChange={(chosen) => { setKind(chosen); setSlots(DEFAULT_SLOTS[chosen]); }}
                 choices={[{ value: 'classic', text: t('table.classic') }, { value: 'serverless', text: t('serverless') }]} />
-            </div>
-            <Text label={t('name')} value={name} onInput={setName} required autofocus maxLength={63} error={wrong ? t('table.nameRule') : undefined} hint={t('table.nameHint')} />
+            </div>}
+            <Text label={t('name')} value={name} onInput={setName} required autofocus maxLength={127} error={wrong ? t('table.nameRule') : undefined} hint={t('table.nameHint')} />
             <Text label={t('password')} value={password} onInput={setPassword} type="password" autocomplete="new-password" maxLength={512}
-              hint={password ? t('table.passwordHint') : t('table.openHint')} />
+              hint={password ? t('table.passwordHint') : own || name.includes('/') ? t('tenant.tablePasswordHint') : t('table.openHint')} />
             <Select label={t('slots')} value={slots} onChange={setSlots} hint={serverless ? t('serverless.slotsHint') : t('table.slotsHint')}
               choices={SLOTS.filter((count) => !serverless || count <= MAX_SERVERLESS_SLOTS).map((count) => ({ value: String(count), text: say.whole(count) }))} />
             {serverless

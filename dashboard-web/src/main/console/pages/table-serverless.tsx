@@ -4,12 +4,14 @@ import { serverless as api } from '../api/manager';
 import type { ServerlessTable } from '../api/serverless';
 import type { Activation, Table } from '../api/types';
 import { isSuspendAfter } from '../derive/serverless';
+import { tenantOf } from '../derive/tenants';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { isUnderWay, JobLine } from '../ui/job-line';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, For, Trouble } from '../ui/parts';
 import { Link } from '../ui/route';
+import { ClusterWide } from '../ui/scope';
 import { ErrorNotice, lagText, NodeLink, SuspendAfterField } from '../ui/serverless';
 import { TieringCard } from '../ui/tiering';
 import { say, t } from '../words/words';
@@ -32,7 +34,7 @@ export function ServerlessOverview({ table, serverless }: Props) {
         <div><dt>{t('keyCount')}</dt><dd>{say.short(table.keys)}</dd></div>
       </dl>
       {running.length > 0 && <Card>{running.map((job) => <JobLine key={job.id} job={job} />)}</Card>}
-      {serverless.url && <Connection url={serverless.url} hint={table.password ? t('connection.hint') : t('table.openHint')} />}
+      {serverless.url && <Connection url={serverless.url} hint={tenantOf(table) ? t('tenant.tableConnectionHint') : table.password ? t('connection.hint') : t('table.openHint')} />}
       <div class="columns even">
         <Compute table={table} serverless={serverless} />
         <Storage serverless={serverless} />
@@ -42,7 +44,7 @@ export function ServerlessOverview({ table, serverless }: Props) {
   );
 }
 
-function Connection({ url, hint }: { url: string; hint: string }) {
+export function Connection({ url, hint }: { url: string; hint: string }) {
   const code = useRef<HTMLElement>(null);
   const copy = async () => {
     try {
@@ -62,7 +64,7 @@ function Connection({ url, hint }: { url: string; hint: string }) {
   );
 }
 
-function Compute({ table, serverless }: Props) {
+export function Compute({ table, serverless }: Props) {
   const { state, computeNode, computeName, suspendAfter } = serverless;
   const wakes = state === 'suspended' || state === 'suspending';
   const [pending, setPending] = useState<Activation>();
@@ -82,7 +84,7 @@ function Compute({ table, serverless }: Props) {
       <Trouble error={order.error} />
       {stillPending && <p class="notice warning" role="alert">{pending.waiting}</p>}
       <dl class="facts plain">
-        <div><dt>{t('node')}</dt><dd>{computeNode === undefined ? '–' : <NodeLink id={computeNode} name={computeName} />}</dd></div>
+        <ClusterWide><div><dt>{t('node')}</dt><dd>{computeNode === undefined ? '–' : <NodeLink id={computeNode} name={computeName} />}</dd></div></ClusterWide>
         <div><dt>{t('suspendAfter')}</dt><dd>{suspendAfter === 'never' ? t('never') : suspendAfter}</dd></div>
       </dl>
     </Card>

@@ -6,12 +6,15 @@ import { useState } from 'preact/hooks';
 import { tables as api } from '../api/manager';
 import type { Job, Table } from '../api/types';
 import { hasRole } from '../derive/serverless';
+import { localName, tenantOf } from '../derive/tenants';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { Confirm } from '../ui/dialog';
+import { LimitsCard, TABLE_LIMITS } from '../ui/limits';
 import { useOrder } from '../ui/orders';
 import { Button, Card, For, Quiet, Text, Trouble } from '../ui/parts';
 import { go, to } from '../ui/route';
+import { ClusterWide } from '../ui/scope';
 import { t } from '../words/words';
 import { CrossSlot, ReplicationFields } from './table-new';
 import { SuspendAfterSetting } from './table-serverless';
@@ -23,8 +26,9 @@ export function TableSettings({ table }: { table: Table }) {
         <Password table={table} />
         {table.serverless
           ? <SuspendAfterSetting key={table.serverless.suspendAfter} table={table} serverless={table.serverless} />
-          : <><Replication key={`${table.replicas}/${table.acks}`} table={table} /><Slots table={table} /></>}
+          : <ClusterWide><Replication key={`${table.replicas}/${table.acks}`} table={table} /><Slots table={table} /></ClusterWide>}
         <Serving table={table} />
+        {table.limits && <LimitsCard title={t('limits')} hint={t('limits.tableHint')} names={TABLE_LIMITS} limits={table.limits} save={(limits) => api.setLimits(table.name, limits)} />}
         <Rename table={table} />
         <Drop table={table} />
       </For>
@@ -41,18 +45,19 @@ function Password({ table }: { table: Table }) {
   const [password, setPassword] = useState('');
   const [set, setting] = useOrder(() => api.setPassword(table.name, password, table.etag), () => setPassword(''));
   const [opening, setOpening] = useState(false);
+  const withoutPassword = tenantOf(table) ? t('tenant.tablePasswordHint') : t('table.openHint');
   return (
     <Card title={t('password')}>
       <form onSubmit={(event) => { event.preventDefault(); void set(); }}>
         <Text label={t('password.new')} value={password} onInput={setPassword} type="password" autocomplete="new-password" required maxLength={512}
-          hint={table.password ? t('password.hint') : t('table.openHint')} />
+          hint={table.password ? t('password.hint') : withoutPassword} />
         <Trouble error={setting.error} />
         <footer>
           {table.password && <Button onClick={() => setOpening(true)}>{t('password.remove')}</Button>}
           <Button kind="main" type="submit" busy={setting.busy} disabled={!password}>{t('password.set')}</Button>
         </footer>
       </form>
-      {opening && <Confirm title={t('password.remove')} text={t('table.openHint')} action={t('password.remove')} order={() => api.removePassword(table.name, table.etag)} onClose={() => setOpening(false)} />}
+      {opening && <Confirm title={t('password.remove')} text={withoutPassword} action={t('password.remove')} order={() => api.removePassword(table.name, table.etag)} onClose={() => setOpening(false)} />}
     </Card>
   );
 }
@@ -91,25 +96,26 @@ function Serving({ table }: { table: Table }) {
   return (
     <Card title={t('serving')}>
       <CrossSlot value={table.crossSlot} onChange={(value) => void crossSlot(value)} />
-      <div class="field">
+      <ClusterWide><div class="field">
         <span class="label">{t('clients')}</span>
         <Button busy={blocking.busy} onClick={() => void block()}>{table.blocked ? t('table.unblock') : t('table.block')}</Button>
         <p class="hint">{table.blocked ? t('table.unblockHint') : t('table.blockHint')}</p>
-      </div>
+      </div></ClusterWide>
       <Trouble error={crossing.error ?? blocking.error} />
     </Card>
   );
 }
 
 function Rename({ table }: { table: Table }) {
-  const [name, setName] = useState(table.name);
-  const [rename, state] = useOrder(() => api.rename(table.name, name, table.etag), () => go(to.table(name, 'settings')));
+  const [name, setName] = useState(localName(table.name));
+  const qualified = table.name.replace(/[^/]*$/, () => name);
+  const [rename, state] = useOrder(() => api.rename(table.name, qualified, table.etag), () => go(to.table(qualified, 'settings')));
   return (
     <Card title={t('rename')}>
       <form onSubmit={(event) => { event.preventDefault(); void rename(); }}>
         <Text label={t('name')} value={name} onInput={setName} required maxLength={63} hint={t('rename.hint')} />
         <Trouble error={state.error} />
-        <footer><Button kind="main" type="submit" busy={state.busy} disabled={name === table.name}>{t('rename')}</Button></footer>
+        <footer><Button kind="main" type="submit" busy={state.busy} disabled={qualified === table.name}>{t('rename')}</Button></footer>
       </form>
     </Card>
   );

@@ -4,6 +4,7 @@ import { cluster, moves, tables as api } from '../api/manager';
 import type { Node, Table } from '../api/types';
 import { hasRole } from '../derive/serverless';
 import { leadersOf, NO_SLOTS, pictureOf, selectionOf, sizeOf, textOf, type Selection, type SlotPicture } from '../derive/slots';
+import { tenantOf } from '../derive/tenants';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
@@ -15,19 +16,22 @@ import { Answer, Button, Card, For, may, Page, Select, Text } from '../ui/parts'
 import { Planned } from '../ui/plan';
 import { LineageNote } from '../ui/restore';
 import { Link, to } from '../ui/route';
+import { ClusterWide, useOwnTenant } from '../ui/scope';
 import { SlotList, Slots } from '../ui/slots';
+import { UsagePanel } from '../ui/usage';
 import { who } from '../ui/who';
 import { say, t, type Key } from '../words/words';
 import { TableBackups } from './table-backups';
 import { TableBranches } from './table-branches';
 import { ServerlessOverview } from './table-serverless';
 import { TableSettings } from './table-settings';
+import { OwnTableOverview } from './table-tenant';
 import { TableUsers } from './table-users';
 import { acksText, TableBadge } from './tables';
 
 const VIEWS: { view: string; title: Key }[] = [
   { view: 'slots', title: 'slots' }, { view: 'load', title: 'load' }, { view: 'branches', title: 'branches' }, { view: 'backups', title: 'backups' },
-  { view: 'users', title: 'users' }, { view: 'settings', title: 'settings' },
+  { view: 'usage', title: 'usage' }, { view: 'users', title: 'users' }, { view: 'settings', title: 'settings' },
 ];
 
 const LOOK_MS = 4000;
@@ -36,25 +40,29 @@ export function TablePage({ name, view }: { name: string; view: string }) {
   const known = useStore(picture).tables.find((table) => table.name === name);
   const asked = useAsked(() => api.one(name), [name], LOOK_MS);
   const table = asked.value && { ...asked.value, ...known };
+  const own = useOwnTenant();
+  const tenant = table && !own && tenantOf(table);
   return (
     <Page title={name} beside={table && <TableBadge table={table} />} actions={<GrafanaLink table={name} />}>
+      {tenant && <p class="hint">{t('tenant')} <Link to={to.tenant(tenant)}>{tenant}</Link> · {t('database')} {table.database}</p>}
       {table?.lineage && <LineageNote lineage={table.lineage} />}
       <nav class="tabs" aria-label={t('table.views')}>
-        {VIEWS.filter((each) => each.view !== 'branches' || table?.serverless).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t(table?.serverless && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
+        {VIEWS.filter((each) => each.view !== 'branches' || table?.serverless).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t((own || table?.serverless) && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
       </nav>
-      {!table ? <Answer asked={asked}>{() => null}</Answer> : viewOf(table, view)}
+      {!table ? <Answer asked={asked}>{() => null}</Answer> : viewOf(table, view, own)}
     </Page>
   );
 }
 
-function viewOf(table: Table, view: string) {
+function viewOf(table: Table, view: string, own?: string) {
   switch (view) {
-    case 'load': return <><Histories about={{ table: table.name }} kinds={['operations', 'latency']} /><Card title={t('hotKeys')}><HotKeysOf table={table.name} /></Card><Card title={t('bigKeys')}><BigKeys table={table.name} /></Card></>;
+    case 'load': return <><Histories about={{ table: table.name }} kinds={['operations', 'latency']} /><ClusterWide><Card title={t('hotKeys')}><HotKeysOf table={table.name} /></Card><Card title={t('bigKeys')}><BigKeys table={table.name} /></Card></ClusterWide></>;
     case 'branches': return <TableBranches table={table} />;
     case 'backups': return <TableBackups table={table} />;
+    case 'usage': return <UsagePanel table={table.name} />;
     case 'users': return <TableUsers table={table.name} />;
     case 'settings': return <TableSettings table={table} />;
-    default: return table.serverless ? <ServerlessOverview table={table} serverless={table.serverless} /> : <SlotsView table={table} />;
+    default: return own ? <OwnTableOverview table={table} tenant={own} /> : table.serverless ? <ServerlessOverview table={table} serverless={table.serverless} /> : <SlotsView table={table} />;
   }
 }
 

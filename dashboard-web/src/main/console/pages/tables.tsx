@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks';
 import { tables as api } from '../api/manager';
 import type { Table } from '../api/types';
+import { tenantOf } from '../derive/tenants';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
@@ -15,7 +16,7 @@ export function TablesPage() {
   const { tables, cluster } = useStore(picture);
   const [prefix, setPrefix] = useState('');
   const all = cluster?.tables ?? 0;
-  const partial = all > tables.length;
+  const partial = cluster ? all > tables.length : tables.length >= 1000;
   const asked = useAsked(async () => (partial && prefix ? (await api.page({ prefix, limit: 1000 })).tables : []), [prefix, partial]);
   const shown = partial && prefix ? asked.value ?? [] : tables.filter((table) => table.name.startsWith(prefix));
   return (
@@ -23,13 +24,13 @@ export function TablesPage() {
       <input class="search" type="search" placeholder={t('tables.search')} aria-label={t('tables.search')} value={prefix} spellcheck={false}
         onInput={(event) => setPrefix(event.currentTarget.value)} />
     } actions={<For role="operator"><Button kind="main" icon="plus" onClick={() => go('/tables/new')}>{t('table.new')}</Button></For>}>
-      {partial && !prefix && <p class="hint">{t('tables.first', { shown: tables.length, count: all })}</p>}
+      {cluster && partial && !prefix && <p class="hint">{t('tables.first', { shown: tables.length, count: all })}</p>}
       {shown.length === 0 ? <Quiet>{prefix ? t('tables.noneSo', { prefix }) : t('tables.none')}</Quiet> : <TableRows tables={shown} />}
     </Page>
   );
 }
 
-function TableRows({ tables }: { tables: Table[] }) {
+export function TableRows({ tables }: { tables: Table[] }) {
   return (
     <Rows label={t('tables')} items={tables} keyOf={(table) => table.id} open={(table) => to.table(table.name)} columns={[
       { title: t('name'), width: 'minmax(0, 2fr)', by: (table) => table.name, cell: (table) => <><Link to={to.table(table.name)}>{table.name}</Link> <TableBadge table={table} /></> },
@@ -51,6 +52,6 @@ export function acksText(acks: string): string {
 export function TableBadge({ table }: { table: Table }) {
   if (table.state !== 'ready') return <Badge tone="warning">{t(`table.${table.state}`)}</Badge>;
   if (table.blocked) return <Badge tone="warning">{t('table.blocked')}</Badge>;
-  const open = table.password ? null : <span class="open-mark" title={t('table.openHint')}><Dot tone="warning" />{t('table.open')}</span>;
+  const open = table.password || tenantOf(table) ? null : <span class="open-mark" title={t('table.openHint')}><Dot tone="warning" />{t('table.open')}</span>;
   return <>{table.serverless && <PhaseBadge serverless={table.serverless} />}{open}</>;
 }

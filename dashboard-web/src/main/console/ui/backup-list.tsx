@@ -10,6 +10,7 @@ import { Answer, Button, Card, For, Select, Text, Trouble } from './parts';
 import { NewNameField, NewPasswordField, RelatedJobs } from './restore';
 import { go, to } from './route';
 import { Rows } from './rows';
+import { useOwnTenant } from './scope';
 
 /** Listing costs object store requests, so it is slow; a job that ends refreshes it at once. */
 const REFRESH_MS = 30_000;
@@ -56,7 +57,8 @@ export function BackupList({ table }: { table?: string }) {
 
 function RestoreDialog({ backup, onClose }: { backup: Backup; onClose: () => void }) {
   const [name, setName] = useState(`${backup.table}-restored`);
-  const [kind, setKind] = useState(backup.serverless ? 'serverless' : 'classic');
+  const own = useOwnTenant();
+  const [kind, setKind] = useState(own || backup.serverless ? 'serverless' : 'classic');
   const [at, setAt] = useState('');
   const [password, setPassword] = useState('');
   const [restore, order] = useOrder(
@@ -68,7 +70,7 @@ function RestoreDialog({ backup, onClose }: { backup: Backup; onClose: () => voi
       <form onSubmit={(event) => { event.preventDefault(); void restore(); }}>
         <p class="prose">{t('backup.restoreText', { table: backup.table, time: say.clock(backup.finishedAt) })}</p>
         <NewNameField value={name} onInput={setName} />
-        <Select label={t('type')} value={kind} onChange={setKind} choices={[{ value: 'classic', text: t('table.classic') }, { value: 'serverless', text: t('serverless') }]} />
+        {!own && <Select label={t('type')} value={kind} onChange={setKind} choices={[{ value: 'classic', text: t('table.classic') }, { value: 'serverless', text: t('serverless') }]} />}
         {backup.archivedUntil && <Text label={t('restore.at')} value={at} onInput={setAt} maxLength={64}
           hint={t('backup.atHint', { from: backup.finishedAt, to: backup.archivedUntil })} />}
         <NewPasswordField value={password} onInput={setPassword} />

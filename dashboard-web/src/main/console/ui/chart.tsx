@@ -4,7 +4,7 @@ import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import type { Series } from '../derive/series';
 import { useStore } from '../live/store';
-import { t, tag } from '../words/words';
+import { say, t, tag } from '../words/words';
 import { colour, dark } from './theme';
 
 export interface Line {
@@ -22,15 +22,17 @@ interface Props {
   /** The axis counts in powers of two, as bytes do. */
   binary?: boolean;
   height?: number;
+  /** Draws each value as a bar over this interval. */
+  barSeconds?: number;
 }
 
-export function Chart({ label, series, lines, format, binary = false, height = 180 }: Props) {
+export function Chart({ label, series, lines, format, binary = false, height = 180, barSeconds }: Props) {
   const element = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
   const isDark = useStore(dark);
   useEffect(() => {
     const host = element.current!;
-    const made = new uPlot(optionsOf({ lines, format, binary }, host.clientWidth, height), dataOf(series), host);
+    const made = new uPlot(optionsOf({ lines, format, binary, barSeconds }, host.clientWidth, height), dataOf(series), host);
     plot.current = made;
     const resized = new ResizeObserver(() => made.setSize({ width: host.clientWidth, height }));
     resized.observe(host);
@@ -51,29 +53,30 @@ function dataOf(series: Series): uPlot.AlignedData {
   return [series.times, ...series.values] as uPlot.AlignedData;
 }
 
-const time = (seconds: number, spanSeconds: number) => new Intl.DateTimeFormat(tag(), {
+const time = (seconds: number, spanSeconds: number) => new Intl.DateTimeFormat(tag(), spanSeconds > 2 * 86_400 ? { month: 'short', day: 'numeric' } : {
   hour: '2-digit', minute: '2-digit', hourCycle: 'h23', ...(spanSeconds < 600 ? { second: '2-digit' } : {}),
 }).format(seconds * 1000);
 
 const POWERS_OF_TWO = Array.from({ length: 55 }, (_, power) => 2 ** power);
 
-function optionsOf({ lines, format, binary }: Pick<Props, 'lines' | 'format' | 'binary'>, width: number, height: number): uPlot.Options {
+function optionsOf({ lines, format, binary, barSeconds }: Pick<Props, 'lines' | 'format' | 'binary' | 'barSeconds'>, width: number, height: number): uPlot.Options {
   const axis = { stroke: colour('ink-3'), font: '11px Inter, system-ui, sans-serif', grid: { stroke: colour('line'), width: 1 }, ticks: { show: false } };
   return {
     width, height,
     padding: [8, 16, 0, 0],
     cursor: { y: false, points: { size: 7 }, drag: { x: false, y: false } },
     legend: { live: true },
-    scales: { y: { range: (_, low, high) => [Math.min(0, low ?? 0), Math.max(1, (high ?? 1) * 1.12)] } },
+    scales: { x: barSeconds ? { range: (_, first, last) => [first, last + barSeconds] } : {}, y: { range: (_, low, high) => [Math.min(0, low ?? 0), Math.max(1, (high ?? 1) * 1.12)] } },
     axes: [
-      { ...axis, size: 30, grid: { show: false }, values: (_, ticks) => ticks.map((tick) => time(tick, (ticks.at(-1) ?? 0) - (ticks[0] ?? 0))) },
+      { ...axis, size: 30, ...(barSeconds ? { incrs: [1, 3, 6, 24, 48, 120, 240].map((bars) => bars * barSeconds) } : {}), grid: { show: false }, values: (_, ticks) => ticks.map((tick) => time(tick, (ticks.at(-1) ?? 0) - (ticks[0] ?? 0))) },
       { ...axis, size: 62, ...(binary ? { incrs: POWERS_OF_TWO } : {}), values: (_, ticks) => ticks.map((tick) => format(tick)) },
     ],
     series: [
-      { label: t('when'), value: (_, at) => (at === null ? '' : time(at, 0)) },
+      { label: t('when'), value: (_, at) => (at === null ? '' : barSeconds ? say.clock(at * 1000) : time(at, 0)) },
       ...lines.map((line) => ({
         label: line.title, stroke: colour(line.colour), width: 1.75, points: { show: false }, spanGaps: false,
         ...(line.filled ? { fill: colour(`${line.colour}-soft`) } : {}),
+        ...(barSeconds ? { paths: uPlot.paths.bars?.({ align: 1, size: [0.8] }), fill: colour(line.colour), width: 0 } : {}),
         value: (_: uPlot, value: number | null) => (value === null ? '–' : format(value)),
       })),
     ],

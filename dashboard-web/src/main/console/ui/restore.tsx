@@ -20,7 +20,7 @@ export function RetentionField({ value, onInput }: FieldProps) {
 }
 
 export function NewNameField({ value, onInput }: FieldProps) {
-  return <Text label={t('restore.name')} value={value} onInput={onInput} required maxLength={63} />;
+  return <Text label={t('restore.name')} value={value} onInput={onInput} required maxLength={127} />;
 }
 
 export function NewPasswordField({ value, onInput }: FieldProps) {

@@ -35,6 +35,7 @@ export function usePlace(): string[] {
 export const to = {
   node: (id: number) => `/nodes/${id}`,
   table: (name: string, view = 'slots') => `/tables/${encodeURIComponent(name)}/${view}`,
+  tenant: (name: string, view = 'overview') => `/tenants/${encodeURIComponent(name)}/${view}`,
   job: (id: number) => `/jobs/${id}`,
 };
 

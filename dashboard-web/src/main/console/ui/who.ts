@@ -11,7 +11,7 @@ export const who = new Store<Session | null | undefined>(undefined);
 export function welcome(known: Session): void {
   useCsrf(known.csrf ?? '');
   who.set(known);
-  live.start();
+  live.start(known.tenant);
 }
 
 export function forget(): void {

@@ -1,0 +1,58 @@
+/** Types for tenants, limits, usage and encryption. The OpenAPI document describes the fields. */
+
+export type LimitName = 'requestUnitsPerSecond' | 'burstRequestUnits' | 'connections' | 'storedBytes' | 'tables' | 'monthlyRequestUnits' | 'spendLimitCents';
+
+/** 0 means no limit. In a request, a missing field stays unchanged. */
+export type Limits = Partial<Record<LimitName, number>>;
+
+export interface Tenant {
+  id: number;
+  etag: string;
+  name: string;
+  state: 'active' | 'deleting';
+  password: boolean;
+  limits: Limits;
+  allowList: string[];
+  tables: number;
+  createdAt: string;
+  url?: string;
+}
+
+export type Measure = 'requestUnits' | 'computeSeconds' | 'storedByteHours' | 'egressBytes' | 'cost';
+export type Amounts = Record<Measure, number>;
+
+export interface UsageHour extends Amounts {
+  hour: string;
+  tenant: string;
+  table: string;
+}
+
+export interface Usage {
+  from: string;
+  to: string;
+  items: UsageHour[];
+  total: Amounts;
+}
+
+export type UsageQuery = { from: string; by: 'tenant' | 'table'; tenant?: string; table?: string };
+
+export interface MonthUsage {
+  month: string;
+  total: Amounts;
+  storedBytes: number;
+  throttled: boolean;
+  baselineRequestUnitsPerSecond: number;
+  alerts: { code: string; severity: string; text: string; hint: string }[];
+}
+
+export interface Encryption {
+  enabled: boolean;
+  masterKey: string;
+  keyrings: number;
+  pending: number;
+  error: string;
+}
+
+export interface Keyring {
+  keys: { id: string; createdAt: string; current: boolean }[];
+}

@@ -1,0 +1,69 @@
+/** All tenants. There can be very many, so the manager filters and pages the list. */
+import { useState } from 'preact/hooks';
+import { tenants as api } from '../api/manager';
+import type { LimitName, Tenant } from '../api/tenants';
+import { DEFAULT_TENANT, limitText } from '../derive/tenants';
+import { useAsked } from '../live/asked';
+import { Dialog } from '../ui/dialog';
+import { useOrder } from '../ui/orders';
+import { Answer, Badge, Button, For, Page, Text, Trouble } from '../ui/parts';
+import { go, Link, to } from '../ui/route';
+import { Rows } from '../ui/rows';
+import { say, t } from '../words/words';
+
+const PAGE_SIZE = 50;
+const REFRESH_MS = 5000;
+const LISTED_LIMITS: LimitName[] = ['requestUnitsPerSecond', 'storedBytes', 'spendLimitCents'];
+
+export function TenantsPage() {
+  const [search, setSearch] = useState('');
+  const [cursors, setCursors] = useState<string[]>([]);
+  const [creating, setCreating] = useState(false);
+  const prefix = search.trim().toLowerCase();
+  const after = cursors.at(-1);
+  const asked = useAsked(() => api.page({ prefix, after, limit: PAGE_SIZE }), [prefix, after], REFRESH_MS);
+  const next = asked.value?.next;
+  return (
+    <Page title={t('tenants')} beside={
+      <input class="search" type="search" placeholder={t('tables.search')} aria-label={t('tables.search')} value={search} spellcheck={false} maxLength={63}
+        onInput={(event) => { setSearch(event.currentTarget.value); setCursors([]); }} />
+    } actions={<For role="operator"><Button kind="main" icon="plus" onClick={() => setCreating(true)}>{t('tenant.new')}</Button></For>}>
+      <Answer asked={asked} empty={({ tenants }) => tenants.length === 0 && (prefix ? t('tenants.noMatch', { prefix }) : t('tenants.none'))}>{({ tenants }) => (
+        <Rows label={t('tenants')} items={tenants} keyOf={(tenant) => tenant.id} open={(tenant) => to.tenant(tenant.name)} columns={[
+          { title: t('name'), cell: (tenant) => <><Link to={to.tenant(tenant.name)}>{tenant.name}</Link> <TenantBadge tenant={tenant} /></> },
+          { title: t('tables'), width: '5rem', right: true, cell: (tenant) => say.whole(tenant.tables) },
+          ...LISTED_LIMITS.map((name) => ({ title: t(`limit.${name}`), right: true, wide: true, cell: (tenant: Tenant) => limitText(name, tenant.limits[name]) || '–' })),
+          { title: t('about.since'), right: true, cell: (tenant) => say.ago(tenant.createdAt) },
+        ]} />
+      )}</Answer>
+      {(after || next) && (
+        <span class="controls">
+          <Button disabled={!after} onClick={() => setCursors(cursors.slice(0, -1))}>{t('page.previous')}</Button>
+          <Button disabled={!next} onClick={() => next && setCursors([...cursors, next])}>{t('page.next')}</Button>
+        </span>
+      )}
+      <p class="hint"><Link to={to.tenant(DEFAULT_TENANT)}>{t('tenants.default')}</Link></p>
+      {creating && <NewTenant onClose={() => setCreating(false)} />}
+    </Page>
+  );
+}
+
+export function TenantBadge({ tenant }: { tenant: Tenant }) {
+  return tenant.state === 'deleting' ? <Badge tone="warning">{t('tenant.deleting')}</Badge> : null;
+}
+
+function NewTenant({ onClose }: { onClose: () => void }) {
+  const [name, setName] = useState('');
+  const [password, setPassword] = useState('');
+  const [create, order] = useOrder(() => api.create(name, password || undefined), (tenant) => go(to.tenant(tenant.name)));
+  return (
+    <Dialog title={t('tenant.new')} onClose={onClose}>
+      <form onSubmit={(event) => { event.preventDefault(); void create(); }}>
+        <Text label={t('name')} value={name} onInput={setName} required autofocus maxLength={63} hint={t('tenant.nameRule')} />
+        <Text label={t('password')} value={password} onInput={setPassword} type="password" autocomplete="new-password" maxLength={512} hint={t('tenant.passwordHint')} />
+        <Trouble error={order.error} />
+        <footer><Button onClick={onClose}>{t('cancel')}</Button><Button kind="main" type="submit" busy={order.busy} disabled={!name}>{t('tenant.create')}</Button></footer>
+      </form>
+    </Dialog>
+  );
+}
