@@ -99,6 +99,10 @@ final class DownCommand implements Callable<Integer> {
             .filter(setup -> !setup.equals(StoreSetup.DEFAULT))
             .ifPresent(setup -> screen
                 .hint("the objects in " + setup.location(cluster.dir()) + " were not deleted"));
+        if (cluster.dir().masterKey().exists()) {
+          screen.hint("kept " + cluster.dir().masterKey().path()
+              + ", which decrypts the objects outside the directory");
+        }
       } else if (names.isEmpty()) {
         screen.hint("data stays in " + cluster.dir().root() + "; ./pika up starts it again");
       }

@@ -52,6 +52,8 @@ final class UpCommand implements Callable<Integer> {
 
   @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "180", description = "Maximum time to wait for the cluster. Default: ${DEFAULT-VALUE}.") private int timeoutSeconds;
 
+  @Option(names = "--master-key-file", paramLabel = "FILE", description = "Use this master key, such as that of a cluster to recover. Remembered. Default: a new cluster generates master.key in its directory.") private @Nullable Path masterKeyFile;
+
   @Mixin private final ServerlessUpOptions serverless = new ServerlessUpOptions();
 
   @Mixin private final EtcdUpOptions etcd = new EtcdUpOptions();
@@ -73,6 +75,9 @@ final class UpCommand implements Callable<Integer> {
       ClusterDir.Description description = describe(cluster);
       if (description.serverless() != null || !description.store().equals(StoreSetup.DEFAULT)) {
         Libraries.quiet();
+      }
+      if (masterKeyFile != null) {
+        cluster.useMasterKey(masterKeyFile, description);
       }
       List<Member.Fixed> missing = cluster.missing(description);
       if (missing.isEmpty()) {
@@ -173,6 +178,10 @@ final class UpCommand implements Callable<Integer> {
     screen.say("");
     screen.say("Console: " + description.managerUrls().getFirst() + " (log in with the token in "
         + cluster.dir().adminToken() + ")");
+    if (cluster.dir().masterKey().exists()) {
+      screen.say("Master key: " + cluster.dir().masterKey().path()
+          + " (keep a copy: encrypted data cannot be recovered without it)");
+    }
     if (description.serverless() == null) {
       suggestClassic(description, where);
     } else {

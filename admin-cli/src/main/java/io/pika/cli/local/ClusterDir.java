@@ -30,6 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
  * <pre>
  * cluster.json       how many nodes, which ports, the serverless and etcd options
  * cluster.secret     what the processes share, mode 600
+ * master.key         wraps the encryption keys, mode 600
  * etc/NAME.yaml      settings of each process, yours to edit
  * logs/NAME.log      what each process writes
  * run/NAME.json      process id and start of what runs
@@ -133,6 +134,10 @@ public record ClusterDir(Path root) {
     return root.resolve("cluster.secret");
   }
 
+  public MasterKeyFile masterKey() {
+    return new MasterKeyFile(root.resolve("master.key"));
+  }
+
   public Path adminToken() {
     return root.resolve("manager").resolve("admin.token");
   }
@@ -206,6 +211,12 @@ public record ClusterDir(Path root) {
       random.nextBytes(bytes);
       writePrivate(secret(), HexFormat.of().formatHex(bytes) + "\n");
     }
+    if (description().isEmpty()) {
+      masterKey().generateIfMissing(random);
+    }
+    if (!description.store().equals(StoreSetup.DEFAULT)) {
+      masterKey().retainFor(description.store().location(this));
+    }
     List<Member> members = new ArrayList<>(description.members());
     if (description.serverless() != null) {
       members.add(Member.Compute.ANY);
@@ -219,7 +230,7 @@ public record ClusterDir(Path root) {
         JSON.writerWithDefaultPrettyPrinter().writeValueAsString(description) + "\n");
   }
 
-  private static void writePrivate(Path file, String text) throws IOException {
+  static void writePrivate(Path file, String text) throws IOException {
     try {
       Files.createFile(file,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -228,7 +239,7 @@ public record ClusterDir(Path root) {
     } catch (UnsupportedOperationException noPosix) {
       Files.createFile(file);
     }
-    Files.writeString(file, text, StandardOpenOption.WRITE);
+    Files.writeString(file, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
   }
 
   private static void writeIfMissing(Path file, String text) throws IOException {
@@ -251,6 +262,7 @@ public record ClusterDir(Path root) {
     if (description().map(Description::store).filter(StoreSetup.DEFAULT::equals).isPresent()) {
       LocalFiles.deleteTree(root.resolve(StoreSetup.DEFAULT.objectStore()));
     }
+    masterKey().purge();
     for (Path child : own) {
       LocalFiles.deleteTree(child);
     }

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,6 +98,17 @@ public final class LocalCluster {
     checkPorts(outdated, after.ports(), ownPorts);
     for (Member member : outdated) {
       Files.writeString(dir.outdatedMarker(member), "");
+    }
+  }
+
+  /** Makes the managers read their master key from this file, and marks the running ones for a restart. */
+  public void useMasterKey(Path file, ClusterDir.Description cluster) throws IOException, LocalTrouble {
+    if (dir.masterKey().linkTo(file)) {
+      for (Member manager : cluster.managers()) {
+        if (running(manager).isPresent()) {
+          Files.writeString(dir.outdatedMarker(manager), "");
+        }
+      }
     }
   }
 

@@ -33,6 +33,9 @@ final class MemberSettings {
           Map.of("object-store", cluster.store().location(dir),
               "s3-endpoint", cluster.store().s3Endpoint()));
     }
+    if (member instanceof Member.Manager && dir.masterKey().exists()) {
+      settings.put("master-key-file", dir.masterKey().path());
+    }
     EtcdSetup etcd = cluster.etcd();
     if (etcd != null && member instanceof Member.Manager) {
       settings.putAll(etcd.settings());
