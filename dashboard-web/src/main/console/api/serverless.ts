@@ -42,7 +42,7 @@ export interface Pool extends Record<ComputeState, number> {
   target: number;
   max: number;
   error: string;
-  nodes: { id: number; name: string; state: ComputeState; table?: string }[];
+  nodes: { id: number; name: string; state: ComputeState; table?: string; tables?: string[] }[];
 }
 
 export interface WalGroup {

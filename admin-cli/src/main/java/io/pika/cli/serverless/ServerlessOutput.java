@@ -29,7 +29,9 @@ public final class ServerlessOutput {
 
   private static final List<Section> SECTIONS = List.of(
       new Section("compute", "/pool/nodes",
-          List.of(Column.number("compute", "id"), NAME, STATE, Column.of("table", "table"))),
+          List.of(Column.number("compute", "id"), NAME, STATE,
+              Column.computed("table",
+                  node -> Cells.text(node.path(node.has("tables") ? "tables" : "table"))))),
       new Section("wal", "/walGroups",
           List.of(Column.number("WAL group", "id"), STATE, Column.number("leader", "leader"),
               Column.of("members", "members"), TABLES, Column.bytes("retained", "retainedBytes"), ERROR)),
