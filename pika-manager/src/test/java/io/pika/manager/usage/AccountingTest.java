@@ -16,6 +16,7 @@ import io.pika.core.meta.Transaction;
 import io.pika.core.meta.Write;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Limits;
+import io.pika.core.model.NodeInfo;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
@@ -28,6 +29,7 @@ import io.pika.core.rpc.UsageDay;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Replication;
 import io.pika.manager.state.TableDetails;
 import io.pika.manager.state.TableRecord;
@@ -170,6 +172,20 @@ class AccountingTest {
     assertThat(hours()).extracting(Amounts::storedByteHours).containsExactly(500.0, 1000.0, 1000.0, 800.0,
         100.0);
     assertThat(month().storedByteHours()).isEqualTo(3400);
+  }
+
+  @Test
+  void tablesShareTheSecondsOfTheirComputeNode() {
+    state.evolve(new Change.NodePut(
+        new NodeRecord(new NodeInfo(9, "host", 1, 2, 3, ""), "", "", 0, false, false, 0, 0, 0)));
+    putTable(7, "acme/shop", Serverless.Phase.ACTIVE);
+    advance(3000);
+    putTable(8, "acme/web", Serverless.Phase.ACTIVE);
+    advance(4000);
+    putTable(7, "acme/shop", Serverless.Phase.SUSPENDED);
+    putTable(8, "acme/web", Serverless.Phase.SUSPENDED);
+    advance(4000);
+    assertThat(hours()).extracting(Amounts::computeMs).containsExactly(5000L, 2000L);
   }
 
   @Test

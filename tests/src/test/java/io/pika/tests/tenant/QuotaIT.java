@@ -10,8 +10,10 @@ import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -159,6 +161,24 @@ class QuotaIT {
     eventually(() -> call(client, "SET a 2"));
     assertThat(usage("full").path("storedByteHours").asLong()).isPositive();
     cluster.suspend("full%2Fshop");
+  }
+
+  @Test
+  void aClassicTableCountsTowardsItsTenantsStorageQuota() throws IOException {
+    createClassic("disk", Map.of("storedBytes", 100_000));
+    RespConnection client = TENANTS.connect("disk/shop");
+    byte[] noise = new byte[1000];
+    Random random = new Random(1);
+    StringBuilder write = new StringBuilder("MSET");
+    for (int i = 0; i < 300; i++) {
+      random.nextBytes(noise);
+      write.append(" k").append(i).append(' ').append(HexFormat.of().formatHex(noise));
+    }
+    call(client, write.toString(), "COMPACT");
+    eventually(
+        () -> assertThat(client.call("SET", "a", "1").text()).startsWith("OOM").contains("this tenant"));
+    call(client, "PKPATTERNMATCHDEL k??*", "COMPACT");
+    eventually(() -> call(client, "SET a 1"));
   }
 
   @Test
