@@ -24,7 +24,7 @@ public final class StorageQuota {
   /** Scripts pass here, because the slot's leader checks their calls. */
   static boolean refuses(Session session, Request request) {
     TransactionQueue queue = session.queue();
-    return request.command() == Command.EXEC && queue != null
+    return (request.command() == Command.EXEC && queue != null)
         ? queue.commands().stream().anyMatch(queued -> mayAddData(Transaction.parse(queued.bytes())))
         : mayAddData(request);
   }
