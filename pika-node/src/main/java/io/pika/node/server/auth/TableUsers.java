@@ -8,6 +8,7 @@ import io.pika.core.model.AttachmentSet;
 import io.pika.core.model.StoredUser;
 import io.pika.core.topology.Topology;
 import io.pika.node.acl.User;
+import io.pika.node.isolation.PatternBudgets;
 import io.pika.node.server.session.Session;
 import java.util.List;
 import java.util.Objects;
@@ -24,10 +25,12 @@ public final class TableUsers {
   private static final User GONE = withoutRights();
 
   private final Topology topology;
+  private final PatternBudgets budgets;
   private final Cache<Attachment, User> ready = Caffeine.newBuilder().weakKeys().build();
 
   public TableUsers(Topology topology) {
     this.topology = topology;
+    this.budgets = new PatternBudgets(topology);
   }
 
   public AttachmentSet set(int table) {
@@ -36,7 +39,11 @@ public final class TableUsers {
 
   /** Null: there is none of that name; {@link #DEFAULT} is none of these. */
   public @Nullable User find(int table, String name) {
-    return in(set(table), name);
+    return withBudget(table, in(set(table), name));
+  }
+
+  private @Nullable User withBudget(int table, @Nullable User user) {
+    return user == null ? null : user.within(() -> budgets.forRequest(table));
   }
 
   public @Nullable User in(AttachmentSet set, String name) {
@@ -66,7 +73,7 @@ public final class TableUsers {
     }
     AttachmentSet now = set(session.table());
     if (session.judgedBy() != now) {
-      session.judge(now, Objects.requireNonNullElse(in(now, name), GONE));
+      session.judge(now, Objects.requireNonNullElse(withBudget(session.table(), in(now, name)), GONE));
     }
     return session.judge();
   }

@@ -4,7 +4,6 @@ import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.CommandReplies;
-import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.SubCommand;
 
@@ -23,7 +22,7 @@ public final class CommandCommands {
       case COMMAND_COUNT -> CommandReplies.count();
       case COMMAND_INFO -> CommandReplies.info(args);
       case COMMAND_DOCS -> CommandReplies.docs(args);
-      case COMMAND_LIST -> CommandReplies.list(args, pattern -> new Glob(pattern)::matches);
+      case COMMAND_LIST -> CommandReplies.list(args, pattern -> new NamePatterns().matcher(pattern));
       case COMMAND_GETKEYS -> CommandReplies.getKeys(request);
       case COMMAND_GETKEYSANDFLAGS -> CommandReplies.getKeysAndFlags(request);
       case COMMAND_HELP -> HelpTexts.COMMAND;

@@ -14,7 +14,6 @@ import io.pika.node.server.stats.KeyCounts;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.settings.EventClasses;
 import io.pika.proxy.protocol.Args;
-import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,10 +87,12 @@ public final class ConfigCommands {
   private Reply get(Session session, Args args) {
     Map<String, String> found = new LinkedHashMap<>();
     Map<String, String> all = readable(session);
+    NamePatterns patterns = new NamePatterns();
     while (args.hasNext()) {
-      Glob pattern = new Glob(args.takeText().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
+      Predicate<byte[]> pattern = patterns
+          .matcher(args.takeText().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
       all.forEach((name, value) -> {
-        if (pattern.matches(name.getBytes(StandardCharsets.UTF_8))) {
+        if (pattern.test(name.getBytes(StandardCharsets.UTF_8))) {
           found.put(name, value);
         }
       });

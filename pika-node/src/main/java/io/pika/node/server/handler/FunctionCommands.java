@@ -12,7 +12,6 @@ import io.pika.node.script.LibrarySet.Existing;
 import io.pika.node.script.RunningScripts;
 import io.pika.node.server.local.TableLibraries;
 import io.pika.proxy.protocol.Args;
-import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,7 +165,7 @@ public final class FunctionCommands {
 
   private static Reply list(LibrarySet set, Args args) {
     boolean withCode = false;
-    Glob pattern = null;
+    Predicate<byte[]> pattern = null;
     while (args.hasNext()) {
       String word = args.takeText();
       if (!withCode && word.equalsIgnoreCase("withcode")) {
@@ -174,14 +174,14 @@ public final class FunctionCommands {
         if (!args.hasNext()) {
           throw new RefusalException("ERR library name argument was not given");
         }
-        pattern = new Glob(lower(args.takeText()));
+        pattern = new NamePatterns().matcher(lower(args.takeText()));
       } else {
         throw new RefusalException("ERR Unknown argument " + word);
       }
     }
     List<Reply> libraries = new ArrayList<>();
     for (Library library : set.all()) {
-      if (pattern == null || pattern.matches(lower(library.name()))) {
+      if (pattern == null || pattern.test(lower(library.name()))) {
         libraries.add(library(library, withCode));
       }
     }
