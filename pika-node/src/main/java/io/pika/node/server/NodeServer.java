@@ -171,7 +171,7 @@ public final class NodeServer implements AutoCloseable {
         settings.get(NodeSettings.THROTTLE_MAX_DELAY)), parts.nanoTime());
     this.pauses = new ClientPauses(parts.nanoTime());
     this.users = new TableUsers(parts.topology());
-    pools.ranges.shareBy(new WorkerShares(parts.topology())::shareOf);
+    pools.shareBy(new WorkerShares(parts.topology())::shareOf);
     this.accessLog = new AclLog(parts.clock());
     this.slowLog = new SlowLog(settings.get(NodeSettings.SLOWLOG_LOG_SLOWER_THAN),
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));

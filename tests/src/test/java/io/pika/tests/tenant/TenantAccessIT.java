@@ -28,8 +28,9 @@ class TenantAccessIT {
 
   /** Names the other tenant and everything that it owns. */
   private static final String OTHER = "globex";
-  /** Their replies differ between two calls, so they are searched for the other tenant's names but not compared. */
-  private static final Set<String> CHANGING = Set.of("slowlog get ?", "acl log ?");
+  /** Their replies change over time or hash the argument, so they are searched for the other tenant's names but not compared. */
+  private static final Set<String> CHANGING = Set.of("slowlog get ?", "acl log ?", "cluster keyslot ?",
+      "script load ?");
 
   @BeforeAll
   static void createTenants() {

@@ -12,6 +12,7 @@ import io.pika.node.acl.User;
 import io.pika.node.acl.UserDraft;
 import io.pika.node.acl.UserReplies;
 import io.pika.node.control.Attachments;
+import io.pika.node.engine.executor.Workers;
 import io.pika.node.server.auth.AclLog;
 import io.pika.node.server.auth.PasswordHashes;
 import io.pika.node.server.auth.TableAccess;
@@ -32,8 +33,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,12 +68,12 @@ public final class AclCommands {
   private final TableUsers users;
   private final TableAccess access;
   private final Attachments attachments;
-  private final Executor changes;
+  private final Workers changes;
   private final AclLog log;
   private final SecureRandom random;
 
   /** @param changes runs what waits for the manager and for slow hashes; bounded */
-  public AclCommands(TableUsers users, TableAccess access, Attachments attachments, Executor changes,
+  public AclCommands(TableUsers users, TableAccess access, Attachments attachments, Workers changes,
       AclLog log,
       SecureRandom random) {
     this.users = users;
@@ -246,9 +245,7 @@ public final class AclCommands {
   }
 
   private void change(PendingReply reply, Work work) {
-    try {
-      changes.execute(() -> reply.complete(done(work)));
-    } catch (RejectedExecutionException full) {
+    if (!changes.offer(reply.table(), () -> reply.complete(done(work)))) {
       reply.complete(BUSY);
     }
   }

@@ -6,6 +6,7 @@ import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.core.settings.SettingsException;
 import io.pika.node.control.Attachments;
+import io.pika.node.engine.executor.Workers;
 import io.pika.node.event.EventSettings;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
@@ -26,8 +27,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,11 +45,11 @@ public final class ConfigCommands {
   private final Statistics statistics;
   private final KeyCounts keyCounts;
   private final EventSettings events;
-  private final Executor pool;
+  private final Workers pool;
 
   /** @param pool runs changes that wait for the manager */
   public ConfigCommands(Settings settings, Statistics statistics, KeyCounts keyCounts, EventSettings events,
-      Executor pool) {
+      Workers pool) {
     this.keyCounts = keyCounts;
     this.events = events;
     this.pool = pool;
@@ -151,9 +150,7 @@ public final class ConfigCommands {
       reply.complete(Reply.OK);
       return;
     }
-    try {
-      pool.execute(() -> reply.complete(setOnTable(reply.table(), letters)));
-    } catch (RejectedExecutionException busy) {
+    if (!pool.offer(reply.table(), () -> reply.complete(setOnTable(reply.table(), letters)))) {
       throw new RefusalException("TRYAGAIN too many changes are waiting for the manager");
     }
   }

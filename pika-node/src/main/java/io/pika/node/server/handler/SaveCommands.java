@@ -8,6 +8,7 @@ import io.pika.core.rpc.BackupProto.BackupStatus;
 import io.pika.core.topology.BackupAttachments;
 import io.pika.core.topology.Topology;
 import io.pika.node.control.Attachments;
+import io.pika.node.engine.executor.Workers;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.stats.InfoSection;
@@ -17,8 +18,6 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** BGSAVE and LASTSAVE, which refer to backups of the connection's table. */
@@ -27,10 +26,10 @@ public final class SaveCommands {
 
   private final Topology topology;
   private final Attachments attachments;
-  private final Executor pool;
+  private final Workers pool;
 
   /** The pool runs the calls that wait for the manager. */
-  public SaveCommands(Topology topology, Attachments attachments, Executor pool) {
+  public SaveCommands(Topology topology, Attachments attachments, Workers pool) {
     this.topology = topology;
     this.attachments = attachments;
     this.pool = pool;
@@ -41,9 +40,7 @@ public final class SaveCommands {
     if (args.remaining() > 1 || (args.hasNext() && !args.takeText().equalsIgnoreCase("SCHEDULE"))) {
       throw new RefusalException("ERR syntax error");
     }
-    try {
-      pool.execute(() -> reply.complete(requestBackup(reply.table())));
-    } catch (RejectedExecutionException busy) {
+    if (!pool.offer(reply.table(), () -> reply.complete(requestBackup(reply.table())))) {
       throw new RefusalException("TRYAGAIN too many changes are waiting for the manager");
     }
   }

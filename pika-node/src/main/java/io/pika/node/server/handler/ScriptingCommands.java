@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Table;
 import io.pika.node.command.script.ScriptTable;
+import io.pika.node.engine.executor.Workers;
 import io.pika.node.engine.task.Transaction;
 import io.pika.node.pubsub.OtherNodes;
 import io.pika.node.script.RunningScripts;
@@ -23,8 +24,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,12 +48,12 @@ public final class ScriptingCommands {
   private final FunctionCommands functions;
   private final RunningScripts running;
   private final OtherNodes others;
-  private final Executor pool;
+  private final Workers pool;
 
   /** @param pool bounded; for commands on libraries, which block */
   public ScriptingCommands(ScriptTable scripts, ScriptCache cache, FunctionCommands functions,
       RunningScripts running,
-      OtherNodes others, Executor pool) {
+      OtherNodes others, Workers pool) {
     this.scripts = scripts;
     this.cache = cache;
     this.functions = functions;
@@ -82,9 +81,7 @@ public final class ScriptingCommands {
       return;
     }
     request.retain();
-    try {
-      pool.execute(() -> reply.complete(functionHere(table, request)));
-    } catch (RejectedExecutionException full) {
+    if (!pool.offer(reply.table(), () -> reply.complete(functionHere(table, request)))) {
       request.release();
       reply.complete(OVERLOADED);
     }

@@ -2,9 +2,11 @@ package io.pika.node.server.local;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.pika.node.engine.executor.Workers;
+import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
 
 /** Threads for what must not run on event loops. Each pool is bounded, in threads and in work that waits. */
 public final class ThreadPools implements AutoCloseable {
@@ -14,7 +16,7 @@ public final class ThreadPools implements AutoCloseable {
   public final ThreadPoolExecutor passwords = pool("passwords",
       Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 2));
   /** Changes of users: they wait for the manager and compute slow hashes. */
-  public final ThreadPoolExecutor users = pool("users", 4);
+  public final Workers users = new Workers("users", 4, WAITING);
   /** Commands over whole tables: they read the disk. One table has half of the threads at most. */
   public final Workers ranges = new Workers("tables", 4, WAITING);
   /** Commands over several slots: they wait for one answer after the other. */
@@ -22,12 +24,17 @@ public final class ThreadPools implements AutoCloseable {
   /** Counting over whole tables, which nobody waits for. */
   public final Workers counts = new Workers("counts", 2, WAITING);
   /** Libraries of functions: they are read, and the manager is asked. */
-  public final ThreadPoolExecutor functions = pool("functions", 2);
+  public final Workers functions = new Workers("functions", 2, WAITING);
   /** Requests that waited for their slot. */
   public final ThreadPoolExecutor late = pool("late-requests", 2);
 
   /** Pieces of long replies; of each reply one at a time, so that they are never too many. */
   public final ThreadPoolExecutor pieces = pool("long-replies", 4);
+
+  /** See {@link Workers#shareBy}. */
+  public void shareBy(IntUnaryOperator shares) {
+    List.of(users, ranges, counts, functions).forEach(workers -> workers.shareBy(shares));
+  }
 
   private static ThreadPoolExecutor pool(String name, int threads) {
     ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, 30, TimeUnit.SECONDS,
@@ -39,10 +46,10 @@ public final class ThreadPools implements AutoCloseable {
   @Override
   public void close() {
     passwords.shutdownNow();
-    users.shutdownNow();
+    users.close();
     ranges.close();
     counts.close();
-    functions.shutdownNow();
+    functions.close();
     late.shutdownNow();
     pieces.shutdownNow();
     crossing.shutdownNow();
