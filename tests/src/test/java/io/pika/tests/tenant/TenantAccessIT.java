@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,9 +29,11 @@ class TenantAccessIT {
 
   /** Names the other tenant and everything that it owns. */
   private static final String OTHER = "globex";
-  /** Their replies change over time or hash the argument, so they are searched for the other tenant's names but not compared. */
+  /** Their replies change over time or are computed from the argument, so they are searched for the other tenant's names but not compared. */
   private static final Set<String> CHANGING = Set.of("slowlog get ?", "acl log ?", "cluster keyslot ?",
-      "script load ?");
+      "script load ?", "scan ?", "scan ? ?");
+
+  private final SoftAssertions matrix = new SoftAssertions();
 
   @BeforeAll
   static void createTenants() {
@@ -63,7 +66,7 @@ class TenantAccessIT {
 
     for (String line : CommandMatrix.lines()) {
       for (String wildcard : line.contains("?") ? List.of("*", "everything") : List.of("")) {
-        assertThat(probe(client, line, wildcard)).as(line).doesNotContain(other.decoys.keySet());
+        matrix.assertThat(probe(client, line, wildcard)).as(line).doesNotContain(other.decoys.keySet());
       }
     }
     for (String line : CommandMatrix.lines()) {
@@ -79,13 +82,14 @@ class TenantAccessIT {
       }
     }
     assertSameReply(client, "auth ? " + TenantCluster.password("acme"), OTHER, "nobody");
+    matrix.assertAll();
     assertThat(other.state()).isEqualTo(before);
     other.assertUndisturbed();
   }
 
-  private static void assertSameReply(RespConnection client, String line, String real, String decoy)
+  private void assertSameReply(RespConnection client, String line, String real, String decoy)
       throws IOException {
-    assertThat(probe(client, line, real).replace(real, decoy)).as("%s with %s", line, real)
+    matrix.assertThat(probe(client, line, real).replace(real, decoy)).as("%s with %s", line, real)
         .isEqualTo(probe(client, line, decoy).replace(real, decoy));
   }
 
