@@ -15,80 +15,82 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeSettingsTest {
+  private static final String DEFAULTS = """
+      dir: data
+      name:
+      roles: data
+      bind: 127.0.0.1
+      port: 9221
+      tls-port: 0
+      tls-bind:
+      tenant-domain:
+      tls-cert-file:
+      tls-key-file:
+      peer-bind: 127.0.0.1
+      peer-port: 19221
+      service-port: 29221
+      raft-port: 28221
+      admin-bind: 127.0.0.1
+      admin-port: 8221
+      advertise-host:
+      zone:
+      manager: 127.0.0.1:9301
+      manager-ca-file:
+      cluster-secret-file:
+      compute-ticket-file:
+      cluster-cert-file:
+      cluster-key-file:
+      cluster-ca-file:
+      admin-token-file:
+      require-password: no
+      maxclients: 10000
+      connection-rate-limit: 0
+      timeout: 0
+      tcp-keepalive: 300
+      tcp-backlog: 511
+      io-threads: 0
+      io-uring: yes
+      long-command-threads: 0
+      long-command-queue: 256
+      proto-max-bulk-len: 512mb
+      client-query-buffer-limit: 1gb
+      client-output-buffer-limit: normal 1gb 256mb 60 pubsub 32mb 8mb 60
+      maxmemory-clients: 0
+      long-reply-bytes: 1mb
+      long-reply-timeout: 1m
+      request-timeout: 5s
+      fsync: everysec
+      acks-timeout: 3s
+      repl-log-size: 256mb
+      repl-copy-rate: 64mb
+      repl-copy-latency: 5ms
+      repl-compare-rate: 8mb
+      object-store:
+      s3-endpoint:
+      s3-region:
+      upload-interval: 10s
+      storage-cache: 2gb
+      compute-cache: 1gb
+      wal-table-limit: 256mb
+      wake-timeout: 30s
+      metering: yes
+      throttle-max-delay: 1s
+      shutdown-timeout: 20s
+      memory: 1536mb
+      notify-keyspace-events:
+      lua-time-limit: 5000
+      lua-memory-limit: 64mb
+      slowlog-log-slower-than: 10000
+      slowlog-max-len: 128
+      loglevel: notice
+      log-format: text""";
+
   @Test
   void defaultsAreThese() {
     Settings settings = Settings.of(NodeSettings.SPEC);
     String defaults = NodeSettings.SPEC.rows().stream()
         .map(row -> (row.name() + ": " + settings.text(row)).strip()).collect(Collectors.joining("\n"));
-    assertThat(defaults).isEqualTo("""
-        dir: data
-        name:
-        roles: data
-        bind: 127.0.0.1
-        port: 9221
-        tls-port: 0
-        tls-bind:
-        tenant-domain:
-        tls-cert-file:
-        tls-key-file:
-        peer-bind: 127.0.0.1
-        peer-port: 19221
-        service-port: 29221
-        raft-port: 28221
-        admin-bind: 127.0.0.1
-        admin-port: 8221
-        advertise-host:
-        zone:
-        manager: 127.0.0.1:9301
-        manager-ca-file:
-        cluster-secret-file:
-        compute-ticket-file:
-        cluster-cert-file:
-        cluster-key-file:
-        cluster-ca-file:
-        admin-token-file:
-        require-password: no
-        maxclients: 10000
-        connection-rate-limit: 0
-        timeout: 0
-        tcp-keepalive: 300
-        tcp-backlog: 511
-        io-threads: 0
-        io-uring: yes
-        long-command-threads: 0
-        long-command-queue: 256
-        proto-max-bulk-len: 512mb
-        client-query-buffer-limit: 1gb
-        client-output-buffer-limit: normal 1gb 256mb 60 pubsub 32mb 8mb 60
-        maxmemory-clients: 0
-        long-reply-bytes: 1mb
-        long-reply-timeout: 1m
-        request-timeout: 5s
-        fsync: everysec
-        acks-timeout: 3s
-        repl-log-size: 256mb
-        repl-copy-rate: 64mb
-        repl-copy-latency: 5ms
-        repl-compare-rate: 8mb
-        object-store:
-        s3-endpoint:
-        s3-region:
-        upload-interval: 10s
-        storage-cache: 2gb
-        compute-cache: 1gb
-        wal-table-limit: 256mb
-        wake-timeout: 30s
-        metering: yes
-        throttle-max-delay: 1s
-        shutdown-timeout: 20s
-        memory: 1536mb
-        notify-keyspace-events:
-        lua-time-limit: 5000
-        lua-memory-limit: 64mb
-        slowlog-log-slower-than: 10000
-        slowlog-max-len: 128
-        loglevel: notice
-        log-format: text""");
+    assertThat(defaults).isEqualTo(DEFAULTS);
   }
 
   @Test

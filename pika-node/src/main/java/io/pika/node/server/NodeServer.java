@@ -184,10 +184,7 @@ public final class NodeServer implements AutoCloseable {
     this.eventSettings = new EventSettings(settings, parts.topology(), parts.attachments(),
         on -> parts.engine().store().ifPresent(store -> store.tellExpired(on)));
     this.keyEvents = new KeyEvents(pubSub, eventSettings);
-    ScriptRunner runner = new ScriptRunner(
-        new ScriptRunner.Bounds(() -> settings.get(NodeSettings.LUA_TIME_LIMIT),
-            () -> settings.get(NodeSettings.LUA_MEMORY_LIMIT)),
-        parts.nanoTime());
+    ScriptRunner runner = scriptRunner(settings);
     this.libraries = new TableLibraries(parts.topology(), runner.libraries());
     Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
         new ScriptAuthorizer(users, accessLog, statistics));
@@ -233,6 +230,13 @@ public final class NodeServer implements AutoCloseable {
     follow(settings, budget);
     parts.engine().executor().ifPresent(this::attach);
     parts.topology().listen(this::topologyChanged);
+  }
+
+  private ScriptRunner scriptRunner(Settings settings) {
+    return new ScriptRunner(
+        new ScriptRunner.Bounds(() -> settings.get(NodeSettings.LUA_TIME_LIMIT),
+            () -> settings.get(NodeSettings.LUA_MEMORY_LIMIT)),
+        parts.nanoTime());
   }
 
   private Router router() {
