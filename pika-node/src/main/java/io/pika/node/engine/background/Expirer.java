@@ -65,10 +65,14 @@ public final class Expirer implements AutoCloseable {
   /** Deletes a table's due keys on the calling thread, without pauses, for at most the given time. */
   public synchronized void catchUp(int table, Duration limit) {
     long now = clock.millis();
+    long dueByMs = now;
     List<DueSlots.Due> slots;
     do {
-      slots = due.takeOf(table, now);
-      expired += slots.stream().mapToInt(this::expire).sum();
+      slots = due.takeOf(table, dueByMs);
+      int deleted = slots.stream().mapToInt(this::expire).sum();
+      expired += deleted;
+      // A pass reschedules its leftovers at its own time. Follow them only while keys go, so that a long cleanup does not delay a wake.
+      dueByMs = deleted > 0 ? clock.millis() : dueByMs;
     } while (!slots.isEmpty() && clock.millis() - now < limit.toMillis());
   }
 

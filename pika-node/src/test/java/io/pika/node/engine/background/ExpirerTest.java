@@ -62,6 +62,20 @@ class ExpirerTest {
   }
 
   @Test
+  void catchingUpTakesSeveralPassesWhileTimeGoesOn() throws Exception {
+    for (int i = 0; i < 3 * Expirer.KEYS_PER_SLOT; i++) {
+      put(1, "key" + i, 1500);
+    }
+    engine.bench.store().flush();
+    engine.bench.nowMs = 2000;
+
+    new Expirer(engine.executor(), () -> Instant.ofEpochMilli(engine.bench.nowMs++)).catchUp(1,
+        Duration.ofSeconds(2));
+
+    assertThat(keys()).isZero();
+  }
+
+  @Test
   void keyWhoseTimeWasChangedGoesAtTheNewOne() throws Exception {
     put(1, "a", 2000);
     put(1, "b", 2000);
