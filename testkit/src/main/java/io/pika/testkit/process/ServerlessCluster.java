@@ -45,6 +45,11 @@ public final class ServerlessCluster implements AutoCloseable {
       manager.set("wal-groups", "1");
       // A process that gets no CPU for some seconds must not be failed over.
       manager.set("compute-timeout", "10s");
+      // Runs any suite with encryption.
+      String masterKeyFile = System.getProperty("pika.test.master-key-file");
+      if (masterKeyFile != null) {
+        manager.set("master-key-file", masterKeyFile);
+      }
     }
     return new ServerlessCluster(processes);
   }

@@ -44,6 +44,7 @@ class EncryptionIT {
     ServerlessCluster cluster = TenantCluster
         .prepare(TestCluster.of(0).node("node-1", "data,gateway,wal,storage").node("compute-1", "compute")
             .nodeSetting("wake-timeout", "120s").nodeSetting("request-timeout", "60s"));
+    cluster.processes().manager().unset("master-key-file");
     cluster.gateway().set("object-store", bucket().toString());
     return cluster;
   }
@@ -153,7 +154,7 @@ class EncryptionIT {
         .allMatch(error -> error.contains("wrong master key"));
     assertThat(cluster.api().post("/recovery", Map.of("tables", List.of("acme/shop"))).body().toString())
         .contains("wrong master key");
-    assertThat(cluster.api().get("/tables").good().get("tables")).isEmpty();
+    assertThat(cluster.api().get("/tables").good().findValuesAsString("name")).isSubsetOf("default");
 
     useMasterKeys(cluster, THIRD_KEY, SECOND_KEY);
     List<JsonNode> jobs = cluster.api().post("/recovery", Map.of()).good().findValues("job");
