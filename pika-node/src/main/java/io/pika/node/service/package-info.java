@@ -1,3 +1,3 @@
-/** The gRPC endpoint on service-port, shared by the WAL and storage roles, and the channels that call it. */
+/** The gRPC endpoint of the WAL and storage roles, the channels that call it, and what compute nodes may ask of other nodes. */
 @org.jspecify.annotations.NullMarked
 package io.pika.node.service;

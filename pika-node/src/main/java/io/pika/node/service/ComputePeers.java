@@ -1,4 +1,4 @@
-package io.pika.node.server.peer;
+package io.pika.node.service;
 
 import io.netty.buffer.ByteBuf;
 import io.pika.core.grpc.RefusalCounters;
