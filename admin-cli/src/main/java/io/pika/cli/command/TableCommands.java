@@ -117,12 +117,8 @@ final class TableCommands implements Runnable {
     if (crossSlot != null) {
       body.put("crossSlot", crossSlot.name());
     }
-    if (replicas != null) {
-      body.put("replicas", replicas);
-    }
-    if (acks != null) {
-      body.put("acks", acks);
-    }
+    Optional.ofNullable(replicas).ifPresent(given -> body.put("replicas", given));
+    Optional.ofNullable(acks).ifPresent(given -> body.put("acks", given));
     Optional<String> secret = password.read(surroundings);
     secret.ifPresent(given -> body.put("password", given));
     ManagerApi api = manager.api(surroundings);
