@@ -208,7 +208,7 @@ class CacheMissTest {
     assertThat(slot.onTable(task -> slot.ranges.delete(task, (key, _) -> key.length == 5))).isEqualTo(":501");
     slot.store.tellExpired(true);
     slot.bench.bench.nowMs += 20_000;
-    new Expirer(slot.executor, () -> Instant.ofEpochMilli(slot.bench.bench.nowMs))
+    new Expirer(slot.executor, () -> Instant.ofEpochMilli(slot.bench.bench.nowMs++))
         .catchUp(RemoteSlot.TABLE, Duration.ofMinutes(1));
     assertThat(slot.bench.announced).hasSize(1500).doesNotHaveDuplicates();
     assertThat(slot.onTable(slot.ranges::statistics)).isEqualTo("[:3, :0, :0, :999]");
