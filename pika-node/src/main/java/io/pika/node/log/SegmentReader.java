@@ -16,7 +16,8 @@ final class SegmentReader {
   private long fileSize;
   private final long startPosition;
   private final byte[] salt;
-  private ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES).limit(0);
+  /** Grows on demand: a compute node has a reader for each table. */
+  private ByteBuffer window = ByteBuffer.allocate(0);
   private long windowAt;
 
   /** A whole frame; the records are valid until the next read. */
@@ -118,7 +119,7 @@ final class SegmentReader {
     }
     int wanted = (int) Math.min(Math.max(length, WINDOW_BYTES), fileSize - offset);
     if (window.capacity() < wanted || window.capacity() > WINDOW_BYTES && wanted <= WINDOW_BYTES) {
-      window = ByteBuffer.allocate(Math.max(WINDOW_BYTES, wanted));
+      window = ByteBuffer.allocate(wanted > WINDOW_BYTES ? wanted : Math.min(WINDOW_BYTES, 2 * wanted));
     }
     window.clear().limit(wanted);
     windowAt = offset;
