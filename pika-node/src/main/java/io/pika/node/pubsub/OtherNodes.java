@@ -2,8 +2,8 @@ package io.pika.node.pubsub;
 
 import io.netty.buffer.ByteBuf;
 import io.pika.core.model.NodeInfo;
-import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.gateway.ClientGate;
@@ -13,6 +13,7 @@ import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.routing.ReplyReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,9 +103,9 @@ public final class OtherNodes {
    */
   public void ask(int table, Request request, Consumer<List<Reply>> whenAll) {
     Answers answers = new Answers(whenAll);
-    int compute = computeNode(table, request);
+    List<Integer> compute = computeNodes(table, request);
     for (NodeInfo node : topology.nodes()) {
-      if (node.id() != self && (ClientGate.takesClients(node) || node.id() == compute)) {
+      if (node.id() != self && (ClientGate.takesClients(node) || compute.contains(node.id()))) {
         Other other = others.computeIfAbsent(node.id(), any -> new Other());
         send(node.id(), other, table, request, answers);
       }
@@ -113,12 +114,16 @@ public final class OtherNodes {
   }
 
   /** A table's own compute node has no subscribers, but it caches and runs the table's scripts. */
-  private int computeNode(int id, Request request) {
+  private List<Integer> computeNodes(int id, Request request) {
     Table table = topology.table(id);
     boolean aboutScripts = request.command() == Command.SCRIPT || request.command() == Command.FUNCTION;
-    return aboutScripts && table != null && table.isServerless()
-        ? table.range(0).leader()
-        : SlotRange.NO_LEADER;
+    if (!aboutScripts || table == null || !table.isServerless()) {
+      return List.of();
+    }
+    // A tenant's node keeps the scripts of a table that has suspended.
+    return request.subCommand() == SubCommand.SCRIPT_FLUSH && table.tenant() != Tenant.DEFAULT_ID
+        ? topology.tablesOf(table.tenant()).stream().map(each -> each.range(0).leader()).distinct().toList()
+        : List.of(table.range(0).leader());
   }
 
   private void send(int node, Other other, int table, Request request, Answers answers) {

@@ -52,8 +52,12 @@ class SharedComputeIT {
     ProcessHandle process = ProcessHandle.of(cluster.node(node).orElseThrow().process().pid()).orElseThrow();
     RespConnection client = CLUSTER.connect("acme");
     cluster.dropTable(table(2));
+    String script = call(client, "SELECT 1", "EVAL return(1) 0", "SCRIPT LOAD return(1)").text();
     cluster.suspend(table(1));
-    long count = call(client, "INCR counter").number();
+    call(client, "SCRIPT FLUSH");
+    assertThat(client.call("EVALSHA", script, "0")).asString().contains("NOSCRIPT");
+    cluster.suspend(table(1));
+    long count = call(client, "SELECT 0", "INCR counter").number();
     assertThat(call(client, "WAIT 0 0").number()).as("the WAL has one server").isOne();
     assertThat(cluster.view(table(0)).get("computeNode").asInt()).isEqualTo(node);
 
