@@ -1,5 +1,7 @@
 package io.pika.manager.control;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless;
@@ -163,8 +165,8 @@ public final class ServerlessControl {
   private void log(Request step) {
     if (step instanceof Request.RemoveCompute remove) {
       log("removing", remove.node());
-    } else if (step instanceof Request.EndActivation end
-        && state.table(end.table()) instanceof TableRecord table) {
+    } else if (step instanceof Request.EndActivation end) {
+      TableRecord table = requireNonNull(state.table(end.table()));
       log("taking table " + table.name() + " from", table.computeNode());
     }
   }
