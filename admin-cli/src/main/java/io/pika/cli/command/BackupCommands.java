@@ -164,7 +164,7 @@ final class BackupCommands implements Runnable {
     password.read(surroundings).ifPresent(secret -> body.put("password", secret));
     ManagerApi api = manager.api(surroundings);
     wait.finish(api, output.screen(surroundings), api.order("POST", path(backup) + "/restore", body),
-        job -> "table " + name + " is restored from " + title(job) + ": "
+        job -> "table " + job.path("table").asString(name) + " is restored from " + title(job) + ": "
             + job.at("/result/keys").asString() + " keys as of " + job.at("/result/at").asString());
     return ExitCode.OK;
   }

@@ -160,11 +160,13 @@ final class TableCommands implements Runnable {
     }
     password.read(surroundings).ifPresent(given -> body.put("password", given));
     ManagerApi api = manager.api(surroundings);
-    wait.finish(api, screen, api.order("POST", path(source) + "/branches", body),
-        job -> "table " + name + " is ready: a branch of " + source + " as of "
+    JsonNode accepted = api.order("POST", path(source) + "/branches", body);
+    String qualified = accepted.path("table").asString(name); // a branch stays in its source's tenant
+    wait.finish(api, screen, accepted,
+        job -> "table " + qualified + " is ready: a branch of " + source + " as of "
             + job.at("/result/at").asString("now"));
     if (!wait.noWait && screen.form() != OutputForm.JSON) {
-      screen.say(new ServerlessTable(api, name).url());
+      screen.say(new ServerlessTable(api, qualified).url());
     }
     return ExitCode.OK;
   }

@@ -74,6 +74,15 @@ final class TenantCommandsTest {
   }
 
   @Test
+  void aBranchWithoutAPrefixIsLookedUpInItsSourcesTenant() {
+    manager
+        .answer("POST /tables/acme%2Fshop/branches", 200, "{\"status\": \"done\", \"table\": \"acme/copy\"}")
+        .answer("GET /tables/acme%2Fcopy", 200, "{\"serverless\": {\"url\": \"redis://copy\"}}");
+    assertThat(run("table branch acme/shop copy")).isZero();
+    assertThat(out.toString()).contains("table acme/copy is ready", "redis://copy");
+  }
+
+  @Test
   void anIncompleteRotationFails() {
     manager.otherwise = "{\"pending\": 2, \"error\": \"no such bucket\"}";
     assertThat(run("encryption rotate --timeout 0")).isEqualTo(ExitCode.FAILED);
