@@ -34,7 +34,7 @@ export function ServerlessOverview({ table, serverless }: Props) {
         <div><dt>{t('keyCount')}</dt><dd>{say.short(table.keys)}</dd></div>
       </dl>
       {running.length > 0 && <Card>{running.map((job) => <JobLine key={job.id} job={job} />)}</Card>}
-      {serverless.url && <Connection url={serverless.url} hint={tenantOf(table) ? t('tenant.tableConnectionHint') : table.password ? t('connection.hint') : t('table.openHint')} />}
+      {serverless.url && <Connection url={serverless.url} hint={table.password ? t('connection.hint') : tenantOf(table) ? t('tenant.tableConnectionHint') : t('table.openHint')} />}
       <div class="columns even">
         <Compute table={table} serverless={serverless} />
         <Storage serverless={serverless} />

@@ -18,7 +18,9 @@ export function OwnTableOverview({ table, tenant }: { table: Table; tenant: stri
         <div><dt>{t('keyCount')}</dt><dd>{say.short(table.keys)}</dd></div>
         <div><dt>{t('size')}</dt><dd>{say.bytes(table.bytes)}</dd></div>
       </dl>
-      {url && <Connection url={`${url}/${table.database}`} hint={t('tenant.tableConnectionHint')} />}
+      {table.password && table.serverless?.url
+        ? <Connection url={table.serverless.url} hint={t('connection.hint')} />
+        : url && <Connection url={`${url}/${table.database}`} hint={t('tenant.tableConnectionHint')} />}
       {table.serverless && <Compute table={table} serverless={table.serverless} />}
     </>
   );

@@ -463,7 +463,7 @@ export const en = {
   'tenant.nameRule': 'Lower-case letters, digits and hyphens. Start with a letter.',
   'tenant.new': 'New tenant',
   'tenant.noPassword': 'Without a tenant password, clients need a table’s password or an ACL user.',
-  'tenant.passwordHint': 'Gives Redis clients full access to all tables of the tenant.',
+  'tenant.passwordHint': 'Opens all tables of the tenant. After a change, connected clients must log in again.',
   'tenant.tableConnectionHint': 'Replace PASSWORD with the tenant’s password, URL-encoded.',
   'tenant.tablePasswordHint': 'Without a table password, clients use the tenant’s.',
   'tenants': 'Tenants',

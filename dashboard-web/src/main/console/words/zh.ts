@@ -468,7 +468,7 @@ export const zh: Record<Key, string> = {
   'tenant.nameRule': '小写字母、数字和连字符，以字母开头。',
   'tenant.new': '新建租户',
   'tenant.noPassword': '没有租户密码时，客户端需要使用表密码或 ACL 用户。',
-  'tenant.passwordHint': 'Redis 客户端可凭此密码完全访问该租户的所有表。',
+  'tenant.passwordHint': '可访问该租户的所有表。修改后，已连接的客户端须重新登录。',
   'tenant.tableConnectionHint': '将 PASSWORD 替换为经 URL 编码的租户密码。',
   'tenant.tablePasswordHint': '没有表密码时，客户端使用租户密码。',
   'tenants': '租户',
