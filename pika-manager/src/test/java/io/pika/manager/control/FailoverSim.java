@@ -110,10 +110,9 @@ final class FailoverSim {
     StateStore states = new StateStore(opened, new Election(opened, Layout.ELECTION)
         .campaign(opened.grant(Duration.ofDays(1)), Bytes.of("sim")).guard());
     ClusterState state = states.load();
-    NodeReports reports = new NodeReports(this::nanos,
-        new NodeReports.Silence(Duration.ofMillis(BACKED_MS), Duration.ofMillis(LEASE_MS),
-            Duration.ofSeconds(5)),
-        state.counters().topologyVersion());
+    var silence = new NodeReports.Silence(Duration.ofMillis(BACKED_MS), Duration.ofMillis(LEASE_MS),
+        Duration.ofSeconds(5));
+    NodeReports reports = new NodeReports(this::nanos, silence, state.counters().topologyVersion());
     NodeOrders orders = new NodeOrders(this::nanos, 1);
     TopologyFeed feed = new TopologyFeed(state);
     Controller controller = new Controller(state, states,
