@@ -10,7 +10,6 @@ import io.pika.cli.transfer.DryLog;
 import io.pika.cli.transfer.DryRun;
 import io.pika.cli.transfer.Existing;
 import io.pika.cli.transfer.FieldExpiry;
-import io.pika.cli.transfer.Fingerprint;
 import io.pika.cli.transfer.KeyFeed;
 import io.pika.cli.transfer.KeyTaker;
 import io.pika.cli.transfer.Lanes;
@@ -27,7 +26,6 @@ import io.pika.cli.transfer.ValueTaker;
 import io.pika.cli.transfer.Verifier;
 import io.pika.proxy.rdb.UnsupportedPart;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -297,13 +295,7 @@ final class ImportRun implements AutoCloseable {
 
   Path statePath() {
     Path chosen = options.state();
-    String target = options.table().user() == null ? options.table().toString() : options.table().identity();
-    Path base = chosen != null
-        ? chosen
-        : Path.of("pika-import-"
-            + Fingerprint.of((options.source() + " " + target).getBytes(StandardCharsets.UTF_8))
-            + ".state");
-    return base.resolveSibling(base.getFileName() + shardSuffix);
+    return chosen == null ? StateFile.defaultPath(Path.of(""), options.source(), options.table(), shardSuffix) : chosen.resolveSibling(chosen.getFileName() + shardSuffix);
   }
 
   /** A dry run has its own, so that it cannot remove that of a real import. */
