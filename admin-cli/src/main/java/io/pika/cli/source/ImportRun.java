@@ -295,7 +295,9 @@ final class ImportRun implements AutoCloseable {
 
   Path statePath() {
     Path chosen = options.state();
-    return chosen == null ? StateFile.defaultPath(Path.of(""), options.source(), options.table(), shardSuffix) : chosen.resolveSibling(chosen.getFileName() + shardSuffix);
+    return chosen == null
+        ? StateFile.defaultPath(Path.of(""), options.source(), options.table(), shardSuffix)
+        : chosen.resolveSibling(chosen.getFileName() + shardSuffix);
   }
 
   /** A dry run has its own, so that it cannot remove that of a real import. */

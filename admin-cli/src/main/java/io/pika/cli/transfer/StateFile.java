@@ -51,25 +51,28 @@ public record StateFile(Path path) {
   }
 
   /** The name depends on the URL's user, who can choose the tenant. A file of a release without tenants keeps its name. */
-public static Path defaultPath(Path directory, String source, RedisAddress table, String suffix) {
-Path withoutUser = directory.resolve(name(source, table.toString()) + suffix);
-return table.user() == null || new StateFile(withoutUser).isOf(table.toString()) ? withoutUser : directory.resolve(name(source, table.identity()) + suffix);
-}
+  public static Path defaultPath(Path directory, String source, RedisAddress table, String suffix) {
+    Path withoutUser = directory.resolve(name(source, table.toString()) + suffix);
+    return table.user() == null || new StateFile(withoutUser).isOf(table.toString())
+        ? withoutUser
+        : directory.resolve(name(source, table.identity()) + suffix);
+  }
 
-private static String name(String source, String target) {
-return "pika-import-" + Fingerprint.of((source + " " + target).getBytes(StandardCharsets.UTF_8)) + ".state";
-}
+  private static String name(String source, String target) {
+    return "pika-import-" + Fingerprint.of((source + " " + target).getBytes(StandardCharsets.UTF_8))
+        + ".state";
+  }
 
-private boolean isOf(String table) {
-try {
-return load().filter(state -> state.table.equals(table)).isPresent();
-} catch (IOException damaged) {
-// The import loads it again and reports the error.
-return true;
-}
-}
+  private boolean isOf(String table) {
+    try {
+      return load().filter(state -> state.table.equals(table)).isPresent();
+    } catch (IOException damaged) {
+      // The import loads it again and reports the error.
+      return true;
+    }
+  }
 
-/** Empty: there is none. */
+  /** Empty: there is none. */
   public Optional<State> load() throws IOException {
     if (!Files.exists(path)) {
       return Optional.empty();
