@@ -146,6 +146,11 @@ class TenantLoginTest {
   }
 
   @Test
+  void theCommandThatCreatesADatabaseIsBilled() throws IOException {
+    assertThat(last(client, "AUTH acme pw", "SELECT 3", "SET k v", "PKCOST")).isEqualTo("2");
+  }
+
+  @Test
   void creationOutlastsAFailedCall() throws IOException {
     node.databases = (_, _) -> {
       node.databases = this::create;

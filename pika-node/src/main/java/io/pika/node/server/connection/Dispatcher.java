@@ -158,7 +158,12 @@ public final class Dispatcher {
     if (!meter.prepare()) {
       return Next.WHEN_ADMITTED;
     }
+    int table = session.table();
     Reply.Err refusal = checks.refusal(session, request);
+    if (session.table() != table) {
+      // The checks have opened the session's database, whose meter and quotas apply to this request.
+      return Next.WHEN_ALL_ANSWERED;
+    }
     if (refusal == null && meter.isOverStorageQuota() && StorageQuota.refuses(session, request)) {
       refusal = meter.refuseForStorage();
     }
