@@ -39,6 +39,9 @@ min-nodes: 1
 heartbeat-interval: 500ms
 # Silence after which a leader is replaced, unless other nodes extend its lease.
 failover-after: 2s
+
+# Interval between measurements for automatic splits, merges and moves.
+balance-interval: 10s
 # Silence after which a node is suspect and its replicated slots fail over in any case.
 node-lease: 6s
 # Silence after which a node is dead.

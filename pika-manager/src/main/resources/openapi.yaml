@@ -186,6 +186,8 @@ paths:
                 retention: {$ref: "#/components/schemas/Retention"}
                 suspendAfter: {$ref: "#/components/schemas/SuspendAfter"}
                 password: {type: string, minLength: 1, maxLength: 512, description: "Without a password, only loopback clients can use the table"}
+                partition: {type: string, enum: [hash, range], default: hash, description: "range excludes slots, serverless and crossSlot serve"}
+                splitAt: {type: array, items: {type: string}, description: 'The keys at which ranges start; \xNN stands for a byte'}
                 crossSlot: {type: string, enum: [refuse, serve], default: refuse, description: Policy for commands whose keys span slots}
                 replicas: {type: integer, minimum: 1, maximum: 7, default: 1, description: "Replicas per slot, including the leader"}
                 acks: {type: string, pattern: "^([0-9]|majority)$", default: "0", description: "Followers that must acknowledge a write: a number, or majority"}
@@ -433,6 +435,38 @@ paths:
       x-role: operator
       parameters: [{$ref: "#/components/parameters/match"}]
       responses: {"200": {description: "{deleted}"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/ranges:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    get:
+      summary: List a range table's ranges in key order, with their size and load
+      x-role: viewer
+      responses:
+        "200": {description: The ranges, content: {application/json: {schema: {type: object, properties: {table: {type: string}, ranges: {type: array, items: {$ref: "#/components/schemas/KeyRange"}}}}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/tables/{table}/ranges/split:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Split a range at a key
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [at], properties: {at: {type: string, description: 'The boundary; \xNN stands for a byte'}}}}}}
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/ranges/merge:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Merge the two ranges that meet at a key
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [at], properties: {at: {type: string, description: 'The boundary; \xNN stands for a byte'}}}}}}
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/balancing:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    put:
+      summary: Change a classic table's automatic balancing; omitted fields stay unchanged
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Balancing"}}}}
+      responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/double:
     parameters: [{$ref: "#/components/parameters/table"}]
     post:
@@ -837,6 +871,26 @@ components:
               - {$ref: "#/components/schemas/Table"}
               - {type: object, properties: {done: {type: boolean}, waiting: {type: string, description: What it waits for; empty when done}}}
   schemas:
+    Balancing:
+      type: object
+      additionalProperties: false
+      properties:
+        moves: {type: boolean, description: Whether slots move between nodes to even out load and size}
+        splitMegabytes: {type: integer, minimum: 0, description: A larger range is split; 0 means never}
+        splitOps: {type: integer, minimum: 0, description: A range with more operations per second is split; 0 means never}
+    KeyRange:
+      type: object
+      description: Viewers do not get start and end. Figures are missing until the leader has measured them.
+      properties:
+        slot: {type: integer}
+        start: {type: string, description: Inclusive}
+        end: {type: string, description: Exclusive; empty for the last range}
+        boundary: {type: string, enum: [manual, automatic], description: Who chose the start}
+        leader: {type: integer}
+        replicas: {type: array, items: {type: integer}}
+        keys: {type: integer}
+        bytes: {type: integer, description: Estimated from a sample of keys}
+        operationsPerSecond: {type: integer}
     Tenant:
       type: object
       properties:
@@ -1107,6 +1161,10 @@ components:
         slots: {type: integer}
         state: {type: string, enum: [creating, ready, dropping]}
         blocked: {type: boolean}
+        partition: {type: string, enum: [hash, range]}
+        keyRanges: {type: integer, description: The number of ranges of a range table}
+        rangeChange: {type: string, enum: [none, split-copy, split-commit, merge-prepare, merge-copy, merge-retire, merge-roll-back]}
+        balancing: {$ref: "#/components/schemas/Balancing"}
         crossSlot: {type: string, enum: [refuse, serve], description: Policy for commands whose keys span slots}
         replicas: {type: integer, description: Configured replicas per slot}
         acks: {type: string, description: "Followers that must acknowledge a write: a number, or majority"}

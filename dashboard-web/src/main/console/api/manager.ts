@@ -1,4 +1,5 @@
 /** Every route that the console uses, and the only place that knows their paths. */
+import type { KeyRange } from './ranges';
 import { path, request, type Query } from './request';
 import type { Backup, BackupPolicy, BackupStatus, Branch, NewBranch, Recovery, Restore, Timeline } from './restore';
 import type { ServerlessStatus, Upgrade } from './serverless';
@@ -62,6 +63,9 @@ export const tables = {
   setReplication: (table: string, replicas: number, acks: string, seen?: Seen) =>
     put<Job>(`/tables${path(table)}/replication`, { replicas, acks }, seen),
   setLimits: (table: string, limits: Limits) => put<Table>(`/tables${path(table)}/limits`, limits),
+  ranges: (table: string) => get<{ ranges: KeyRange[] }>(`/tables${path(table)}/ranges`).then((answer) => answer.ranges),
+  splitRange: (table: string, at: string) => post<Job>(`/tables${path(table)}/ranges/split`, { at }),
+  mergeRanges: (table: string, at: string) => post<Job>(`/tables${path(table)}/ranges/merge`, { at }),
   doubleSlots: (table: string, seen?: Seen) => post<Job>(`/tables${path(table)}/double`, undefined, undefined, seen),
   users: (table: string) => get<{ users: User[] }>(`/tables${path(table)}/users`).then((answer) => answer.users),
   putUser: (table: string, user: string, rights: { rules: string[]; enabled: boolean; password?: string }, seen?: Seen) =>

@@ -85,6 +85,7 @@ export interface Table {
   state: 'creating' | 'ready' | 'dropping';
   blocked: boolean;
   crossSlot: 'refuse' | 'serve';
+  partition?: 'hash' | 'range';
   replicas: number;
   acks: string;
   password: boolean;

@@ -23,6 +23,7 @@ import { who } from '../ui/who';
 import { say, t, type Key } from '../words/words';
 import { TableBackups } from './table-backups';
 import { TableBranches } from './table-branches';
+import { TableRanges } from './table-ranges';
 import { ServerlessOverview } from './table-serverless';
 import { TableSettings } from './table-settings';
 import { OwnTableOverview } from './table-tenant';
@@ -89,6 +90,7 @@ function SlotsView({ table }: { table: Table }) {
         <div><dt>{t('size')}</dt><dd>{say.bytes(table.bytes)}</dd></div>
       </dl>
       {running.length > 0 && <Card>{running.map((job) => <JobLine key={job.id} job={job} />)}</Card>}
+      {table.partition === 'range' && <TableRanges table={table.name} />}
       <div class={canMove ? 'with-side' : ''}>
         <Card class="slot-card">
           <Answer asked={slots}>{() => drawn && (

@@ -95,6 +95,8 @@ const TOLD: Partial<Record<Language, Record<string, string>>> = {
     'step.purge': '删除各节点上的数据',
     'step.evacuate': '在其他节点上重建副本',
     'step.plan': '选择槽的去向',
+    'step.split': '拆分范围',
+    'step.merge': '合并范围',
     'step.move': '迁移槽',
     'step.replace': '把它的槽交给其他节点',
   },

@@ -2,6 +2,7 @@ package io.pika.manager;
 
 import io.pika.manager.backup.BackupJobs;
 import io.pika.manager.backup.BackupScheduler;
+import io.pika.manager.balance.Balancer;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
 import io.pika.manager.control.Term;
@@ -12,6 +13,7 @@ import io.pika.manager.task.TaskRunner;
 import io.pika.manager.task.Workers;
 import io.pika.manager.tenant.KeyMaintenance;
 import io.pika.manager.tenant.TenantMaintenance;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class BackgroundWork implements AutoCloseable {
   private final List<Workers<?>> workers;
 
-  BackgroundWork(Supplier<@Nullable Term> terms, NodeChannels channels) {
+  BackgroundWork(Supplier<@Nullable Term> terms, Duration balanceInterval, NodeChannels channels) {
     Map<JobKind, Task> tasks = new EnumMap<>(new BranchTasks(channels).byKind());
     tasks.putAll(BackupJobs.tasks());
     workers = List.of(new Workers<>("tasks", terms, new TaskRunner(channels, tasks)),
+        new Workers<>("balancer", terms, new Balancer(balanceInterval)),
         new Workers<>("backups", terms, new BackupScheduler(System::currentTimeMillis)),
         new Workers<>("tenants", terms, new TenantMaintenance()),
         new Workers<>("keys", terms, new KeyMaintenance()),

@@ -147,7 +147,8 @@ public final class ManagerMain {
           leader::term, leader::rival);
           Recorder recorder = new Recorder(disk, leader::term, System::currentTimeMillis);
           NodeChannels channels = new NodeChannels(secret, cluster == null ? null : cluster.rpcClient(null));
-          BackgroundWork _ = new BackgroundWork(leader::term, channels);
+          BackgroundWork _ = new BackgroundWork(leader::term, settings.get(ManagerSettings.BALANCE_INTERVAL),
+              channels);
           RestServer rest = new RestServer(options(settings, entrance, () -> {
             exitCode.set(RESTART);
             end.countDown();

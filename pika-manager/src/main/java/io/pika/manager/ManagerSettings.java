@@ -78,6 +78,8 @@ public final class ManagerSettings {
       "Number of live nodes required before tables are placed.").between("1", "10000");
   public static final Setting<Duration> HEARTBEAT = Setting.duration("heartbeat-interval", "500ms",
       "Interval between a node's heartbeats.").between("100ms", "30s");
+  public static final Setting<Duration> BALANCE_INTERVAL = Setting.duration("balance-interval", "10s",
+      "Interval between measurements for automatic splits, merges and moves.").between("100ms", "1h");
   public static final Setting<Duration> FAILOVER_AFTER = Setting.duration("failover-after", "2s",
       "Time without heartbeats before a node's replicated slots fail over, provided that all other nodes stop"
           + " extending its lease. At least twice heartbeat-interval. Set it to node-lease or more to always wait for the"
@@ -127,7 +129,8 @@ public final class ManagerSettings {
   public static final SettingsSpec SPEC = SettingsSpec.of("pika-manager", DIR, BIND, PORT, RPC_PORT,
       CLUSTER_SECRET_FILE, MASTER_KEY_FILE, TLS_CERT_FILE, TLS_KEY_FILE, CLUSTER_CERT_FILE, CLUSTER_KEY_FILE,
       CLUSTER_CA_FILE,
-      BEHIND_PROXY, ALLOW_PLAIN_HTTP, DEFAULT_TABLE, MIN_NODES, HEARTBEAT, FAILOVER_AFTER, NODE_LEASE,
+      BEHIND_PROXY, ALLOW_PLAIN_HTTP, DEFAULT_TABLE, MIN_NODES, BALANCE_INTERVAL, HEARTBEAT, FAILOVER_AFTER,
+      NODE_LEASE,
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,
       ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, LOG_FORMAT, GRAFANA_URL,

@@ -35,7 +35,7 @@ final class ManagerSettingsTest {
         Map.entry("cluster-ca-file", ""),
         Map.entry("behind-proxy", "no"),
         Map.entry("min-nodes", "1"), Map.entry("heartbeat-interval", "500ms"),
-        Map.entry("failover-after", "2s"),
+        Map.entry("failover-after", "2s"), Map.entry("balance-interval", "10s"),
         Map.entry("node-lease", "6s"),
         Map.entry("node-dead-after", "30s"), Map.entry("election-lease", "5s"),
         Map.entry("store", "embedded"),

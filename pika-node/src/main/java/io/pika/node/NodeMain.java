@@ -297,6 +297,7 @@ public final class NodeMain implements AutoCloseable {
     if (data != null) {
       control.serving(connectingFirst(data.replication.handOver(), peers),
           data.replication.twins(control::durableVersion), data.replication::compare);
+      control.reportLoads(new SlotLoads(identity.nodeId(), topology, data.executor.store())::answer);
     }
     control.answering(server.questions());
     node.admin.serve(

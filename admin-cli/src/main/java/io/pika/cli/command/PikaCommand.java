@@ -57,6 +57,8 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new UpgradeCommands(surroundings));
     root.addSubcommand(new FailoverCommands(surroundings));
     root.addSubcommand(new SlotCommands(surroundings));
+    root.addSubcommand(new KeyRangeCommands(surroundings));
+    root.addSubcommand(new BalancingCommand(surroundings));
     root.addSubcommand(new RebalanceCommand(surroundings));
     root.addSubcommand(new JobCommands(surroundings));
     root.addSubcommand(new BackupCommands(surroundings));

@@ -66,7 +66,9 @@ final class SlotCommands implements Runnable {
       @Parameters(paramLabel = "TABLE", description = "Name of the table.") String table,
       @Parameters(paramLabel = "KEY", description = "The key.") String key) throws Exception {
     JsonNode found = manager.api(surroundings).get("/tables/" + ManagerApi.part(table));
-    int slot = SlotHash.slot(key.getBytes(StandardCharsets.UTF_8), found.path("slots").asInt());
+    int slot = found.has("keyRanges")
+        ? KeyRangeCommands.slotOf(manager.api(surroundings), table, key)
+        : SlotHash.slot(key.getBytes(StandardCharsets.UTF_8), found.path("slots").asInt());
     return card(output.screen(surroundings), found, slot, List.of(Column.computed("key", row -> key)));
   }
 

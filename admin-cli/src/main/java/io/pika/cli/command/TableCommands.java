@@ -84,6 +84,7 @@ final class TableCommands implements Runnable {
       @Mixin PasswordOptions password,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
       @Option(names = "--slots", paramLabel = "N", description = "Number of partitions: a power of two, 1 to 16384. Default: 64. With --serverless: 1 to 1024, default 1.") Integer slots,
+      @Mixin KeyRangeCommands.Partitioning partitioning,
       @Option(names = "--serverless", description = "Keep the data in the WAL service and the object store, and use a compute node only while the table is in use.") boolean serverless,
       @Option(names = "--suspend-after", paramLabel = "DURATION", description = SUSPEND_AFTER_HELP
           + " Default: 5m.") String suspendAfter,
@@ -97,6 +98,7 @@ final class TableCommands implements Runnable {
     Screen screen = output.screen(surroundings);
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("name", name);
+    partitioning.addTo(body);
     // Otherwise the manager chooses: a tenant's token gets a serverless table without asking for one.
     if (slots != null || serverless) {
       body.put("slots", Objects.requireNonNullElse(slots, 1));
@@ -203,6 +205,9 @@ final class TableCommands implements Runnable {
       fields.addAll(ServerlessOutput.tableFields());
       table.asObject().set("restoreWindow", new ServerlessTable(api, name).restoreWindow());
       fields.add(HistoryOutput.WINDOW);
+    }
+    if (table.has("keyRanges")) {
+      fields.add(Column.of("key ranges", "keyRanges"));
     }
     if (table.has("lineage")) {
       fields.add(HistoryOutput.LINEAGE);

@@ -111,6 +111,10 @@ public final class FileImport {
   }
 
   private void readLog(InputStream in, Part part, Place.InLog from) throws IOException {
+    // What follows an RDB file is read as a log, and is usually empty.
+    if (run.isRangeTable() && in.read() < 0) {
+      return;
+    }
     CommandTaker taker = run.commands();
     LogReader reader = new LogReader(in, from.offset());
     LogSource source = new LogSource(run, taker, from, LogSource.Origin.FILE);

@@ -53,6 +53,7 @@ final class ImportRun implements AutoCloseable {
   private boolean resumed;
   private boolean replaysLog;
   private boolean tableHadKeys;
+  private boolean isRangeTable;
   private boolean tableExpiresFields;
   /** Keys of the snapshot that may expire before they are counted. */
   private long expiringKeys;
@@ -100,7 +101,7 @@ final class ImportRun implements AutoCloseable {
     inspectTable();
     Lanes opened = new Lanes(options.lanes(), options.table(), tally);
     lanes = opened;
-    marks = Marks.load(options.table(), state.run(), shardSuffix);
+    marks = isRangeTable ? null : Marks.load(options.table(), state.run(), shardSuffix);
     if (stateFile != null) {
       keeper = new StateKeeper(stateFile, state, opened::reached, tally, expiry);
     }
@@ -113,7 +114,8 @@ final class ImportRun implements AutoCloseable {
   }
 
   /** A log will be replayed, so no key may expire before the end. */
-  void expectLog() {
+  void expectLog() throws IOException {
+    requireHashTable();
     replaysLog = true;
     if (resumed) {
       expiry.resume();
@@ -169,11 +171,15 @@ final class ImportRun implements AutoCloseable {
 
   /** Where keys go. */
   KeyTaker keys() {
-    return lanes == null ? new DryRun(tally) : new KeyFeed(lanes, options.table(), tally, existing, expiry);
+    return lanes == null
+        ? new DryRun(tally)
+        : new KeyFeed(lanes, options.table(), tally, existing, expiry,
+            isRangeTable ? KeyFeed.Staging.SUFFIX : KeyFeed.Staging.HASH_TAG);
   }
 
   /** Where the commands of a log go. */
-  CommandTaker commands() {
+  CommandTaker commands() throws IOException {
+    requireHashTable();
     return lanes == null || marks == null
         ? new DryLog(tally, options.table(), options.choice())
         : new CommandFeed(lanes, marks, options.choice(), expiry);
@@ -310,6 +316,8 @@ final class ImportRun implements AutoCloseable {
     return tableHadKeys;
   }
 
+  boolean isRangeTable() { return isRangeTable; }
+
   boolean tableExpiresFields() {
     return tableExpiresFields;
   }
@@ -343,6 +351,7 @@ final class ImportRun implements AutoCloseable {
   private void inspectTable() throws IOException, ImportTrouble {
     existing = options.existing().orElse(Existing.REPLACE);
     try (RedisConnection connection = RedisConnection.open(options.table(), REPLY)) {
+      isRangeTable = connection.call("INFO", "cluster").text().contains("table_partition:range");
       tableExpiresFields = !FieldExpiry
           .isUnsupported(connection.call("HPEXPIRETIME", "pika:import:probe", "FIELDS", "1", "probe"));
       if (options.existing().isPresent()) {
@@ -356,6 +365,14 @@ final class ImportRun implements AutoCloseable {
             "the table has " + keys + " keys already; say what becomes of those that are in the"
                 + " source too: --replace or --skip-existing");
       }
+    }
+  }
+
+  /** {@link Marks} need a key in every slot, and slots that stay as they are. */
+  private void requireHashTable() throws IOException {
+    if (isRangeTable) {
+      throw new IOException(
+          "a range table cannot replay a command log; import an RDB file or a server's snapshot");
     }
   }
 }

@@ -136,7 +136,7 @@ final class ReplicaImport {
     /** The source's offset when the stop was noticed. */
     private long stopOffset;
 
-    Follower(Spool spool, Receiver receiver, Place.InLog from) {
+    Follower(Spool spool, Receiver receiver, Place.InLog from) throws IOException {
       this.spool = spool;
       this.receiver = receiver;
       this.in = spool.from(from.offset());

@@ -6,6 +6,7 @@ import io.pika.cli.redis.RedisReply;
 import io.pika.cli.transfer.Step.Role;
 import io.pika.proxy.rdb.RdbType.Kind;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,8 +35,18 @@ public final class KeyFeed implements KeyTaker {
   private final DeferredExpiry expiry;
   private List<Step> open = new ArrayList<>();
   private long openBytes;
+  private final Staging staging;
 
-  public KeyFeed(Lanes lanes, RedisAddress table, Tally tally, Existing existing, DeferredExpiry expiry) {
+  /** How the temporary name of a large key is kept in the key's slot. */
+  public enum Staging {
+    HASH_TAG,
+    /** For range tables: the name sorts directly after the key. */
+    SUFFIX
+  }
+
+  public KeyFeed(Lanes lanes, RedisAddress table, Tally tally, Existing existing, DeferredExpiry expiry,
+      Staging staging) {
+    this.staging = staging;
     this.expiry = expiry;
     this.lanes = lanes;
     this.table = table;
@@ -90,7 +101,11 @@ public final class KeyFeed implements KeyTaker {
   /** A key whose value comes piece by piece. */
   Pieces pieces(byte[] name, Kind kind, long expireAtMs) throws IOException {
     flush(null);
-    byte[] own = SlotTags.beside(name, OWN_NAMES, Fingerprint.of(name));
+    byte[] own = switch (staging) {
+      case HASH_TAG -> SlotTags.beside(name, OWN_NAMES, Fingerprint.of(name));
+      case SUFFIX -> ByteBuffer.allocate(name.length + 1 + OWN_NAMES.length()).put(name).put((byte) 0)
+          .put(ascii(OWN_NAMES)).array();
+    };
     return new Pieces(new TargetKey(name, own, kind, expireAtMs), lanes.nextLane());
   }
 

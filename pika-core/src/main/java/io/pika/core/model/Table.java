@@ -1,6 +1,7 @@
 package io.pika.core.model;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,11 +17,20 @@ import org.jspecify.annotations.Nullable;
  * @param ranges ascending, covering 0 to {@code slots - 1} without holes or overlaps
  * @param coming so many slots are about to be added: see {@link #isClosed}
  * @param serverless null for a classic table
+ * @param keyRanges null for a hash table
  */
 public record Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
     CrossSlot crossSlot, Acks acks, List<SlotRange> ranges, int coming, @Nullable Serverless serverless,
-    Tenancy tenancy) {
+    Tenancy tenancy, @Nullable KeyRanges keyRanges) {
   public static final int MAX_SLOTS = 16384;
+
+  /** A hash table. */
+  public Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
+      CrossSlot crossSlot, Acks acks, List<SlotRange> ranges, int coming, @Nullable Serverless serverless,
+      Tenancy tenancy) {
+    this(id, name, slots, state, blocked, passwordHash, crossSlot, acks, ranges, coming, serverless, tenancy,
+        null);
+  }
 
   /** A table of the default tenant without limits. */
   public Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
@@ -118,7 +128,7 @@ public record Table(int id, String name, int slots, TableState state, boolean bl
 
   public Table with(Tenancy changed) {
     return new Table(id, name, slots, state, blocked, passwordHash, crossSlot, acks, ranges, coming,
-        serverless, changed);
+        serverless, changed, keyRanges);
   }
 
   /** The slot that a later one takes half of the keys of when it is added; not of slot 0. */
@@ -126,8 +136,39 @@ public record Table(int id, String name, int slots, TableState state, boolean bl
     return slot - Integer.highestOneBit(slot);
   }
 
-  /** Whether nobody serves the slot for the moment, because half of its keys are about to go to a slot that comes. */
+  /** Whether nobody serves the slot for the moment, because it is being split or merged. */
   public boolean isClosed(int slot) {
+    if (keyRanges != null) {
+      return keyRanges.isClosed(slot, coming);
+    }
     return coming > 0 && slot >= origin(slots) && slot < origin(slots) + coming;
+  }
+
+  /** The slot that is split to make the next one. */
+  public int nextParent() {
+    return keyRanges == null ? origin(slots) : keyRanges.splitParent();
+  }
+
+  public Partitioner partitioner() {
+    return keyRanges == null ? new HashSlots(slots) : keyRanges;
+  }
+
+  /** {@link Partitioner#version}, without allocation. */
+  public int partitionVersion() {
+    return keyRanges == null ? slots : keyRanges.version();
+  }
+
+  public int slotOf(byte[] key) {
+    return slotOf(key, 0, key.length);
+  }
+
+  /** {@link Partitioner#slot}, without allocation or a virtual call. A hot path. */
+  public int slotOf(byte[] bytes, int from, int to) {
+    return keyRanges == null ? HashSlots.slot(bytes, from, to, slots) : keyRanges.slot(bytes, from, to);
+  }
+
+  /** The slots that own keys. */
+  public List<Integer> liveSlots() {
+    return keyRanges == null ? IntStream.range(0, slots).boxed().toList() : keyRanges.slotsOf(KeySpan.ALL);
   }
 }

@@ -6,6 +6,7 @@ import io.pika.core.model.Acks;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.KeyRanges;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.SlotRange;
@@ -100,6 +101,9 @@ public final class TopologyCodec {
     if (!table.tenancy().equals(Tenancy.DEFAULT)) {
       entry.setTenancy(TenantCodec.encode(table.tenancy()));
     }
+    if (table.keyRanges() != null) {
+      entry.setKeyRanges(UnsafeByteOperations.unsafeWrap(table.keyRanges().encode()));
+    }
     if (table.serverless() != null) {
       entry.setServerless(ServerlessCodec.encode(table.serverless()));
     }
@@ -113,7 +117,8 @@ public final class TopologyCodec {
         new Acks(entry.getAcksMajority() ? 0 : entry.getAcks(), entry.getAcksMajority()),
         entry.getRangesList().stream().map(TopologyCodec::decode).toList(), entry.getComing(),
         entry.hasServerless() ? ServerlessCodec.decode(entry.getServerless()) : null,
-        entry.hasTenancy() ? TenantCodec.decode(entry.getTenancy()) : Tenancy.DEFAULT);
+        entry.hasTenancy() ? TenantCodec.decode(entry.getTenancy()) : Tenancy.DEFAULT,
+        entry.getKeyRanges().isEmpty() ? null : KeyRanges.decode(entry.getKeyRanges().toByteArray()));
   }
 
   private static SlotRangeEntry encode(SlotRange range) {

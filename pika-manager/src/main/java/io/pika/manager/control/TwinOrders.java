@@ -79,7 +79,7 @@ final class TwinOrders {
   private void ask(TwinsWanted wanted) {
     CompletableFuture<OrderAnswer> answer = new CompletableFuture<>();
     boolean isAsked = orders.question(wanted.node(), Order.newBuilder().setTwins(TwinsOrder.newBuilder()
-        .setTable(wanted.table()).setFrom(wanted.from()).setTo(wanted.to())
+        .setTable(wanted.table()).setFrom(wanted.from()).setTo(wanted.to()).setMerge(wanted.merge())
         .setClosedVersion(wanted.closedVersion()).setPatienceMs((int) PATIENCE.toMillis())), answer);
     if (isAsked) {
       questions.put(wanted.node(), new Question(wanted, nanoTime.getAsLong(), answer));
@@ -93,6 +93,6 @@ final class TwinOrders {
     for (ReplicaPosition each : twins.getWholeList()) {
       whole.put(each.getSlot(), new TwinsSaid.Whole(each.getEpoch(), each.getIndex(), each.getDigest()));
     }
-    return new TwinsSaid(twins.getInStep(), whole, answer.getRefusal() + twins.getWhy());
+    return new TwinsSaid(twins.getInStep(), whole, answer.getRefusal() + twins.getWhy(), twins.getFailed());
   }
 }

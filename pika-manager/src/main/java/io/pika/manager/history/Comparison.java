@@ -141,7 +141,8 @@ final class Comparison {
         ? Occurrence.of(Kind.JOB_FAILED, Severity.ERROR, what + " has failed: " + job.error())
         : job.status() == JobStatus.CANCELLED
             ? Occurrence.of(Kind.JOB_DONE, Severity.INFO, what + " was cancelled")
-            : Occurrence.of(done(job.kind()), Severity.INFO, what + " is done");
+            : Occurrence.of(done(job.kind()), Severity.INFO,
+                what + " is done" + (job.origin().reason().isEmpty() ? "" : ": " + job.origin().reason()));
     Occurrence ofJob = occurrence.ofJob(job.id()).ofTenant(job.origin().owner().tenant());
     return job.kind().isAboutATable() ? ofJob.ofTable(job.name()) : ofJob.ofNode(job.subject());
   }

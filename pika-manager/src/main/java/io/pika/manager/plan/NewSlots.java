@@ -1,7 +1,6 @@
 package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
-import io.pika.core.model.Table;
 import io.pika.manager.state.Elections;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.JobStatus;
@@ -54,7 +53,9 @@ final class NewSlots {
 
   private Outcome plan() {
     if (table.coming() == 0 && (table.slots() >= job.cursor() || job.status() == JobStatus.CANCELLING)) {
-      return new Outcome(new Request.EndDoubling(job.id()), List.of(), null);
+      return new Outcome(table.keyRanges() == null
+          ? new Request.EndDoubling(job.id())
+          : new Request.EndRangeChange(job.id(), table.changedVersion(), ""), List.of(), null);
     }
     if (table.coming() == 0 && job.status() == JobStatus.PAUSED) {
       return new Outcome(null, List.of(), null);
@@ -90,7 +91,7 @@ final class NewSlots {
 
   /** The slots that give half of their keys away next, as the table's ranges cut them. */
   private List<SlotRange> origins() {
-    int from = Table.origin(table.slots());
+    int from = table.table().nextParent();
     int to = from + table.coming() - 1;
     List<SlotRange> origins = new ArrayList<>();
     for (SlotRange range : table.ranges()) {
@@ -145,7 +146,7 @@ final class NewSlots {
 
   private boolean has(TwinsSaid said, SlotRange range) {
     return isClosed()
-        ? said.hasAllOf(range, Integer.highestOneBit(table.slots()),
+        ? said.hasAllOf(range, table.slots() - table.table().nextParent(),
             observations.twins(order(range.leader(), range)))
         : said.inStep();
   }

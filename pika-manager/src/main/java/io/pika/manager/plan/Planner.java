@@ -1,6 +1,8 @@
 package io.pika.manager.plan;
 
+import io.pika.core.model.KeyRanges;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.RangeChange;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import io.pika.core.model.WalGroup;
@@ -9,7 +11,6 @@ import io.pika.manager.plan.serverless.StoragePlanner;
 import io.pika.manager.plan.serverless.WalPlanner;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.JobStep;
 import io.pika.manager.state.Move;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Request;
@@ -102,7 +103,8 @@ public final class Planner {
       case EVACUATE -> evacuate(job, tables);
       case MOVE, TAKE_BACK -> move(job, jobs, tables);
       case RESTART -> restart(job, jobs, tables);
-      case DOUBLE -> addSlots(job, jobs);
+      case DOUBLE, SPLIT -> addSlots(job, jobs);
+      case MERGE -> merge(job, jobs);
       case RUN -> reportRetry(job);
       case ACCEPT, RESERVE, CHANGE, MARK, PLAN -> throw new IllegalStateException(
           "job " + job.id() + " stands at step " + job.step() + ", which is done with accepting it");
@@ -308,33 +310,60 @@ public final class Planner {
   }
 
   private void move(JobRecord job, Collection<JobRecord> jobs, Tables tables) {
+    String leftOver = relocate(job, jobs);
+    if (leftOver != null) {
+      endMoves(job, leftOver, tables);
+    }
+  }
+
+  /** Plans the job's moves, and returns {@link Relocation.Outcome#leftOver}. */
+  private @Nullable String relocate(JobRecord job, Collection<JobRecord> jobs) {
     Relocation.Outcome outcome = Relocation.plan(state, observations, job, table -> ahead(table, job, jobs));
     steps.addAll(outcome.steps());
     handOvers.addAll(outcome.handOvers());
     if (outcome.waiting() != null) {
       waiting.put(job.id(), outcome.waiting());
     }
-    if (outcome.leftOver() != null) {
-      endMoves(job, outcome.leftOver(), tables);
-    }
+    return outcome.leftOver();
   }
 
   /** What is closed comes first; else nodes make the new slots of one table at a time. */
   private void addSlots(JobRecord job, Collection<JobRecord> jobs) {
     TableRecord table = state.table(job.subject());
-    if (table == null) {
+    if (table != null && (table.coming() > 0 || hasTurn(table, job, jobs))) {
+      add(job, NewSlots.plan(state, observations, job, table));
+    }
+  }
+
+  private void merge(JobRecord job, Collection<JobRecord> jobs) {
+    TableRecord table = state.table(job.subject());
+    KeyRanges ranges = table == null ? null : table.keyRanges();
+    if (table == null || ranges == null || !(ranges.change() instanceof RangeChange.Merge merge)) {
       return;
     }
+    String moveError = "";
+    if (merge.phase() == RangeChange.Phase.PREPARE) {
+      moveError = hasTurn(table, job, jobs) ? relocate(job, jobs) : null;
+    }
+    if (moveError != null) {
+      add(job, new MergePlanner(state, observations, job, table, merge).plan(moveError));
+    }
+  }
+
+  private boolean hasTurn(TableRecord table, JobRecord job, Collection<JobRecord> jobs) {
     JobRecord other = ahead(table, job, jobs);
     other = other != null
         ? other
-        : jobs.stream().filter(each -> each.id() < job.id() && each.step() == JobStep.DOUBLE).findFirst()
+        : jobs.stream().filter(each -> each.id() < job.id() && each.step().repartitions()).findFirst()
             .orElse(null);
-    if (other != null && table.coming() == 0 && job.status() == JobStatus.RUNNING) {
+    if (other != null && job.status() == JobStatus.RUNNING) {
       waiting.put(job.id(), "waiting for job " + other.id());
-      return;
+      return false;
     }
-    NewSlots.Outcome outcome = NewSlots.plan(state, observations, job, table);
+    return true;
+  }
+
+  private void add(JobRecord job, NewSlots.Outcome outcome) {
     if (outcome.step() != null) {
       steps.add(outcome.step());
     }
@@ -352,7 +381,7 @@ public final class Planner {
           .anyMatch(range -> range.isReplicated() && range.replicas().contains(other.subject()));
       case MOVE, RESTART, TAKE_BACK -> other.id() < job.id()
           && other.moves().stream().anyMatch(move -> move.table() == table.id() && move.isLeft(table));
-      case DOUBLE -> other.id() < job.id() && other.subject() == table.id();
+      case DOUBLE, SPLIT, MERGE -> other.id() < job.id() && other.subject() == table.id();
       case RESERVE, PLACE, CONFIRM, ANNOUNCE, CHANGE, MARK, PURGE, REPLACE, PLAN, ACCEPT, RUN -> false;
     }).findFirst().orElse(null);
   }

@@ -10,8 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param inStep it has all but the last moments
  * @param whole what it has for good, by slot
  * @param why not, in words for people
+ * @param failed a merge cannot succeed by waiting
  */
-public record TwinsSaid(boolean inStep, Map<Integer, Whole> whole, String why) {
+public record TwinsSaid(boolean inStep, Map<Integer, Whole> whole, String why, boolean failed) {
+  public TwinsSaid(boolean inStep, Map<Integer, Whole> whole, String why) {
+    this(inStep, whole, why, false);
+  }
+
   public TwinsSaid {
     whole = Map.copyOf(whole);
   }

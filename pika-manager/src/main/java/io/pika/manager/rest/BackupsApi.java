@@ -16,6 +16,7 @@ import io.pika.manager.backup.BackupQuota;
 import io.pika.manager.backup.TableBackups;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.JobRecord.Origin;
+import io.pika.manager.state.RangeTables;
 import io.pika.manager.state.Refusal;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
@@ -90,6 +91,9 @@ final class BackupsApi {
 
   static TableRecord readyTable(Call call) {
     TableRecord table = TablesApi.find(call);
+    if (table.keyRanges() != null) {
+      throw ApiError.of(RangeTables.noBackups());
+    }
     if (table.state() != TableState.READY) {
       throw new ApiError(409, "table_not_ready", "table " + table.name() + " is not ready", "see its job");
     }

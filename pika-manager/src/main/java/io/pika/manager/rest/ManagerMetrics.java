@@ -10,16 +10,20 @@ import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.pika.core.model.KeyRanges;
 import io.pika.manager.backup.TableBackups;
 import io.pika.manager.control.Term;
 import io.pika.manager.history.AlertBook;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.plan.Health;
+import io.pika.manager.state.TableRecord;
 import io.pika.manager.status.ServerlessStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** What Prometheus reads: of this process, and of the cluster while it leads. A manager that stands by knows nothing of the cluster. */
@@ -38,6 +42,10 @@ final class ManagerMetrics {
         .description("1 while this manager leads").register(registry);
     gauge("pika_tables", "Tables, including those being dropped", term -> term.state().tables().size());
     gauge("pika_tenants", "Tenants, without the default one", term -> term.state().tenants().size());
+    gauge("pika_key_ranges", "Key ranges of all range tables",
+        term -> countRanges(term, ranges -> ranges.ranges().size()));
+    gauge("pika_key_ranges_merged", "Ranges that existing tables have lost to merges",
+        term -> countRanges(term, ranges -> ranges.retired().size()));
     gauge("pika_jobs_running", "Unfinished jobs", term -> term.state().runningJobs().size());
     gauge("pika_topology_version", "Version of the newest topology change",
         term -> term.state().counters().topologyVersion());
@@ -116,5 +124,10 @@ final class ManagerMetrics {
   private static double nodes(Term term, Health health) {
     return term.state().nodes().stream().filter(node -> term.reports().of(node.id()).health() == health)
         .count();
+  }
+
+  private static int countRanges(Term term, ToIntFunction<KeyRanges> count) {
+    return term.state().balancedTables().stream().map(id -> term.state().table(id)).filter(Objects::nonNull)
+        .map(TableRecord::keyRanges).filter(Objects::nonNull).mapToInt(count).sum();
   }
 }

@@ -1,12 +1,14 @@
 package io.pika.manager.rest;
 
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.KeyRanges;
 import io.pika.core.model.Serverless;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.JobRecord.Origin;
 import io.pika.manager.state.Replication;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.TableRecord;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -14,16 +16,23 @@ import org.jspecify.annotations.Nullable;
  * The body of a request to create a table.
  *
  * @param suspendAfterMs null for a classic table; 0: never
+ * @param keyRanges null for a hash table
  */
 record NewTable(String name, int slots, @Nullable String password, CrossSlot crossSlot,
     Replication replication,
-    @Nullable Long suspendAfterMs, long retentionMs) {
+    @Nullable Long suspendAfterMs, long retentionMs, @Nullable KeyRanges keyRanges) {
   private static final int DEFAULT_CLASSIC_SLOTS = 64;
 
   static NewTable parse(JsonFields body, Caller caller) {
     String name = caller.qualify(body.text("name"));
     boolean serverless = body.flag("serverless", caller.isTenant());
-    int slots = body.integer("slots", serverless ? 1 : DEFAULT_CLASSIC_SLOTS);
+    KeyRanges keyRanges = RangesApi.parse(body);
+    if (serverless && keyRanges != null) {
+      throw ApiError.badRequest("invalid_field", "a serverless table cannot be partitioned by range", "");
+    }
+    int slots = keyRanges != null
+        ? keyRanges.slots()
+        : body.integer("slots", serverless ? 1 : DEFAULT_CLASSIC_SLOTS);
     String password = body.optionalText("password");
     CrossSlot crossSlot = TablesApi.crossSlot(body.optionalText("crossSlot"));
     Replication replication = new Replication(body.integer("replicas", 1),
@@ -44,10 +53,16 @@ record NewTable(String name, int slots, @Nullable String password, CrossSlot cro
         serverless
             ? SuspendAfter.parseMs(Objects.requireNonNullElse(suspendAfter, SuspendAfter.DEFAULT))
             : null,
-        retention == null ? Serverless.DEFAULT_RETENTION_MS : Durations.fieldMs("retention", retention));
+        retention == null ? Serverless.DEFAULT_RETENTION_MS : Durations.fieldMs("retention", retention),
+        keyRanges);
   }
 
   Request.Order order(Term term, String passwordHash, Origin origin) {
+    if (keyRanges != null) {
+      return new Request.CreateRangeTable(
+          new Request.CreateTable(name, slots, passwordHash, crossSlot, replication, origin), keyRanges,
+          origin);
+    }
     return suspendAfterMs == null
         ? new Request.CreateTable(name, slots, passwordHash, crossSlot, replication, origin)
         : new Request.CreateServerlessTable(name, slots, passwordHash, crossSlot, suspendAfterMs, retentionMs,
@@ -56,7 +71,8 @@ record NewTable(String name, int slots, @Nullable String password, CrossSlot cro
 
   /** Compares everything except the password's value. */
   boolean hasSettingsOf(TableRecord table) {
-    return table.slots() == slots && table.crossSlot() == crossSlot && table.replication().equals(replication)
+    return table.slots() == slots && Objects.equals(keyRanges, table.keyRanges())
+        && table.crossSlot() == crossSlot && table.replication().equals(replication)
         && table.passwordHash().isEmpty() == (password == null) && table.details().lineage() == null
         && (!table.isServerless() || table.asServerless().retentionMs() == retentionMs)
         && Objects.equals(suspendAfterMs,
@@ -70,6 +86,7 @@ record NewTable(String name, int slots, @Nullable String password, CrossSlot cro
         + (replication.equals(Replication.NONE)
             ? ""
             : " replicas " + replication.replicas() + " acks " + Views.acks(replication.acks()))
+        + (keyRanges == null ? "" : " range " + Arrays.hashCode(keyRanges.encode()))
         + (suspendAfterMs == null ? "" : " serverless " + suspendAfterMs + " " + retentionMs);
   }
 

@@ -44,6 +44,7 @@ final class Views {
         .put("version", table.changedVersion()).put("etag", Call.etag(table.settingsVersion()));
     json.put("tenant", TenantNames.tenantOf(table.name())).put("database", table.database());
     table.limits().tableLimitsByName().forEach(json.putObject("limits")::put);
+    RangesApi.describe(json, table);
     Map<Integer, Integer> led = new TreeMap<>();
     table.ranges().forEach(range -> led.merge(range.leader(), range.slots(), Integer::sum));
     led.remove(SlotRange.NO_LEADER);

@@ -2,6 +2,7 @@ package io.pika.manager.state;
 
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.BalancePolicy;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
@@ -43,6 +44,7 @@ public final class ClusterState implements StateView {
   private final ConcurrentSkipListSet<TableVersion> versions = new ConcurrentSkipListSet<>(
       Comparator.comparingLong(TableVersion::version).thenComparingInt(TableVersion::table));
   private final ConcurrentSkipListSet<Integer> backedUp = new ConcurrentSkipListSet<>();
+  private final ConcurrentSkipListSet<Integer> balanced = new ConcurrentSkipListSet<>();
   private final ConcurrentSkipListMap<Long, JobRecord> jobs = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<Long, JobRecord> runningJobs = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListSet<Long> finishedJobs = new ConcurrentSkipListSet<>();
@@ -132,6 +134,11 @@ public final class ClusterState implements StateView {
       count(before.dataRanges(), -1);
     }
     count(table.dataRanges(), 1);
+    if (table.keyRanges() == null && table.details().balance().equals(BalancePolicy.OFF)) {
+      balanced.remove(table.id());
+    } else {
+      balanced.add(table.id());
+    }
     if (table.isReplicated()) {
       replicated.add(table.id());
     } else {
@@ -142,6 +149,7 @@ public final class ClusterState implements StateView {
   private void removeTable(int id) {
     replicated.remove(id);
     backedUp.remove(id);
+    balanced.remove(id);
     TableRecord before = tables.remove(id);
     serverless.update(before, null);
     if (before != null) {
@@ -259,6 +267,11 @@ public final class ClusterState implements StateView {
   /** Tables that are not being dropped, by name. */
   public NavigableMap<String, TableRecord> tablesByName() {
     return Collections.unmodifiableNavigableMap(tablesByName);
+  }
+
+  /** The ids of the range tables, and of other tables with a balancing policy. */
+  public Set<Integer> balancedTables() {
+    return Collections.unmodifiableSet(balanced);
   }
 
   @Override

@@ -84,6 +84,8 @@ public final class Decider {
         TenantTables.admit(state, create(state, create, nowMs), Tenancy.DEFAULT);
       case Request.CreateServerlessTable create ->
         TenantTables.admit(state, ServerlessTables.create(state, create, nowMs), Tenancy.DEFAULT);
+      case Request.CreateRangeTable create ->
+        TenantTables.admit(state, RangeTables.create(state, create, nowMs), Tenancy.DEFAULT);
       case Request.RestoreTable restore ->
         TenantTables.admit(state, TaskJobs.restore(state, restore, nowMs), restore.inherited());
       case Request.StartTask start -> TaskJobs.start(state, start, nowMs);
@@ -210,6 +212,10 @@ public final class Decider {
           table.withBlocked(false, version), unblock.origin(), nowMs);
       case Request.SetReplication set -> Reshaping.order(state, table, set, nowMs);
       case Request.DoubleSlots twice -> Doubling.order(state, table, twice, nowMs);
+      case Request.ChangeRanges change -> RangeTables.order(state, table, change, nowMs);
+      case Request.SetBalancing set -> RangeTables.setPolicy(state, table, set, nowMs);
+      case Request.SetCrossSlot set when set.crossSlot() == CrossSlot.SERVE && table.keyRanges() != null ->
+        rejected(RangeTables.noCrossSlot());
       case Request.SetCrossSlot set -> changed(state, JobKind.SET_CROSS_SLOT,
           table.withCrossSlot(set.crossSlot(), version), set.origin(), nowMs);
     };
@@ -260,7 +266,8 @@ public final class Decider {
           ? creating.failed("the table was dropped before it was ready", nowMs)
           : creating.done(nowMs)));
     }
-    for (JobKind kind : List.of(JobKind.SET_REPLICATION, JobKind.DOUBLE_SLOTS)) {
+    for (JobKind kind : List.of(JobKind.SET_REPLICATION, JobKind.DOUBLE_SLOTS, JobKind.SPLIT_RANGE,
+        JobKind.MERGE_RANGES)) {
       JobRecord changing = state.runningJob(table.id(), kind);
       if (changing != null) {
         changes.add(new Change.JobPut(changing.failed("the table was dropped", nowMs)));

@@ -1,5 +1,6 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.KeyRanges;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
@@ -16,6 +17,9 @@ final class Doubling {
   private Doubling() {}
 
   static Decision order(StateView state, TableRecord table, Request.DoubleSlots order, long nowMs) {
+    if (table.keyRanges() != null) {
+      return new Decision.Rejected(RangeTables.unsupported("doubling", "use ./pika range split"));
+    }
     if (table.state() != TableState.READY) {
       return new Decision.Rejected(Refusal.conflict("table_not_ready",
           "the table " + table.name() + " is still being made", "wait until it is ready"));
@@ -45,7 +49,7 @@ final class Doubling {
   /** Nobody is served any more in the slots that give half of their keys away, until {@link #add}. There is no way back from here. */
   static Decision close(StateView state, JobRecord job, Request.CloseSlots close) {
     TableRecord table = state.table(job.subject());
-    boolean possible = table != null && job.step() == JobStep.DOUBLE && job.status() == JobStatus.RUNNING
+    boolean possible = table != null && job.step().repartitions() && job.status() == JobStatus.RUNNING
         && table.state() == TableState.READY && table.coming() == 0 && table.earlier().isEmpty()
         && isAsPlanned(state, table, close.origins());
     if (table == null || !possible) {
@@ -58,35 +62,39 @@ final class Doubling {
   }
 
   /** The origins and their new twins are served from now on, each at an epoch that nobody has sent a request at yet. */
-  static Decision add(StateView state, JobRecord job, Request.AddSlots add) {
+  static Decision add(StateView state, JobRecord job, Request.AddSlots add, long nowMs) {
     TableRecord table = state.table(job.subject());
     int coming = add.origins().stream().mapToInt(each -> each.range().slots()).sum();
-    if (table == null || job.step() != JobStep.DOUBLE || table.state() != TableState.READY
+    if (table == null || !job.step().repartitions() || table.state() != TableState.READY
         || table.coming() == 0 || table.coming() != coming || !isAsPlanned(state, table, add.origins())) {
       return NOTHING;
     }
     long version = state.nextVersion();
-    int shift = Integer.highestOneBit(table.slots());
+    int shift = table.slots() - table.table().nextParent();
     List<SlotRange> ranges = new ArrayList<>(table.ranges());
     List<SlotRange> twins = new ArrayList<>();
     for (Request.Cut origin : add.origins()) {
       SlotRange before = origin.range();
-      SlotRange after = new SlotRange(before.from(), before.to(), before.epoch() + 1, before.leader(),
-          before.replicas(), before.learners(), before.isReplicated() ? version : 0);
+      SlotRange after = Ranges.atNextEpoch(before, version);
       Ranges.replace(ranges, before, after);
       twins.add(new SlotRange(before.from() + shift, before.to() + shift, after.epoch(), after.leader(),
           after.replicas(), after.learners(), after.since()));
     }
     ranges.addAll(twins);
+    TableRecord grown = table.withMoreSlots(coming, Ranges.joined(ranges), version);
+    KeyRanges keyRanges = table.keyRanges();
+    if (keyRanges != null) {
+      return RangeTables.finish(state, job.done(nowMs), grown.withKeyRanges(keyRanges.committed(), version));
+    }
     return new Decision.Accepted(
-        List.of(new Change.TablePut(table.withMoreSlots(coming, Ranges.joined(ranges), version)),
+        List.of(new Change.TablePut(grown),
             new Change.JobPut(job.waitingFor(version, job.cursor()))),
         job.id());
   }
 
   /** The slots that are split are the ones that are due, and their leaders the processes that were asked. */
   private static boolean isAsPlanned(StateView state, TableRecord table, List<Request.Cut> origins) {
-    int next = Table.origin(table.slots());
+    int next = table.table().nextParent();
     for (Request.Cut origin : origins) {
       SlotRange range = origin.range();
       NodeRecord leader = state.node(range.leader());

@@ -20,6 +20,9 @@ public enum JobKind {
   RESTART_NODE(JobStep.PLAN, JobStep.RESTART, JobStep.TAKE_BACK),
   REBALANCE(JobStep.PLAN, JobStep.MOVE),
   DOUBLE_SLOTS(JobStep.PLAN, JobStep.DOUBLE),
+  SPLIT_RANGE(JobStep.PLAN, JobStep.SPLIT),
+  MERGE_RANGES(JobStep.PLAN, JobStep.MERGE),
+  SET_BALANCING(JobStep.CHANGE, JobStep.ANNOUNCE),
   BRANCH_TABLE(JobStep.RESERVE, JobStep.RUN, JobStep.ANNOUNCE),
   RECOVER_TABLE(JobStep.RESERVE, JobStep.RUN, JobStep.ANNOUNCE),
   RESTORE_BACKUP(JobStep.RESERVE, JobStep.PLACE, JobStep.CONFIRM, JobStep.RUN, JobStep.ANNOUNCE),
@@ -49,7 +52,7 @@ public enum JobKind {
 
   /** Whether it can be paused and cancelled on its way. */
   public boolean canBeHeld() {
-    return movesSlots() || this == RESTART_NODE || this == DOUBLE_SLOTS;
+    return movesSlots() || this == RESTART_NODE || steps.getLast().repartitions();
   }
 
   /** Whether it is as far as its slots are. */

@@ -42,6 +42,17 @@ public record JobRecord(long id, JobKind kind, int subject, String name, JobStat
    */
   public record Origin(String by, String requestId, String fingerprint, Owner owner) {
     public static final Origin MANAGER = new Origin("manager", "", "");
+    private static final String BECAUSE = "because ";
+
+    /** For a job that the manager starts by itself. Nobody repeats it, so the reason takes the place of the fingerprint. */
+    public static Origin because(String reason) {
+      return new Origin(MANAGER.by, "", BECAUSE + reason);
+    }
+
+    /** Empty for a job that somebody asked for. */
+    public String reason() {
+      return fingerprint.startsWith(BECAUSE) ? fingerprint.substring(BECAUSE.length()) : "";
+    }
 
     /** The owner is assigned when the job is first written. */
     public Origin(String by, String requestId, String fingerprint) {

@@ -32,6 +32,8 @@ public enum JobStep {
   TAKE_BACK("have it lead its slots again"),
   /** Slots are added while clients work, each with half of the keys of another one. */
   DOUBLE("add slots with half of the keys of others"),
+  SPLIT("split the range"),
+  MERGE("merge the ranges"),
   /** A task calls nodes, outside the controller's loop. */
   RUN("process the data"),
   /** The slots of a removed node get other leaders, without their data. */
@@ -45,7 +47,12 @@ public enum JobStep {
 
   /** Whether the job's moves are what is being done. */
   boolean moves() {
-    return this == MOVE || this == RESTART || this == TAKE_BACK;
+    return this == MOVE || this == RESTART || this == TAKE_BACK || this == MERGE;
+  }
+
+  /** Whether it gives keys to other slots. A cluster runs one such step at a time. */
+  public boolean repartitions() {
+    return this == DOUBLE || this == SPLIT || this == MERGE;
   }
 
   public String text() {

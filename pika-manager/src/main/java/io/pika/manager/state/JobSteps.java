@@ -41,7 +41,9 @@ final class JobSteps {
       case Request.NodeIsBack back -> Restarts.back(job, nowMs);
       case Request.MoreMoves more -> Moving.more(job, more);
       case Request.CloseSlots close -> Doubling.close(state, job, close);
-      case Request.AddSlots add -> Doubling.add(state, job, add);
+      case Request.AddSlots add -> Doubling.add(state, job, add, nowMs);
+      case Request.AdvanceMerge advance -> RangeTables.advanceMerge(state, job, advance);
+      case Request.EndRangeChange end -> RangeTables.end(state, job, end, nowMs);
       case Request.EndDoubling end -> endDoubling(state, job, nowMs);
       case Request.EndMoves end -> endMoves(state, job, end, nowMs);
     };

@@ -53,4 +53,9 @@ final class Ranges {
     }
     return false;
   }
+
+  static SlotRange atNextEpoch(SlotRange range, long version) {
+    return new SlotRange(range.from(), range.to(), range.epoch() + 1, range.leader(), range.replicas(),
+        range.learners(), range.isReplicated() ? version : 0);
+  }
 }

@@ -2,10 +2,13 @@ package io.pika.manager.state;
 
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.BalancePolicy;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.KeyRanges;
 import io.pika.core.model.Limits;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.RangeChange;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Tenancy;
@@ -167,6 +170,19 @@ public sealed interface Request {
 
   /** Twice as many slots, while clients use the table. */
   record DoubleSlots(int table, Origin origin) implements TableOrder {}
+
+  /** The table has one slot per range. */
+  record CreateRangeTable(CreateTable table, KeyRanges ranges, Origin origin) implements Order {}
+
+  record ChangeRanges(int table, RangeChange change, Origin origin) implements TableOrder {}
+
+  record SetBalancing(int table, BalancePolicy policy, Origin origin) implements TableOrder {}
+
+  /** Ignored if the table has changed since this version. */
+  record AdvanceMerge(long job, long version, RangeChange.Phase next) implements Step {}
+
+  /** Ends a merge or abandons a split, unless the table has changed since this version. */
+  record EndRangeChange(long job, long version, String error) implements Step {}
 
   /**
    * Of what is attached to a table, all or nothing.

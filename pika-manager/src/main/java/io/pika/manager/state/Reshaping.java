@@ -74,10 +74,10 @@ final class Reshaping {
   private static boolean isAbout(JobRecord job, TableRecord table) {
     return switch (job.step()) {
       case RESHAPE -> job.subject() == table.id();
-      case EVACUATE, MOVE -> true;
+      case EVACUATE, MOVE, MERGE -> true;
       case ACCEPT, RUN, RESERVE, PLACE, CONFIRM, ANNOUNCE, CHANGE, MARK, PURGE, REPLACE, PLAN, RESTART,
           TAKE_BACK,
-          DOUBLE ->
+          DOUBLE, SPLIT ->
         false;
     };
   }

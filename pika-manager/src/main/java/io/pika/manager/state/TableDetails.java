@@ -1,5 +1,7 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.BalancePolicy;
+import io.pika.core.model.KeyRanges;
 import io.pika.core.model.Tenancy;
 import org.jspecify.annotations.Nullable;
 
@@ -8,19 +10,34 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lineage null for a table that was created empty
  * @param unpublishedVersion topology version of the last change that the descriptor in the object store lacks; 0 if it is current
+ * @param keyRanges null for a hash table
  */
-public record TableDetails(@Nullable Lineage lineage, long unpublishedVersion, Tenancy tenancy) {
+public record TableDetails(@Nullable Lineage lineage, long unpublishedVersion, Tenancy tenancy,
+    @Nullable KeyRanges keyRanges, BalancePolicy balance) {
   public static final TableDetails NONE = new TableDetails(null, 1, Tenancy.DEFAULT);
 
+  /** Of a hash table without a balancing policy. */
+  public TableDetails(@Nullable Lineage lineage, long unpublishedVersion, Tenancy tenancy) {
+    this(lineage, unpublishedVersion, tenancy, null, BalancePolicy.OFF);
+  }
+
   TableDetails with(Lineage changed) {
-    return new TableDetails(changed, unpublishedVersion, tenancy);
+    return new TableDetails(changed, unpublishedVersion, tenancy, keyRanges, balance);
   }
 
   TableDetails withUnpublished(long version) {
-    return new TableDetails(lineage, version, tenancy);
+    return new TableDetails(lineage, version, tenancy, keyRanges, balance);
   }
 
   TableDetails with(Tenancy changed) {
-    return new TableDetails(lineage, unpublishedVersion, changed);
+    return new TableDetails(lineage, unpublishedVersion, changed, keyRanges, balance);
+  }
+
+  TableDetails with(KeyRanges changed) {
+    return new TableDetails(lineage, unpublishedVersion, tenancy, changed, balance);
+  }
+
+  TableDetails with(BalancePolicy changed) {
+    return new TableDetails(lineage, unpublishedVersion, tenancy, keyRanges, changed);
   }
 }

@@ -2,6 +2,7 @@ package io.pika.manager.state;
 
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.KeyRanges;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
@@ -84,7 +85,7 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
   /** As nodes know it; only of a placed one. */
   public Table table() {
     return new Table(id, name, slots, state, blocked, passwordHash, crossSlot, replication.acks(), ranges,
-        coming, serverless, details.tenancy());
+        coming, serverless, details.tenancy(), keyRanges());
   }
 
   public int tenant() {
@@ -154,6 +155,15 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
   TableRecord with(TableDetails changed) {
     return new TableRecord(id, name, slots, state, blocked, passwordHash, crossSlot, replication, ranges,
         createdAtMs, changedVersion, attached, earlier, coming, serverless, changed);
+  }
+
+  /** Null for a hash table. */
+  public @Nullable KeyRanges keyRanges() {
+    return details.keyRanges();
+  }
+
+  TableRecord withKeyRanges(KeyRanges changed, long version) {
+    return withRanges(ranges, version).with(details.with(changed));
   }
 
   TableRecord withComing(int more, long version) {

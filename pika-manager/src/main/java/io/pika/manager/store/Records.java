@@ -5,9 +5,11 @@ import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Acks;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.BalancePolicy;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.KeyRanges;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
@@ -178,6 +180,13 @@ final class Records {
   private static void write(TableDetails details, ObjectNode json) {
     json.put("unpublished", details.unpublishedVersion());
     TenantRecords.putTenancy(json, details.tenancy());
+    if (details.keyRanges() != null) {
+      json.put("keyRanges", Base64.getEncoder().encodeToString(details.keyRanges().encode()));
+    }
+    if (!details.balance().equals(BalancePolicy.OFF)) {
+      json.put("moves", details.balance().moves()).put("splitBytes", details.balance().splitBytes())
+          .put("splitOps", details.balance().splitOps());
+    }
     Lineage lineage = details.lineage();
     if (lineage != null) {
       json.putObject("lineage").put("kind", lineage.kind().name()).put("name", lineage.sourceName())
@@ -187,7 +196,12 @@ final class Records {
 
   private static TableDetails details(JsonNode json) {
     return new TableDetails(json.has("lineage") ? lineage(json.get("lineage")) : null,
-        json.path("unpublished").asLong(), TenantRecords.tenancy(json));
+        json.path("unpublished").asLong(), TenantRecords.tenancy(json),
+        json.has("keyRanges") ? KeyRanges.decode(Base64.getDecoder().decode(text(json, "keyRanges"))) : null,
+        json.has("moves")
+            ? new BalancePolicy(json.get("moves").asBoolean(), json.path("splitBytes").asLong(),
+                json.path("splitOps").asLong())
+            : BalancePolicy.OFF);
   }
 
   private static Lineage lineage(JsonNode json) {

@@ -5,6 +5,8 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.Seen;
+import io.pika.core.rpc.SlotLoadAnswer;
+import io.pika.core.rpc.SlotLoadOrder;
 import io.pika.core.rpc.SlotsAsked;
 import io.pika.core.topology.Topology;
 import io.pika.node.control.lease.EpochFences;
@@ -21,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -179,6 +182,11 @@ public final class ControlPlane implements AutoCloseable {
   /** From now on people can ask. */
   public void answering(Questions questions) {
     orders.answering(questions);
+  }
+
+  /** The source is called on one thread. */
+  public void reportLoads(Function<SlotLoadOrder, SlotLoadAnswer> source) {
+    orders.reportLoads(source);
   }
 
   public void serveBackups(BackupOrders service) {

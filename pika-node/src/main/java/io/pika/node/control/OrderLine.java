@@ -9,6 +9,8 @@ import io.pika.core.rpc.Order;
 import io.pika.core.rpc.OrderAnswer;
 import io.pika.core.rpc.PositionsAnswer;
 import io.pika.core.rpc.PositionsOrder;
+import io.pika.core.rpc.SlotLoadAnswer;
+import io.pika.core.rpc.SlotLoadOrder;
 import io.pika.core.rpc.SlotsAsked;
 import io.pika.core.rpc.TwinsOrder;
 import io.pika.core.rpc.WithdrawAnswer;
@@ -22,6 +24,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +55,7 @@ final class OrderLine implements AutoCloseable {
   private final long startedAtMs;
   private final ExecutorService handOvers = oneThread("hand-over", MOST_ASIDE);
   private final ExecutorService twinOrders = oneThread("twin-orders", MOST_ASIDE);
+  private final ExecutorService measurements = oneThread("slot-load", MOST_QUESTIONS);
   private final ExecutorService asked = oneThread("question", MOST_QUESTIONS);
   private final ExecutorService backupPolls = new ThreadPoolExecutor(0, MAX_BACKUP_POLLS, 10,
       TimeUnit.SECONDS, new SynchronousQueue<>(), Thread.ofVirtual().name("backup-poll").factory(),
@@ -59,6 +63,7 @@ final class OrderLine implements AutoCloseable {
   /** Null: nothing is served yet. */
   private volatile @Nullable HandOver handOver;
   private volatile @Nullable TwinMaker twins;
+  private volatile Function<SlotLoadOrder, SlotLoadAnswer> loads = _ -> SlotLoadAnswer.getDefaultInstance();
   private volatile @Nullable Questions questions;
   private volatile @Nullable BackupOrders backups;
   private volatile Consumer<Ending> ending = how -> {};
@@ -90,6 +95,10 @@ final class OrderLine implements AutoCloseable {
   /** From now on people can ask. */
   void answering(Questions answered) {
     questions = answered;
+  }
+
+  void reportLoads(Function<SlotLoadOrder, SlotLoadAnswer> source) {
+    loads = source;
   }
 
   void serveBackups(BackupOrders service) {
@@ -150,6 +159,7 @@ final class OrderLine implements AutoCloseable {
           case END -> ending.accept(order.getEnd().getAgain() ? Ending.RESTARTED : Ending.REMOVED);
           case HAND_OVER -> handOvers.execute(() -> carryOut(line, order));
           case BACKUP -> backupPolls.execute(() -> carryOut(line, order));
+          case SLOT_LOAD -> measurements.execute(() -> carryOut(line, order));
           case TWINS -> twinOrders.execute(() -> carryOut(line, order));
           case SLOW_LOG, HOT_KEYS, BIG_KEYS -> asked.execute(() -> carryOut(line, order));
           case POSITIONS, WITHDRAW, ORDER_NOT_SET ->
@@ -206,7 +216,7 @@ final class OrderLine implements AutoCloseable {
             : answer.setBackup(service.poll(order.getBackup())).build();
       }
       case TWINS -> answer(order.getTwins(), answer);
-      case SLOW_LOG, HOT_KEYS, BIG_KEYS -> answerPeople(order, answer);
+      case SLOW_LOG, HOT_KEYS, BIG_KEYS, SLOT_LOAD -> answerPeople(order, answer);
       case END, ORDER_NOT_SET -> answer.setRefusal("this version does not know such an order").build();
     };
   }
@@ -239,6 +249,8 @@ final class OrderLine implements AutoCloseable {
     try {
       if (order.hasSlowLog()) {
         answer.setSlowLog(answered.slowLog(order.getSlowLog()));
+      } else if (order.hasSlotLoad()) {
+        answer.setSlotLoad(loads.apply(order.getSlotLoad()));
       } else if (order.hasHotKeys()) {
         answer.setHotKeys(answered.hotKeys(order.getHotKeys()));
       } else {
@@ -286,6 +298,7 @@ final class OrderLine implements AutoCloseable {
     stopped = true;
     handOvers.shutdownNow();
     asked.shutdownNow();
+    measurements.shutdownNow();
     backupPolls.shutdownNow();
     twinOrders.shutdownNow();
     if (thread != null) {

@@ -162,8 +162,10 @@ public final class TableExports implements MeterBinder {
     /** A split raises its slot's epoch, so no leader serves a split slot before this node knows the new count. */
     private void requireSameSlots() {
       Table current = topology.table(table.id());
-      if (current != null && current.slots() != table.slots()) {
-        throw new RefusalException("TRYAGAIN the table's slots are being doubled; export it afterwards");
+      if (current != null && current.partitionVersion() != table.partitionVersion()) {
+        throw new RefusalException(table.keyRanges() == null
+            ? "TRYAGAIN the table's slots are being doubled; export it afterwards"
+            : "TRYAGAIN a range of the table was split or merged; repeat the export");
       }
     }
 

@@ -369,7 +369,8 @@ public final class Replication implements PeerStream.Acceptor, Topology.Listener
   public synchronized TwinMaker twins(LongSupplier durableVersion) {
     Twins made = new Twins(self, topology, leadership, store, copySpeed.given(), durableVersion);
     twins = made;
-    return made;
+    RangeMerges merges = new RangeMerges(self, topology, leadership, store, acknowledgements, durableVersion);
+    return order -> order.getMerge() ? merges.run(order) : made.run(order);
   }
 
   public Stats stats() {

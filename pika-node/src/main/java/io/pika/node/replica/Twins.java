@@ -1,13 +1,13 @@
 package io.pika.node.replica;
 
 import io.pika.core.model.SlotRange;
+import io.pika.core.model.SlotSplit;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.ReplicaPosition;
 import io.pika.core.rpc.TwinsAnswer;
 import io.pika.core.rpc.TwinsOrder;
 import io.pika.core.topology.Topology;
-import io.pika.node.control.TwinMaker;
 import io.pika.node.control.lease.TopologyLeadership;
 import io.pika.node.copy.CopyRate;
 import io.pika.node.log.LogCursor;
@@ -25,10 +25,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * time, on a thread of its own, for as long as the manager asks for them. Where their origins are led it ends them, too, when the topology
  * says that nobody is served there, and that is on the disk: a node that forgot it in a crash would serve half of the keys twice.
  */
-final class Twins implements TwinMaker, AutoCloseable {
+final class Twins implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Twins.class);
   private static final int PIECE_BYTES = 1 << 20;
   /** Of the log: clients wait for that when the origins are closed. */
@@ -68,20 +69,33 @@ final class Twins implements TwinMaker, AutoCloseable {
     this.store = store;
     this.rate = rate;
     this.durableVersion = durableVersion;
+    topology.listen(change -> change.tables().forEach(this::startCleanup));
   }
 
-  @Override
-  public synchronized TwinsAnswer run(TwinsOrder order) throws InterruptedException {
+  /** The expirer found the slots closed and would return much later. The next split or merge has to wait for it. */
+  private void startCleanup(Table table) {
+    Making known = making;
+    if (known != null && known.table == table.id() && table.keyRanges() != null && known.to < table.slots()) {
+      store.due().offer(table.id(), known.splits.getFirst().parent(), store.nowMs());
+      store.due().offer(table.id(), known.to, store.nowMs());
+    }
+  }
+
+  synchronized TwinsAnswer run(TwinsOrder order) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(order.getPatienceMs());
     Table table = topology.table(order.getTable());
-    if (table == null || table.slots() != order.getFrom()) {
+    List<SlotSplit> splits = table == null || table.slots() != order.getFrom()
+        ? List.of()
+        : IntStream.rangeClosed(order.getFrom(), order.getTo()).mapToObj(slot -> SlotSplit.of(table, slot))
+            .filter(Objects::nonNull).toList();
+    if (splits.isEmpty()) {
       return no("does not know the table as it is now");
     }
-    String obstacle = obstacle(order);
+    String obstacle = obstacle(order, splits);
     if (obstacle != null) {
       return no(obstacle);
     }
-    Making current = makingOf(order);
+    Making current = makingOf(order, splits);
     current.askedNanos = System.nanoTime();
     if (order.getClosedVersion() > 0) {
       while (!current.isOver() && System.nanoTime() < deadline) {
@@ -95,57 +109,58 @@ final class Twins implements TwinMaker, AutoCloseable {
   }
 
   /** Why it cannot be begun yet; null: it can. */
-  private @Nullable String obstacle(TwinsOrder order) {
-    for (int slot = order.getFrom(); slot <= order.getTo(); slot++) {
+  private @Nullable String obstacle(TwinsOrder order, List<SlotSplit> splits) {
+    for (SlotSplit split : splits) {
       try {
-        if (hasOriginOf(order.getTable(), slot)
-            && SplitChild.hasStraysOfBefore(store, order.getTable(), slot)) {
+        if (hasOriginOf(order.getTable(), split)
+            && SplitChild.hasStraysOfBefore(store, order.getTable(), split)) {
           return "still deletes keys from when the table got more slots before";
         }
       } catch (TableGoneException inCopy) {
-        return "gets a copy of slot " + Table.origin(slot);
+        return "gets a copy of slot " + split.parent();
       }
     }
     return null;
   }
 
-  private boolean hasOriginOf(int table, int slot) {
+  private boolean hasOriginOf(int table, SlotSplit split) {
     Table known = topology.table(table);
-    return known != null && known.range(Table.origin(slot)).replicas().contains(self);
+    return known != null && known.range(split.parent()).replicas().contains(self);
   }
 
   private static TwinsAnswer no(String why) {
     return TwinsAnswer.newBuilder().setWhy(why).build();
   }
 
-  private Making makingOf(TwinsOrder order) throws InterruptedException {
+  private Making makingOf(TwinsOrder order, List<SlotSplit> splits) throws InterruptedException {
     Making known = making;
-    if (known != null && known.isFor(order) && !known.hasFailed() && !known.isOutdated()) {
+    if (known != null && known.isFor(order, splits) && !known.hasFailed() && !known.isOutdated()) {
       return known;
     }
     if (known != null) {
       known.stop();
     }
-    Making begun = new Making(order.getTable(), order.getFrom(), order.getTo());
+    Making begun = new Making(order.getTable(), splits);
     making = begun;
     begun.thread.start();
     return begun;
   }
 
   /** At the leader of its origin. */
-  private void end(int slot, SplitChild twin) {
+  private void end(SlotSplit split, SplitChild twin) {
     Making known = making;
     Table table = known == null ? null : topology.table(known.table);
-    int origin = Table.origin(slot);
+    int origin = split.parent();
     if (table != null && !twin.isClosed() && table.range(origin).leader() == self) {
       long epoch = table.range(origin).epoch();
-      twin.close(epoch, () -> isClosedHere(table.id(), origin, epoch));
+      twin.close(epoch, () -> isClosedHere(table.id(), split, epoch));
     }
   }
 
-  private boolean isClosedHere(int table, int origin, long epoch) {
+  private boolean isClosedHere(int table, SlotSplit split, long epoch) {
+    int origin = split.parent();
     Table now = topology.table(table);
-    if (now == null || !now.isClosed(origin)) {
+    if (now == null || !now.isClosed(origin) || !split.equals(SlotSplit.of(now, split.child()))) {
       return false;
     }
     SlotRange range = now.range(origin);
@@ -173,7 +188,8 @@ final class Twins implements TwinMaker, AutoCloseable {
     final int from;
     final int to;
     final Thread thread = Thread.ofPlatform().name("make-twins").daemon().unstarted(this);
-    private final Map<Integer, SplitChild> twins = new TreeMap<>();
+    private final List<SlotSplit> splits;
+    private final Map<SlotSplit, SplitChild> twins = new LinkedHashMap<>();
     volatile long askedNanos = System.nanoTime();
     private volatile boolean stopped;
     private volatile boolean copied;
@@ -182,14 +198,15 @@ final class Twins implements TwinMaker, AutoCloseable {
     private volatile boolean whole;
     private volatile @Nullable String trouble;
 
-    Making(int table, int from, int to) {
+    Making(int table, List<SlotSplit> splits) {
       this.table = table;
-      this.from = from;
-      this.to = to;
+      this.splits = splits;
+      this.from = splits.getFirst().child();
+      this.to = splits.getLast().child();
     }
 
-    boolean isFor(TwinsOrder order) {
-      return table == order.getTable() && from == order.getFrom() && to == order.getTo();
+    boolean isFor(TwinsOrder order, List<SlotSplit> wanted) {
+      return table == order.getTable() && splits.equals(wanted);
     }
 
     boolean hasFailed() {
@@ -200,13 +217,13 @@ final class Twins implements TwinMaker, AutoCloseable {
 
     /** An origin has another leader, which did not know how it was closed. */
     boolean isOutdated() {
-      return whole && IntStream.rangeClosed(from, to)
-          .anyMatch(slot -> hasOriginOf(table, slot) && SplitChild.made(store, table, slot) == null);
+      return whole && splits.stream()
+          .anyMatch(split -> hasOriginOf(table, split) && SplitChild.made(store, table, split) == null);
     }
 
-    Map<Integer, SplitChild> twins() {
+    Map<SlotSplit, SplitChild> twins() {
       synchronized (twins) {
-        return new TreeMap<>(twins);
+        return new LinkedHashMap<>(twins);
       }
     }
 
@@ -237,9 +254,9 @@ final class Twins implements TwinMaker, AutoCloseable {
       long start = store.log().endPosition();
       store.log().hold(this, start);
       try (LogCursor log = new LogCursor(store.log(), start)) {
-        for (int slot = from; slot <= to; slot++) {
-          if (hasOriginOf(table, slot) && SplitChild.made(store, table, slot) == null) {
-            copy(slot);
+        for (SlotSplit split : splits) {
+          if (hasOriginOf(table, split) && SplitChild.made(store, table, split) == null) {
+            copy(split);
             follow(log);
           }
         }
@@ -257,27 +274,27 @@ final class Twins implements TwinMaker, AutoCloseable {
       whole = true;
     }
 
-    private void copy(int slot) throws InterruptedException, SplitChild.GapException {
-      SplitChild twin = SplitChild.begin(store, table, slot, () -> isToCome(slot));
+    private void copy(SlotSplit split) throws InterruptedException, SplitChild.GapException {
+      SplitChild twin = SplitChild.begin(store, table, split, () -> isToCome(split.child()));
       if (twin == null) {
-        throw new SplitChild.GapException("slot " + Table.origin(slot)
+        throw new SplitChild.GapException("slot " + split.parent()
             + " still deletes what went to another one when the table got more slots before");
       }
       synchronized (twins) {
-        twins.put(slot, twin);
+        twins.put(split, twin);
       }
       for (long bytes = twin.copy(PIECE_BYTES); bytes > 0; bytes = twin.copy(PIECE_BYTES)) {
         checkWanted();
-        if (!isClosed(slot)) {
+        if (!isClosed(split)) {
           TimeUnit.NANOSECONDS.sleep(rate.reserve(bytes));
         }
       }
     }
 
     /** Then clients wait, as it is when this process was killed at that moment. */
-    private boolean isClosed(int slot) {
+    private boolean isClosed(SlotSplit split) {
       Table known = topology.table(table);
-      return known != null && known.isClosed(Table.origin(slot));
+      return known != null && known.isClosed(split.parent());
     }
 
     private boolean isToCome(int slot) {
@@ -289,7 +306,7 @@ final class Twins implements TwinMaker, AutoCloseable {
     private void follow(LogCursor log)
         throws IOException, InterruptedException, LogCursor.GoneException, SplitChild.GapException {
       Map<Integer, SplitChild> byOrigin = new HashMap<>();
-      twins().forEach((slot, twin) -> byOrigin.put(Table.origin(slot), twin));
+      twins().forEach((split, twin) -> byOrigin.put(split.parent(), twin));
       long before;
       do {
         checkWanted();
@@ -338,10 +355,10 @@ final class Twins implements TwinMaker, AutoCloseable {
       boolean inStep = whole || copied && store.log().endPosition() - followed <= MOST_BEHIND_BYTES;
       TwinsAnswer.Builder answer = TwinsAnswer.newBuilder().setInStep(inStep);
       int missing = 0;
-      for (int slot = from; slot <= to; slot++) {
-        SlotSummary made = hasOriginOf(table, slot) ? SplitChild.made(store, table, slot) : null;
+      for (SlotSplit split : splits) {
+        SlotSummary made = hasOriginOf(table, split) ? SplitChild.made(store, table, split) : null;
         if (made != null) {
-          answer.addWhole(ReplicaPosition.newBuilder().setTable(table).setSlot(slot)
+          answer.addWhole(ReplicaPosition.newBuilder().setTable(table).setSlot(split.child())
               .setEpoch(made.newest().epoch()).setIndex(made.newest().index()).setDigest(made.digest()));
         } else {
           missing++;

@@ -5,7 +5,9 @@ import io.netty.channel.Channel;
 import io.netty.util.internal.PlatformDependent;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.HashSlots;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.Partitioner;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.Load;
 import io.pika.core.settings.Settings;
@@ -186,7 +188,7 @@ public final class NodeServer implements AutoCloseable {
     this.keyEvents = new KeyEvents(pubSub, eventSettings);
     ScriptRunner runner = scriptRunner(settings);
     this.libraries = new TableLibraries(parts.topology(), runner.libraries());
-    Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
+    Scripts scripts = new Scripts(scriptCache, runner, this::partitioner, libraries,
         new ScriptAuthorizer(users, accessLog, statistics));
     this.scripting = new ScriptingCommands(new ScriptTable(scriptCache), scriptCache,
         new FunctionCommands(libraries, runner.libraries(), parts.attachments(), runner.running()),
@@ -245,7 +247,7 @@ public final class NodeServer implements AutoCloseable {
 
   private RangeRunner rangeCommands(SlotExecutor executor) {
     return new RangeCommands(new RangeExecutor(executor, RouterOptions.DEFAULTS.maxReplyBytes()),
-        pools.ranges, pools.counts, parts.random());
+        pools.ranges, pools.counts, parts.random(), this::partitioner);
   }
 
   private void attach(SlotExecutor executor) {
@@ -254,9 +256,9 @@ public final class NodeServer implements AutoCloseable {
     executor.listen(this::tell);
   }
 
-  private int slots(int table) {
+  private Partitioner partitioner(int table) {
     Table known = parts.topology().table(table);
-    return known == null ? 1 : known.slots();
+    return known == null ? new HashSlots(1) : known.partitioner();
   }
 
   /** Settings that change while the node runs. */

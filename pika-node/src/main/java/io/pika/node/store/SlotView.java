@@ -1,6 +1,7 @@
 package io.pika.node.store;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.KeySpan;
 import io.pika.node.store.api.Cleanup;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
@@ -380,10 +381,14 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
       return new ScanPage(accepted, null, 0);
     }
     OrphanedKeys strays = OrphanedKeys.of(slot, engine);
+    // A cursor must not rest on an orphaned key beyond the range: after a merge it would skip keys.
+    KeySpan span = filter instanceof KeyFilter.Within narrow
+        ? bounds(strays).intersect(narrow.span())
+        : bounds(strays);
     try (SlotCursor cursor = SlotCursor.ofHeads(batch.meter(), slot, engine)) {
       long maxWork = batch.meter().spent() + PAGE_WORK;
       IntConsumer patternSteps = this::patternWork;
-      cursor.seek(start);
+      cursor.seek(notBefore(span, start));
       for (long bytes = 0; looked < limit && bytes < BYTES_AT_ONCE
           && batch.meter().spent() - looked < maxWork;) {
         if (!cursor.next()) {
@@ -391,6 +396,9 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
         }
         looked++;
         last = Layout.userKey(cursor.key());
+        if (span.hasEnd() && !span.contains(last)) {
+          return new ScanPage(accepted, null, looked);
+        }
         bytes += last.length;
         byte[] found = withCleanup(last, cursor.value());
         if (found != null && isThere(strays, last, found) && filter.accepts(last, found[0], patternSteps)) {
@@ -430,6 +438,15 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     return null;
   }
 
+  private KeySpan bounds(@Nullable OrphanedKeys strays) {
+    return strays == null ? KeySpan.ALL : strays.bounds(slot.slot());
+  }
+
+  private static byte[] notBefore(KeySpan span, byte[] metaKey) {
+    byte[] first = Layout.meta(span.start().array());
+    return Layout.ORDER.compare(metaKey, first) < 0 ? first : metaKey;
+  }
+
   /** Whether clients see a key. @param strays null: all are the slot's own */
   private boolean isThere(@Nullable OrphanedKeys strays, byte[] key, byte[] entry) {
     return !Layout.expired(entry, nowMs()) && (strays == null || strays.isOwn(slot.slot(), key));
@@ -449,7 +466,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   private byte @Nullable [] firstLive(SlotCursor cursor, byte[] from) {
     OrphanedKeys strays = OrphanedKeys.of(slot, engine);
-    cursor.seek(from);
+    cursor.seek(notBefore(bounds(strays), from));
     for (int i = 0; i < (strays == null ? RANDOM_TRIES : STRAYS_AT_ONCE) && cursor.next(); i++) {
       byte[] key = Layout.userKey(cursor.key());
       if (isThere(strays, key, cursor.value())) {

@@ -4,6 +4,7 @@ import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.pika.core.model.SlotSplit;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogRecord;
@@ -78,7 +79,7 @@ class LargeEntriesTest {
   @Test
   void straysAreDeletedSomeMegabytesAtATime() throws LogException {
     storeStrings(8, LARGE);
-    OrphanedKeys begun = OrphanedKeys.begun(1, new Position(1, COUNT));
+    OrphanedKeys begun = OrphanedKeys.begun(SlotSplit.ofHash(1), new Position(1, COUNT));
     bench.store().slots().apply(slot(), new LogRecord.Put(Layout.STRAYS_KEY, begun.encode()));
 
     bench.run(1, 0, keys -> ((SlotView) keys).expireDue(10, 1));

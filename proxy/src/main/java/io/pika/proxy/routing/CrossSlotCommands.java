@@ -65,7 +65,7 @@ public final class CrossSlotCommands {
   private static boolean isOverSeveralSlots(Table table, Request request) {
     int slot = -1;
     for (int position : KeyFinder.keyPositions(request)) {
-      int own = SlotHash.slot(request.arg(position), table.slots());
+      int own = table.slotOf(request.arg(position));
       if (slot >= 0 && own != slot) {
         return true;
       }

@@ -1,7 +1,9 @@
 package io.pika.proxy.routing;
 
+import io.pika.core.model.KeyRanges;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,11 +14,12 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the leaders of all slots of a table, some at a time, and collects what they answer. When the table gets more slots meanwhile,
- * a new one is asked if the slot that its keys were in has not answered before.
+ * a new one is asked if the slot that its keys were in has not answered before. A range table is asked only where the command can find keys.
  */
 final class EveryRange implements RangeRouter.Answers {
   /** A table in many pieces must not flood its leaders. */
@@ -38,6 +41,8 @@ final class EveryRange implements RangeRouter.Answers {
   private int asked;
   private long bytes;
   private boolean ended;
+  /** The key ranges by which the slots were chosen; null for a hash table. */
+  private @Nullable KeyRanges chosenBy;
   private @Nullable Function<List<Reply>, Reply> reducer;
 
   /** @param tableSlots how many the table had when these stood for all keys that they are asked about; {@link #EXACT}: for theirs alone */
@@ -70,10 +75,40 @@ final class EveryRange implements RangeRouter.Answers {
 
   void askAll() {
     synchronized (this) {
-      int last = Math.max(0, ranges.lastSlot(call));
-      open.add(new Slots(0, last, last + 1));
+      Table table = ranges.table(call);
+      chosenBy = table == null ? null : table.keyRanges();
+      if (chosenBy == null) {
+        int last = Math.max(0, ranges.lastSlot(call));
+        open.add(new Slots(0, last, last + 1));
+      } else {
+        addRuns(chosenBy.slotsOf(CommandSpans.of(call.command())));
+      }
     }
     goOn();
+  }
+
+  private void addRuns(List<Integer> slots) {
+    for (int slot : slots) {
+      boolean continues = !open.isEmpty() && open.getLast().to() + 1 == slot;
+      open.add(new Slots(continues ? open.removeLast().from() : slot, slot, EXACT));
+    }
+  }
+
+  /** After a split or merge, a read starts over. A deletion continues wherever the keys that it has not reached are now. */
+  private void chooseAgain(KeyRanges before, KeyRanges now) {
+    List<Integer> slots;
+    if (call.is(Command.FLUSHDB) || call.is(Command.FLUSHALL) || call.is(Command.PKPATTERNMATCHDEL)) {
+      slots = open.stream().flatMap(run -> IntStream.rangeClosed(run.from(), run.to()).boxed())
+          .flatMap(slot -> now.slotsOf(before.span(before.indexOfSlot(slot))).stream()).distinct().toList();
+    } else {
+      parts.forEach(part -> part.reply().release());
+      parts.clear();
+      bytes = 0;
+      slots = now.slotsOf(CommandSpans.of(call.command()));
+    }
+    open.clear();
+    addRuns(slots);
+    chosenBy = now;
   }
 
   /** Asks for some slots only, each by itself. */
@@ -136,9 +171,17 @@ final class EveryRange implements RangeRouter.Answers {
 
   private synchronized @Nullable SlotRange next() {
     while (asked < AT_ONCE && !open.isEmpty()) {
-      Slots slots = open.remove();
       Reply.Err end = ranges.end(call);
       Table table = ranges.table(call);
+      KeyRanges current = table == null ? null : table.keyRanges();
+      if (chosenBy != null && current != null && current.version() != chosenBy.version()) {
+        if (asked > 0) {
+          return null;
+        }
+        chooseAgain(chosenBy, current);
+        continue;
+      }
+      Slots slots = open.remove();
       List<SlotRange> cut = RangeRouter.ranges(table, slots.from(), slots.to());
       if (end == null && table != null && !cut.isEmpty()) {
         SlotRange first = cut.getFirst();
@@ -192,7 +235,8 @@ final class EveryRange implements RangeRouter.Answers {
       return null;
     }
     ended = true;
-    parts.sort(Comparator.comparingInt(Part::from));
+    KeyRanges order = call.is(Command.KEYS) ? chosenBy : null;
+    parts.sort(Comparator.comparingInt(part -> order == null ? part.from() : order.indexOfSlot(part.from())));
     return new Result(parts, bytes > maxBytes);
   }
 }

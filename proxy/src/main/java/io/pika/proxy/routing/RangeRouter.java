@@ -58,6 +58,10 @@ final class RangeRouter {
       return new Call(table, command, protocol, deadlineMs + ms);
     }
 
+    boolean is(Command name) {
+      return Command.find(command[0], 0, command[0].length) == name;
+    }
+
     Call with(Command other) {
       return with(other.redisName().getBytes(StandardCharsets.US_ASCII));
     }

@@ -21,8 +21,8 @@ final class Routed implements ReplySink, Upstream.Callback, Refusable {
   final long deadlineMs;
   final int bytes;
   final boolean reads;
-  /** How many slots the table had when this one was found to be the request's; 0: nobody knows. */
-  int slots;
+  /** The table's partition version when this slot was found to be the request's; 0: nobody knows. */
+  int partitionVersion;
   /** Its place among the requests of the slot. */
   long sequence;
   /** See {@link LocalBatch#client}. */
@@ -32,9 +32,9 @@ final class Routed implements ReplySink, Upstream.Callback, Refusable {
   private @Nullable Request request;
 
   Routed(SlotRouter router, int table, int slot, Request request, int protocol, ReplySink sink,
-      long deadlineMs, int slots) {
+      long deadlineMs, int partitionVersion) {
     this.router = router;
-    this.slots = slots;
+    this.partitionVersion = partitionVersion;
     this.table = table;
     this.slot = slot;
     this.request = request;

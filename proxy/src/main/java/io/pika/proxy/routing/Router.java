@@ -135,7 +135,7 @@ public final class Router {
       throw new IllegalArgumentException("an unknown command has no place");
     }
     if (command.onlyKey() > 0) {
-      int slot = SlotHash.slot(request.arg(command.onlyKey()), table.slots());
+      int slot = table.slotOf(request.arg(command.onlyKey()));
       slots.route(table, slot, request, protocol, batch, sink);
       return;
     }
@@ -195,7 +195,7 @@ public final class Router {
       ReplySink sink) {
     int slot = -1;
     for (int position : KeyFinder.keyPositions(keys)) {
-      int own = SlotHash.slot(keys.arg(position), table.slots());
+      int own = table.slotOf(keys.arg(position));
       if (slot >= 0 && own != slot) {
         request.release();
         sink.reply(RouteErrors.CROSS_SLOT);

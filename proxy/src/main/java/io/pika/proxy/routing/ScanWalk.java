@@ -1,11 +1,14 @@
 package io.pika.proxy.routing;
 
+import io.pika.core.model.KeyRanges;
+import io.pika.core.model.KeySpan;
 import io.pika.core.model.Table;
 import io.pika.proxy.protocol.Numbers;
 import io.pika.proxy.protocol.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * SCAN: walks the table's slots upwards, one leader at a time, until COUNT keys have been found or enough leaders
@@ -17,7 +20,7 @@ import java.util.List;
  * | slot 16 | place in the slot 48 |     place 0: the slot's beginning; only its leader understands others
  * </pre>
  *
- * Clients see it as a {@link ScanCursor}.
+ * Clients see it as a {@link ScanCursor}. A range table is walked in key order, and only where MATCH can find keys.
  */
 final class ScanWalk implements RangeRouter.Answers {
   private static final int PLACE_BITS = ScanCursor.SLOT_SHIFT;
@@ -32,6 +35,8 @@ final class ScanWalk implements RangeRouter.Answers {
   private final int countAt;
   private final long count;
   private int asked;
+  /** The key ranges by which the last leader was asked; null for a hash table. */
+  private @Nullable KeyRanges askedBy;
 
   ScanWalk(RangeRouter ranges, RangeRouter.Call call, ReplySink sink) {
     this.ranges = ranges;
@@ -87,10 +92,38 @@ final class ScanWalk implements RangeRouter.Answers {
   }
 
   private void ask(int slot) {
-    Reply.Err end = ranges.askFirst(call, slot, ranges.lastSlot(call), this);
+    Table table = ranges.table(call);
+    askedBy = table == null ? null : table.keyRanges();
+    Reply.Err end = table == null || askedBy == null
+        ? ranges.askFirst(call, slot, ranges.lastSlot(call), this)
+        : askKeyRange(table, askedBy, slot);
     if (end != null) {
       fail(end);
     }
+  }
+
+  /** The epoch comes from the same table as the ranges, so an answer proves that the slot still had these bounds. */
+  private Reply.@Nullable Err askKeyRange(Table table, KeyRanges keyRanges, int named) {
+    Reply.Err end = ranges.end(call);
+    if (end == null) {
+      int index = keyRanges.indexOfSlot(named);
+      int first = keyRanges.indexOf(CommandSpans.of(call.command()).start());
+      int slot = keyRanges.ranges().get(Math.max(index, first)).slot();
+      long place = index < first ? 0 : cursor(call.command()[1]) % (1L << PLACE_BITS);
+      call = call.with(withCursor(((long) slot << PLACE_BITS) + place));
+      ranges.ask(call, table.range(slot).part(slot, slot), this);
+    }
+    return end;
+  }
+
+  /** The slot to scan after this one; -1 at the end. */
+  private int after(int slot) {
+    if (askedBy == null) {
+      return slot < ranges.lastSlot(call) ? slot + 1 : -1;
+    }
+    KeySpan scanned = askedBy.span(askedBy.indexOfSlot(slot));
+    byte[] next = scanned.end().array();
+    return scanned.hasEnd() && CommandSpans.of(call.command()).contains(next) ? askedBy.slot(next) : -1;
   }
 
   @Override
@@ -122,19 +155,20 @@ final class ScanWalk implements RangeRouter.Answers {
 
   private void goOn(long cursor, int to) {
     asked++;
+    int following = after(to);
     if (cursor != 0) {
       finish(cursor);
-    } else if (to >= ranges.lastSlot(call)) {
+    } else if (following < 0) {
       finish(0);
     } else if (found.size() >= count || asked >= MAX_LEADERS) {
-      finish((long) (to + 1) << PLACE_BITS);
+      finish((long) following << PLACE_BITS);
     } else {
-      byte[][] next = withCursor((long) (to + 1) << PLACE_BITS);
+      byte[][] next = withCursor((long) following << PLACE_BITS);
       if (countAt > 0) {
         next[countAt] = ascii(count - found.size());
       }
       call = call.with(next);
-      ask(to + 1);
+      ask(following);
     }
   }
 

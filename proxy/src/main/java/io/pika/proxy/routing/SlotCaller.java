@@ -122,7 +122,7 @@ final class SlotCaller {
         }
         long replyByMs = timer.nowMs() + options.attemptMs(known, request, deadlineMs - timer.nowMs());
         Attempt attempt = new Attempt(reads);
-        int slot = SlotHash.slot(key, known.slots());
+        int slot = known.slotOf(key);
         SlotRange range = known.range(slot);
         send(known, slot, range, request, protocol, replyByMs, attempt);
         Reply reply = attempt.await(replyByMs + SLACK_MS - timer.nowMs());

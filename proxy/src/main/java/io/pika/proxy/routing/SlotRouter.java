@@ -1,5 +1,6 @@
 package io.pika.proxy.routing;
 
+import io.pika.core.model.Partitioner;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
@@ -105,7 +106,7 @@ final class SlotRouter {
     SlotRange range = table.range(slot);
     long nowMs = timer.nowMs();
     Routed routed = new Routed(this, table.id(), slot, request, protocol, sink,
-        before == null ? deadlineMs(table, nowMs) : before.deadlineMs, table.slots());
+        before == null ? deadlineMs(table, nowMs) : before.deadlineMs, table.partitionVersion());
     routed.client = table.isServerless() ? client : 0;
     List<Runnable> after = new ArrayList<>(0);
     Lanes.Stripe stripe = lanes.of(table.id(), slot);
@@ -315,14 +316,14 @@ final class SlotRouter {
   /** Whether the oldest of those who wait is for this slot still: the table may have got others since it came. */
   private static boolean firstBelongsHere(Lane lane, Table table) {
     Routed first = lane.waiting.element();
-    if (first.slots != table.slots() && slotOf(table, first) == lane.slot) {
-      first.slots = table.slots();
+    if (first.partitionVersion != table.partitionVersion() && slotOf(table, first) == lane.slot) {
+      first.partitionVersion = table.partitionVersion();
     }
-    return first.slots == table.slots();
+    return first.partitionVersion == table.partitionVersion();
   }
 
   private static int slotOf(Table table, Routed routed) {
-    return SlotHash.common(Router.keys(routed.request(), routed.sink), table.slots());
+    return table.partitioner().common(Router.keys(routed.request(), routed.sink));
   }
 
   /** Its steps go past all lanes: all before it must have been answered, and nothing goes before it is. */
@@ -386,7 +387,7 @@ final class SlotRouter {
     int slot = slotOf(table, routed);
     Request request = routed.handOver();
     ReplySink sink = KeyedSink.andThen(routed.sink, whenAnswered);
-    if (slot != SlotHash.SEVERAL) {
+    if (slot != Partitioner.SEVERAL) {
       enter(table, slot, request, routed.protocol, routed, routed.client, sink);
     } else if (sink instanceof KeyedSink) {
       request.release();

@@ -44,7 +44,7 @@ final class Split {
     int step = step(request);
     boolean odd = (request.size() - 1) % step != 0;
     byte[][] keys = keys(request, step);
-    int[] slotOf = slots(keys, table.slots());
+    int[] slotOf = slots(keys, table);
     if (odd || allEqual(slotOf)) {
       slots.route(table, slotOf[0], request, protocol, batch, sink);
       return;
@@ -80,10 +80,10 @@ final class Split {
     return keys;
   }
 
-  private static int[] slots(byte[][] keys, int slots) {
+  private static int[] slots(byte[][] keys, Table table) {
     int[] slotOf = new int[keys.length];
     for (int i = 0; i < keys.length; i++) {
-      slotOf[i] = SlotHash.slot(keys[i], slots);
+      slotOf[i] = table.slotOf(keys[i]);
     }
     return slotOf;
   }

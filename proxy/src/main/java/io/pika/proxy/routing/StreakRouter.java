@@ -75,7 +75,7 @@ public final class StreakRouter {
     int node = self;
     int way = 0;
     for (int row = request; row < requests.size(); row++) {
-      slots[row] = SlotHash.slot(requests.bytes(), requests.keyFrom(row), requests.keyTo(row), table.slots());
+      slots[row] = table.slotOf(requests.bytes(), requests.keyFrom(row), requests.keyTo(row));
       SlotRange range = table.range(slots[row]);
       epochs[row] = range.epoch();
       int its = range.leader() == self ? 0 : upstream.way(table.id(), slots[row]);

@@ -3,6 +3,7 @@ package io.pika.proxy.routing;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.Partitioner;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
@@ -190,8 +191,8 @@ public final class Waits {
         finish(gone == null ? RouteErrors.DROPPED : gone);
         return;
       }
-      int slot = SlotHash.common(keys, known.slots());
-      if (slot == SlotHash.SEVERAL) {
+      int slot = known.partitioner().common(keys);
+      if (slot == Partitioner.SEVERAL) {
         finish(RouteErrors.CROSS_SLOT);
         return;
       }

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.jspecify.annotations.Nullable;
 
 /** The console as people use it, in a real browser. */
 @ExtendWith(SharedCluster.class)
@@ -127,6 +127,20 @@ class ConsoleIT {
               headers: {'Content-Type': 'application/json', 'X-Pika-Csrf': csrf}})).status;
         }""");
     assertThat(status).isEqualTo(403);
+  }
+
+  @Test
+  void aRangeIsSplitAndMerged(TestCluster cluster) {
+    RangeTable.create(cluster, "ordered", Map.of("splitAt", List.of("m")));
+    Page opened = openAs(cluster, cluster.adminToken());
+    opened.navigate("/tables/ordered/slots");
+    opened.getByLabel("Boundary").fill("<b>x");
+    button(opened, "Split range").click();
+    assertThat(opened.locator(".heat-strip > div")).hasCount(3);
+    assertThat(opened.locator(".key-ranges")).containsText("<b>x … m");
+    opened.getByLabel("Boundary").fill("<b>x");
+    button(opened, "Merge ranges").click();
+    assertThat(opened.locator(".heat-strip > div")).hasCount(2);
   }
 
   @Test

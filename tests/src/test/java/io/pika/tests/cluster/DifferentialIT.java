@@ -18,6 +18,8 @@ import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +64,9 @@ class DifferentialIT {
         assertAlike(redis, node, "many", Vocabulary.scattered(), NOT_CUT);
         assertAlike(redis, node, "wide", Vocabulary.scattered(), NEVER_CUT);
       }
+      RangeTable.create(cluster, "ordered", Map.of("splitAt", List.of("a", "key", "{t}"))).split("b");
+      assertAlike(redis, cluster.node(1), "ordered", Vocabulary.together(), "SORT", "SORT_RO");
+      assertAlike(redis, cluster.node(2), "ordered", Vocabulary.scattered(), NOT_CUT);
     }
   }
 

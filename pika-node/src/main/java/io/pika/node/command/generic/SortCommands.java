@@ -1,5 +1,6 @@
 package io.pika.node.command.generic;
 
+import io.pika.core.model.Partitioner;
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.command.reply.ReplyItems;
@@ -11,10 +12,9 @@ import io.pika.proxy.protocol.Access;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
-import io.pika.proxy.routing.SlotHash;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntUnaryOperator;
+import java.util.function.IntFunction;
 
 /** SORT and SORT_RO of Redis 7.0. The order of checks is Redis'. */
 public final class SortCommands {
@@ -22,13 +22,13 @@ public final class SortCommands {
 
   private final Lists lists;
   private final Limits limits;
-  private final IntUnaryOperator slots;
+  private final IntFunction<Partitioner> partitioners;
 
-  /** @param slots how many slots a table has */
-  public SortCommands(Lists lists, Limits limits, IntUnaryOperator slots) {
+  /** @param partitioners by table id */
+  public SortCommands(Lists lists, Limits limits, IntFunction<Partitioner> partitioners) {
     this.lists = lists;
     this.limits = limits;
-    this.slots = slots;
+    this.partitioners = partitioners;
   }
 
   public void bind(HandlerRegistry handlers) {
@@ -39,9 +39,9 @@ public final class SortCommands {
   private Reply sort(Args args, KeySpace keys, Access access) {
     byte[] key = args.takeBytes();
     SortOptions options = SortOptions.parse(args, access);
-    int slotCount = slots.applyAsInt(keys.table());
-    int own = SlotHash.slot(key, slotCount);
-    Sorting sorting = new Sorting(keys, named -> SlotHash.slot(named, slotCount) == own,
+    Partitioner partitioner = partitioners.apply(keys.table());
+    int own = partitioner.slot(key);
+    Sorting sorting = new Sorting(keys, named -> partitioner.slot(named) == own,
         limits.replyBytes());
     List<byte[]> sorted = sorting.sorted(key, options.order(), options.slice());
     byte[] target = options.target();

@@ -186,7 +186,7 @@ public final class ScriptCommands {
     }
     boolean readOnly = slot.access == Access.READ || program.noWrites();
     List<byte[]> command = program instanceof Program.FunctionCall ? words(args.request()) : List.of();
-    SlotCommands commands = new SlotCommands(handlers, slot.keys, scripts.slots().applyAsInt(slot.table()),
+    SlotCommands commands = new SlotCommands(handlers, slot.keys, scripts.partitioners().apply(slot.table()),
         readOnly, slot.rights.forRun(program));
     ScriptRunner.Call call = new ScriptRunner.Call(program, slot.table(), names, rest, command);
     if (!slot.keys.isWorkBounded()) {

@@ -1,17 +1,19 @@
 package io.pika.node.command.script;
 
-import org.jspecify.annotations.Nullable;
+import io.pika.core.model.HashSlots;
+import io.pika.core.model.Partitioner;
 import io.pika.node.script.LibrarySet;
 import io.pika.node.script.ScriptCache;
 import io.pika.node.script.ScriptRunner;
-import java.util.function.IntUnaryOperator;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What scripts need of their node.
  *
- * @param slots how many slots a table has
+ * @param partitioners by table id
  */
-public record Scripts(ScriptCache cache, ScriptRunner runner, IntUnaryOperator slots,
+public record Scripts(ScriptCache cache, ScriptRunner runner, IntFunction<Partitioner> partitioners,
     Libraries libraries, ScriptUsers users) {
   private static final long MS = 1000;
   private static final long MEMORY_BYTES = 64L << 20;
@@ -30,6 +32,7 @@ public record Scripts(ScriptCache cache, ScriptRunner runner, IntUnaryOperator s
   /** For a node of one slot, without a clock: no script is stopped for its time. */
   public static Scripts ofDefaults() {
     ScriptRunner runner = new ScriptRunner(new ScriptRunner.Bounds(() -> MS, () -> MEMORY_BYTES), () -> 0);
-    return new Scripts(new ScriptCache(), runner, table -> 1, table -> LibrarySet.EMPTY, ScriptUsers.none());
+    return new Scripts(new ScriptCache(), runner, table -> new HashSlots(1), table -> LibrarySet.EMPTY,
+        ScriptUsers.none());
   }
 }

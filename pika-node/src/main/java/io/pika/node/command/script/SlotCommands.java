@@ -1,5 +1,6 @@
 package io.pika.node.command.script;
 
+import io.pika.core.model.Partitioner;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.UserReplies;
 import io.pika.node.command.registry.HandlerRegistry;
@@ -18,7 +19,6 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.protocol.Support;
-import io.pika.proxy.routing.SlotHash;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that a script may call, in its slot: with the checks of scriptCall of script.c of Redis 7.0. */
@@ -34,7 +34,7 @@ final class SlotCommands implements ScriptHost {
 
   private final HandlerRegistry handlers;
   private final KeySpace keys;
-  private final int slots;
+  private final Partitioner partitioner;
   private final boolean readOnly;
   private final ScriptPermissions rights;
   /** A script that has begun to write may finish over the storage quota. */
@@ -42,11 +42,11 @@ final class SlotCommands implements ScriptHost {
   private int messages;
   private long messageBytes;
 
-  SlotCommands(HandlerRegistry handlers, KeySpace keys, int slots, boolean readOnly,
+  SlotCommands(HandlerRegistry handlers, KeySpace keys, Partitioner partitioner, boolean readOnly,
       ScriptPermissions rights) {
     this.handlers = handlers;
     this.keys = keys;
-    this.slots = slots;
+    this.partitioner = partitioner;
     this.readOnly = readOnly;
     this.rights = rights;
   }
@@ -121,7 +121,7 @@ final class SlotCommands implements ScriptHost {
   private void checkKeys(Request request) throws NotAllowed {
     int first = -1;
     for (int position : KeyFinder.keyPositions(request)) {
-      int slot = SlotHash.slot(request.arg(position), slots);
+      int slot = partitioner.slot(request.arg(position));
       if (first >= 0 && slot != first) {
         throw new NotAllowed("ERR Script attempted to access keys that do not hash to the same slot");
       }
@@ -137,7 +137,7 @@ final class SlotCommands implements ScriptHost {
     if (sortRefusal != null) {
       return sortRefusal;
     }
-    KeyHandler handler = slots == 1 ? handlers.findNested(request) : handlers.find(request);
+    KeyHandler handler = partitioner.slots() == 1 ? handlers.findNested(request) : handlers.find(request);
     if (handler == null) {
       return onSession(request, row);
     }
@@ -169,7 +169,7 @@ final class SlotCommands implements ScriptHost {
   private Reply publish(Request request, boolean toShard) throws NotAllowed {
     byte[] channel = request.arg(1);
     byte[] content = request.arg(2);
-    if (toShard && SlotHash.slot(channel, slots) != keys.slot()) {
+    if (toShard && partitioner.slot(channel) != keys.slot()) {
       throw new NotAllowed(NOT_LOCAL);
     }
     long bytes = messageBytes + channel.length + content.length;

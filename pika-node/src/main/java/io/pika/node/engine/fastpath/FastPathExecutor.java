@@ -22,7 +22,6 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.RequestUnits;
 import io.pika.proxy.protocol.StreakFrame;
 import io.pika.proxy.protocol.StreakRequests;
-import io.pika.proxy.routing.SlotHash;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -125,7 +124,7 @@ public final class FastPathExecutor implements FastPath {
   /** Whether all keys of the newest request are led here. */
   private boolean route(Table table, int request) {
     for (int row = request; row < requests.size(); row++) {
-      slots[row] = SlotHash.slot(requests.bytes(), requests.keyFrom(row), requests.keyTo(row), table.slots());
+      slots[row] = table.slotOf(requests.bytes(), requests.keyFrom(row), requests.keyTo(row));
       SlotRange range = table.range(slots[row]);
       epochs[row] = range.epoch();
       if (range.leader() != self) {

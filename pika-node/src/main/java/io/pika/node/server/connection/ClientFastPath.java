@@ -97,7 +97,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     if (table == null || !meter().beginBatch(input.unread().readableBytes())) {
       return;
     }
-    session.routesBy(table.slots());
+    session.routesBy(table.partitionVersion());
     running = loop.executor().add(table, session.protocol(), input.unread(), buffers,
         hasWaited ? null : this);
     if (running == null && !session.readsCopies() && table.acks().equals(Acks.NONE)) {

@@ -264,13 +264,13 @@ public final class Dispatcher {
   private static boolean hasOtherSlots(ClientConnection connection) {
     Table table = connection.table();
     Session session = connection.session();
-    if (table == null || table.slots() == session.routedSlots()) {
+    if (table == null || table.partitionVersion() == session.routedSlots()) {
       return false;
     }
     if (!connection.replies().isEmpty()) {
       return true;
     }
-    session.routesBy(table.slots());
+    session.routesBy(table.partitionVersion());
     return false;
   }
 

@@ -20,7 +20,6 @@ import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.routing.KeyedSink;
 import io.pika.proxy.routing.ReplyReader;
 import io.pika.proxy.routing.RouteErrors;
-import io.pika.proxy.routing.SlotHash;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -144,13 +143,13 @@ public final class Transactions {
     boolean onSession = row.scope() == Scope.SESSION;
     int slot = TransactionQueue.NO_SLOT;
     for (int position : onSession ? new int[0] : KeyFinder.keyPositions(request)) {
-      int own = SlotHash.slot(request.arg(position), table.slots());
+      int own = table.slotOf(request.arg(position));
       if (slot != TransactionQueue.NO_SLOT && slot != own) {
         return queue.fail(RouteErrors.CROSS_SLOT);
       }
       slot = own;
     }
-    queue.settle(table.slots());
+    queue.settle(table);
     Reply reply = queue.add(request, onSession, slot, row.mayWrite());
     session.queueChanged();
     return reply;
@@ -188,12 +187,14 @@ public final class Transactions {
       return;
     }
     int[] slots = new int[keys];
-    Arrays.setAll(slots, i -> SlotHash.slot(request.arg(i + 1), table.slots()));
+    Arrays.setAll(slots, i -> table.slotOf(request.arg(i + 1)));
     if (Arrays.stream(slots).anyMatch(slot -> slot != slots[0])) {
       reply.complete(RouteErrors.CROSS_SLOT);
       return;
     }
-    WatchedKeys watched = before == null ? new WatchedKeys(table.id(), slots[0], table.slots()) : before;
+    WatchedKeys watched = before == null
+        ? new WatchedKeys(table.id(), slots[0], table.partitionVersion())
+        : before;
     watched.settle(table);
     if (watched.table() != table.id() || watched.slot() != slots[0]) {
       watched.crossSlots();
@@ -235,7 +236,7 @@ public final class Transactions {
     WatchedKeys watched = session.watched();
     Table table = connection.table();
     if (table != null) {
-      queue.settle(table.slots());
+      queue.settle(table);
       if (watched != null) {
         watched.settle(table);
       }

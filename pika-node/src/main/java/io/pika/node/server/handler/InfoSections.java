@@ -184,6 +184,7 @@ public final class InfoSections {
           .mapToLong(SlotRange::slots).sum();
       lines.put("table", table.localName()).put("table_id", table.database())
           .put("table_slots", table.slots())
+          .put("table_partition", table.keyRanges() == null ? "hash" : "range")
           .put("table_slots_led_by_this_node", here);
     }
     if (showsNode(tableId)) {

@@ -18,7 +18,6 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.SubCommand;
-import io.pika.proxy.routing.SlotHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -112,7 +111,7 @@ public final class PubSubCommands {
       throw new RefusalException(DROPPED);
     }
     if (kind == ChannelKind.SHARD
-        && names.stream().mapToInt(name -> SlotHash.slot(name.array(), table.slots())).distinct()
+        && names.stream().mapToInt(name -> table.slotOf(name.array())).distinct()
             .count() > 1) {
       throw new RefusalException(CROSS_SLOT);
     }

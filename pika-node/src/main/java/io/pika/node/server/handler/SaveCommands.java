@@ -4,6 +4,7 @@ import io.pika.core.bytes.Bytes;
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.AttachmentSet;
+import io.pika.core.model.Table;
 import io.pika.core.rpc.BackupProto.BackupStatus;
 import io.pika.core.topology.BackupAttachments;
 import io.pika.core.topology.Topology;
@@ -46,6 +47,10 @@ public final class SaveCommands {
   }
 
   private Reply requestBackup(int table) {
+    Table known = topology.table(table);
+    if (known != null && known.keyRanges() != null) {
+      return Reply.error("ERR a range table does not support backups; use ./pika export");
+    }
     // Unique, so that another client's request, whose backup may have begun, is not taken for this one.
     AttachmentEdit edit = AttachmentEdit.put(BackupAttachments.BGSAVE,
         Bytes.of(UUID.randomUUID().toString()));

@@ -6,7 +6,6 @@ import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
-import io.pika.proxy.routing.SlotHash;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,10 +19,9 @@ public final class SlotHashCommand {
 
   public void run(ClientConnection connection, Request request, PendingReply reply) {
     Table table = access.find(connection.session().table());
-    int slots = table == null ? 1 : table.slots();
     List<Reply> answer = new ArrayList<>();
     for (int i = 1; i < request.size(); i++) {
-      answer.add(Reply.of(SlotHash.slot(request.arg(i), slots)));
+      answer.add(Reply.of(table == null ? 0 : table.slotOf(request.arg(i))));
     }
     reply.complete(Reply.array(answer));
   }

@@ -9,7 +9,6 @@ import io.pika.node.server.stats.Statistics;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
-import io.pika.proxy.routing.SlotHash;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +39,7 @@ public final class FollowerReads {
     if (command == null || command.onlyKey() == 0 || request.mayWrite() || request.mayTakeLong()) {
       return null;
     }
-    int slot = SlotHash.slot(request.arg(command.onlyKey()), table.slots());
+    int slot = table.slotOf(request.arg(command.onlyKey()));
     SlotRange range = table.range(slot);
     if (range.leader() == self || !range.replicas().contains(self)
         || !freshness.isFresh(table.id(), slot, range)

@@ -1,18 +1,24 @@
 package io.pika.node.server.local;
 
+import io.pika.core.model.KeyRanges;
+import io.pika.core.model.Partitioner;
 import io.pika.node.command.args.KeyRangeOptions;
 import io.pika.node.command.args.ScanOptions;
 import io.pika.node.command.generic.OneSlotTableCommands;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.engine.scan.RangeExecutor;
+import io.pika.node.engine.scan.ScanQuery;
 import io.pika.node.engine.task.RangeTask;
 import io.pika.node.gateway.KeyCountProbe;
+import io.pika.node.store.api.KeyFilter;
 import io.pika.node.store.api.KeyRange.Order;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.routing.CommandSpans;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,13 +37,16 @@ public final class RangeCommands implements RangeRunner {
   private final Workers pool;
   private final Workers longPool;
   private final RandomGenerator random;
+  private final IntFunction<Partitioner> partitioners;
 
   /**
    * @param pool refuses work when it is full, or the table's share of it
    * @param longPool the same, for what takes long and nobody waits for
    * @param random called from several threads
    */
-  public RangeCommands(RangeExecutor executor, Workers pool, Workers longPool, RandomGenerator random) {
+  public RangeCommands(RangeExecutor executor, Workers pool, Workers longPool, RandomGenerator random,
+      IntFunction<Partitioner> partitioners) {
+    this.partitioners = partitioners;
     this.executor = executor;
     this.pool = pool;
     this.longPool = longPool;
@@ -69,13 +78,14 @@ public final class RangeCommands implements RangeRunner {
         case COMPACT, COMPACTRANGE -> compact(task, command, args);
         case DBSIZE -> count(task, args);
         case FLUSHDB, FLUSHALL -> flush(task, args);
-        case KEYS -> executor.keys(task, ScanOptions.matching(args.takeBytes()));
+        case KEYS -> executor.keys(task, narrowed(task, request, ScanOptions.matching(args.takeBytes())));
         case RANDOMKEY -> executor.randomKey(task, random);
-        case SCAN -> executor.scan(task, ScanOptions.query(args));
+        case SCAN -> executor.scan(task, scanQuery(task, request));
         case SCANX -> executor.ordered(task, KeyRangeOptions.parseFrom(args));
         case PKSCANRANGE -> executor.ordered(task, KeyRangeOptions.parse(args, Order.UP));
         case PKRSCANRANGE -> executor.ordered(task, KeyRangeOptions.parse(args, Order.DOWN));
-        case PKPATTERNMATCHDEL -> executor.delete(task, ScanOptions.matchingOfType(args));
+        case PKPATTERNMATCHDEL ->
+          executor.delete(task, narrowed(task, request, ScanOptions.matchingOfType(args)));
         case WAIT -> executor.whenFollowed(task, (int) args.takeLong(), args.takeLong());
         case WAITAOF -> executor.syncLog(task);
         case SLOTSINFO -> executor.countBySlot(task, (int) args.takeLong(), (int) args.takeLong());
@@ -124,9 +134,21 @@ public final class RangeCommands implements RangeRunner {
   /** Where the keys are at hand, a SCAN takes less than going to another thread. False: it is for one. */
   private boolean scanNow(RangeTask task, Request request) {
     try {
-      return executor.scanNow(task, ScanOptions.query(new Args(request, 1)));
+      return executor.scanNow(task, scanQuery(task, request));
     } catch (RefusalException unsound) {
       return false;
     }
+  }
+
+  private ScanQuery scanQuery(RangeTask task, Request request) {
+    ScanQuery query = ScanOptions.query(new Args(request, 1));
+    return new ScanQuery(query.cursor(), query.count(), narrowed(task, request, query.filter()));
+  }
+
+  /** Not in a hash table, where COUNT would no longer bound the number of slots that one SCAN seeks in. */
+  private KeyFilter narrowed(RangeTask task, Request request, KeyFilter filter) {
+    return partitioners.apply(task.table()) instanceof KeyRanges
+        ? new KeyFilter.Within(CommandSpans.of(request.args()), filter)
+        : filter;
   }
 }

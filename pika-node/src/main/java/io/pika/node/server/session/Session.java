@@ -64,7 +64,7 @@ public final class Session {
   private boolean readsCopies;
   /** The table that SELECT 0 means: the serverless table that the login named, or else the first table. */
   private int databaseZero = FIRST_TABLE;
-  /** So many slots had the table by which the requests under way were routed. */
+  /** The partition version by which the requests under way were routed. */
   private int routedSlots;
   private final OwnChannels channels = new OwnChannels();
   /** Null: not between MULTI and EXEC. */

@@ -1,12 +1,13 @@
 package io.pika.node.server.session;
 
 import io.netty.buffer.ByteBufUtil;
+import io.pika.core.model.Partitioner;
+import io.pika.core.model.Table;
 import io.pika.node.command.script.UserScript;
 import io.pika.node.engine.task.Transaction;
 import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
-import io.pika.proxy.routing.SlotHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -34,7 +35,7 @@ public final class TransactionQueue {
   private long bytes;
   private int slot = NO_SLOT;
   /** By which its slot was found. */
-  private int tableSlots;
+  private int partitionVersion;
   private boolean crossesSlots;
   private boolean failed;
   private boolean mayWrite;
@@ -62,13 +63,13 @@ public final class TransactionQueue {
     return Reply.QUEUED;
   }
 
-  /** The table has so many slots now: if they have become more, the slot may be another one, or more than one. */
-  public void settle(int slotsNow) {
-    if (slot != NO_SLOT && tableSlots != slotsNow && !crossesSlots) {
-      slot = SlotHash.common(keys(), slotsNow);
-      crossesSlots = slot == SlotHash.SEVERAL;
+  /** After a split or merge, the slot may be another one, or more than one. */
+  public void settle(Table now) {
+    if (slot != NO_SLOT && partitionVersion != now.partitionVersion() && !crossesSlots) {
+      slot = now.partitioner().common(keys());
+      crossesSlots = slot == Partitioner.SEVERAL;
     }
-    tableSlots = slotsNow;
+    partitionVersion = now.partitionVersion();
   }
 
   /** Of all commands that run in its slot. */

@@ -1,9 +1,9 @@
 package io.pika.node.server.session;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.Partitioner;
 import io.pika.core.model.Table;
 import io.pika.node.store.api.WatchStamp;
-import io.pika.proxy.routing.SlotHash;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,23 +17,23 @@ public final class WatchedKeys {
   private final int table;
   private int slot;
   /** By which its slot was found. */
-  private int tableSlots;
+  private int partitionVersion;
   private final Map<Bytes, byte[]> stamps = new LinkedHashMap<>();
   private boolean crossesSlots;
   private long bytes;
 
-  public WatchedKeys(int table, int slot, int tableSlots) {
-    this.tableSlots = tableSlots;
+  public WatchedKeys(int table, int slot, int partitionVersion) {
+    this.partitionVersion = partitionVersion;
     this.table = table;
     this.slot = slot;
   }
 
   /** If the table has got more slots, the keys may be in another one, or in more than one. */
   public void settle(Table now) {
-    if (now.id() == table && now.slots() != tableSlots) {
-      tableSlots = now.slots();
-      slot = SlotHash.common(keys(), tableSlots);
-      crossesSlots |= slot == SlotHash.SEVERAL;
+    if (now.id() == table && now.partitionVersion() != partitionVersion) {
+      partitionVersion = now.partitionVersion();
+      slot = now.partitioner().common(keys());
+      crossesSlots |= slot == Partitioner.SEVERAL;
     }
   }
 

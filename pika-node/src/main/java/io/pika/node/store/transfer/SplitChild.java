@@ -1,7 +1,7 @@
 package io.pika.node.store.transfer;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.core.model.Table;
+import io.pika.core.model.SlotSplit;
 import io.pika.node.history.Digest;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogException;
@@ -17,7 +17,6 @@ import io.pika.node.store.format.Layout;
 import io.pika.node.store.format.Layout.SlotHeader;
 import io.pika.node.store.slot.OrphanedKeys;
 import io.pika.node.store.slot.SlotState;
-import io.pika.proxy.routing.SlotHash;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -45,8 +44,7 @@ public final class SplitChild implements AutoCloseable {
   private final SlotImage image;
   private final SlotRebuild rebuild;
   private final byte[] prefix;
-  private final int slot;
-  private final int slots;
+  private final SlotSplit split;
   private volatile Progress progress;
 
   /**
@@ -67,12 +65,12 @@ public final class SplitChild implements AutoCloseable {
     }
   }
 
-  private SplitChild(Store store, int slot, SlotState originState, SlotImage image, SlotRebuild rebuild) {
+  private SplitChild(Store store, SlotSplit split, SlotState originState, SlotImage image,
+      SlotRebuild rebuild) {
     this.store = store;
     this.originState = originState;
-    this.slot = slot;
-    this.slots = 2 * Integer.highestOneBit(slot);
-    this.prefix = Layout.prefix(originState.table(), slot);
+    this.split = split;
+    this.prefix = Layout.prefix(originState.table(), split.child());
     this.image = image;
     this.rebuild = rebuild;
     this.progress = new Progress(image.summary(), 0, false);
@@ -85,18 +83,18 @@ public final class SplitChild implements AutoCloseable {
    * @return null: it may not be begun now
    * @throws TableGoneException the table is being dropped, or the origin is in copy
    */
-  public static @Nullable SplitChild begin(Store store, int table, int slot, BooleanSupplier leave) {
-    int origin = Table.origin(slot);
+  public static @Nullable SplitChild begin(Store store, int table, SlotSplit split, BooleanSupplier leave) {
+    int origin = split.parent();
     OrphanedKeys strays = strays(store, table, origin);
-    if (strays != null && strays.slots() != 2 * Integer.highestOneBit(slot)) {
+    if (strays != null && !strays.areFrom(split)) {
       return null;
     }
     SlotState originState = state(store, table, origin);
     SlotImage image = store.images().take(table, origin);
     SlotRebuild rebuild = null;
     try {
-      rebuild = SlotRebuild.mark(store, table, slot, epoch -> leave.getAsBoolean());
-      return rebuild == null ? null : new SplitChild(store, slot, originState, image, rebuild);
+      rebuild = SlotRebuild.mark(store, table, split.child(), epoch -> leave.getAsBoolean());
+      return rebuild == null ? null : new SplitChild(store, split, originState, image, rebuild);
     } finally {
       if (rebuild == null) {
         image.close();
@@ -114,7 +112,7 @@ public final class SplitChild implements AutoCloseable {
     }
   }
 
-  private static @Nullable OrphanedKeys strays(Store store, int table, int slot) {
+  static @Nullable OrphanedKeys strays(Store store, int table, int slot) {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
@@ -125,15 +123,15 @@ public final class SplitChild implements AutoCloseable {
   }
 
   /** Whether keys of a slot are still to be deleted from when the table got more slots before. */
-  public static boolean hasStraysOfBefore(Store store, int table, int slot) {
-    OrphanedKeys strays = strays(store, table, Table.origin(slot));
-    return strays != null && strays.slots() != 2 * Integer.highestOneBit(slot);
+  public static boolean hasStraysOfBefore(Store store, int table, SlotSplit split) {
+    OrphanedKeys strays = strays(store, table, split.parent());
+    return strays != null && !strays.areFrom(split);
   }
 
   /** What a finished twin begins with, if its origin is still as it was closed; null: there is none here. */
-  public static @Nullable SlotSummary made(Store store, int table, int slot) {
-    SlotSummary twin = closed(store, table, slot);
-    SlotSummary origin = twin == null ? null : closed(store, table, Table.origin(slot));
+  public static @Nullable SlotSummary made(Store store, int table, SlotSplit split) {
+    SlotSummary twin = closed(store, table, split.child());
+    SlotSummary origin = twin == null ? null : closed(store, table, split.parent());
     return twin != null && origin != null && twin.newest().equals(origin.newest())
         && twin.digest() == origin.digest() ? twin : null;
   }
@@ -179,7 +177,7 @@ public final class SplitChild implements AutoCloseable {
   }
 
   private boolean isOwn(byte[] key) {
-    return key[0] == Layout.META && SlotHash.slot(Layout.userKey(key), slots) == slot;
+    return key[0] == Layout.META && split.goesToChild(Layout.userKey(key));
   }
 
   private boolean isEnd(byte[] key, byte[] value, Position at) {
@@ -187,7 +185,7 @@ public final class SplitChild implements AutoCloseable {
       return false;
     }
     OrphanedKeys strays = OrphanedKeys.decode(value);
-    return strays.slots() == slots && strays.since().equals(at);
+    return strays.areFrom(split) && strays.since().equals(at);
   }
 
   /**
@@ -274,7 +272,7 @@ public final class SplitChild implements AutoCloseable {
    */
   public boolean close(long epoch, BooleanSupplier leave) {
     int table = Layout.tableOf(prefix);
-    int origin = Table.origin(slot);
+    int origin = split.parent();
     int[] stripes = {store.locks().stripe(table, origin)};
     store.locks().lock(stripes);
     try {
@@ -297,7 +295,7 @@ public final class SplitChild implements AutoCloseable {
   }
 
   private void writeEnd(SlotState state, long epoch, long own) throws LogException {
-    OrphanedKeys strays = OrphanedKeys.begun(slot, new Position(epoch, state.index() + 1));
+    OrphanedKeys strays = OrphanedKeys.begun(split, new Position(epoch, state.index() + 1));
     LogRecord.Put put = new LogRecord.Put(Layout.STRAYS_KEY, strays.encode());
     RecordBuffer record = new RecordBuffer();
     record.begin(state.table(), state.slot(), epoch, state.index() + 1, store.nowMs());
@@ -334,7 +332,7 @@ public final class SplitChild implements AutoCloseable {
   private SlotHeader writeHeader() throws GapException {
     Progress now = progress;
     int table = Layout.tableOf(prefix);
-    int origin = Table.origin(slot);
+    int origin = split.parent();
     int[] stripes = {store.locks().stripe(table, origin)};
     store.locks().lock(stripes);
     try {

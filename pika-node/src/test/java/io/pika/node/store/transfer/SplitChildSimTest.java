@@ -4,6 +4,7 @@ import static io.pika.node.store.StoreBench.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pika.core.model.SlotSplit;
 import io.pika.node.log.LogCursor;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogRecord;
@@ -128,7 +129,7 @@ class SplitChildSimTest {
       long end = bench.store().log().endPosition();
       bench.store().log().hold(this, end);
       log = new LogCursor(bench.store().log(), end);
-      twin = SplitChild.begin(bench.store(), TABLE, TWIN, () -> true);
+      twin = SplitChild.begin(bench.store(), TABLE, SlotSplit.ofHash(TWIN), () -> true);
       assertThat(twin).as(toString()).isNotNull();
     }
 
@@ -343,7 +344,8 @@ class SplitChildSimTest {
   @Test
   void aTwinWhoseOriginWasCopiedAnewIsGivenUp() throws Exception {
     try (StoreBench bench = new StoreBench(directory);
-        SplitChild twin = Objects.requireNonNull(SplitChild.begin(bench.store(), TABLE, TWIN, () -> true))) {
+        SplitChild twin = Objects
+            .requireNonNull(SplitChild.begin(bench.store(), TABLE, SlotSplit.ofHash(TWIN), () -> true))) {
       twin.checkOrigin();
       Objects.requireNonNull(SlotRebuild.begin(bench.store(), TABLE, ORIGIN, _ -> true))
           .finish(Layout.SlotHeader.NONE.summary());
