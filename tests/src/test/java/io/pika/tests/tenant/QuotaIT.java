@@ -188,8 +188,10 @@ class QuotaIT {
     eventually(() -> {
       try (RespConnection second = secondGateway.connect()) {
         String reply = second.call("AUTH", "single/shop", TenantCluster.password("single")).text();
-        // Frees this gateway's own count before the next attempt.
-        second.call("RESET");
+        if (reply.equals("OK")) {
+          // Frees this gateway's own count before the next attempt.
+          second.call("RESET");
+        }
         assertThat(reply).contains("connection limit is 1");
       }
     });
