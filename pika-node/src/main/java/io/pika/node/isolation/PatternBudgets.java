@@ -6,6 +6,8 @@ import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
 import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.RefusalException;
+import io.pika.proxy.protocol.Reply;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
@@ -21,7 +23,7 @@ public final class PatternBudgets {
   /** An ordinary request stays below this and never touches the bucket. */
   private static final int FREE_STEPS = 2048;
   private static final long DEFAULT_TENANT_STEPS = 1 << 26;
-  private static final RefusalException EXHAUSTED = new RefusalException(
+  private static final Reply.Err EXHAUSTED = Reply.error(
       "ERR this tenant spends too much time matching patterns; use fewer or simpler patterns");
 
   private final IntUnaryOperator tenantOfTable;
@@ -30,7 +32,7 @@ public final class PatternBudgets {
       .executor(Runnable::run).build();
 
   public PatternBudgets(Topology topology) {
-    this(id -> topology.table(id) instanceof Table table ? table.tenant() : 0,
+    this(id -> Optional.ofNullable(topology.table(id)).map(Table::tenant).orElse(0),
         () -> System.nanoTime() / 1_000_000);
   }
 
@@ -57,7 +59,7 @@ public final class PatternBudgets {
       if (unpaid[0] > FREE_STEPS) {
         if (!buckets.get(tenant, _ -> new Bucket()).take(unpaid[0])) {
           unpaid[0] = BURST_STEPS + 1;
-          throw EXHAUSTED;
+          throw new RefusalException(EXHAUSTED);
         }
         unpaid[0] = 0;
       }

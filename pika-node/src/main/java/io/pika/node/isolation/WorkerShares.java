@@ -13,7 +13,8 @@ public final class WorkerShares {
 
   /** The negated tenant id for a confined table, and the table id otherwise. */
   public int shareOf(int id) {
-    return topology.table(id) instanceof Table table && table.tenant() != 0 && !table.isServerless()
+    Table table = topology.table(id);
+    return table != null && table.tenant() != 0 && !table.isServerless()
         ? -table.tenant()
         : id;
   }
