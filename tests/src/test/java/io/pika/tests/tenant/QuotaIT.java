@@ -196,7 +196,11 @@ class QuotaIT {
       }
     });
     only.close();
-    TENANTS.connect(secondGateway, "single/shop");
+    eventually(() -> {
+      try (RespConnection second = secondGateway.connect()) {
+        call(second, "AUTH single/shop " + TenantCluster.password("single"));
+      }
+    });
   }
 
   @Test
