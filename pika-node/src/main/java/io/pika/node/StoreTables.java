@@ -2,6 +2,7 @@ package io.pika.node;
 
 import io.pika.node.control.TableData;
 import io.pika.node.store.Store;
+import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.transfer.SlotErasure;
 import java.io.IOException;
@@ -14,7 +15,7 @@ record StoreTables(Store store) implements TableData {
     return isRemote() ? Set.of() : store.tables();
   }
 
-  private boolean isRemote() { return store.slots().remote() != null; }
+  private boolean isRemote() { return WorkingSet.isNeeded(store); }
 
   @Override
   public void drop(int table) throws IOException {

@@ -148,6 +148,11 @@ public final class Batch {
     meter.bound(steps);
   }
 
+  /** For {@link #bound}: limits only the time. */
+  public static long within(long millis) {
+    return WorkMeter.within(millis);
+  }
+
   /** So many commands are to come, whose requests have so many bytes together: their records will have little more. */
   public void expect(int commands, long requestBytes) {
     records.expect(Math.min((long) RECORD_BYTES * commands + requestBytes, MOST_EXPECTED));

@@ -30,8 +30,9 @@ class StoreArchitectureTest {
 
   /** The classes of other packages that the node may use, with the members that it may use. */
   private static final Map<String, Set<String>> API_MEMBERS = Map.of(
-      "StripedLocks", Set.of("stripe", "lock", "tryLock", "unlock"),
-      "DueSlots", Set.of("firstMs", "offer", "take", "takeGivenExpiry", "whenEarlier"),
+      "StripedLocks",
+      Set.of("stripe", "lock", "tryLock", "unlock", "lockAfterWaiters", "lockTable", "unlockTable"),
+      "DueSlots", Set.of("firstMs", "offer", "take", "takeOf", "takeGivenExpiry", "whenEarlier"),
       "HeavyKeys", Set.of("of", "found", "forget"),
       "SlotWalk", Set.of("next", "close"),
       "Snapshots", Set.of("count", "bytes", "abandoned", "closeUnread"),

@@ -19,7 +19,6 @@ import io.pika.node.store.Store;
 import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.StoreException;
-import io.pika.node.store.slot.WorkMeter;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -365,7 +364,7 @@ public final class SlotExecutor {
     try {
       long limitMs = timeLimitMs.applyAsLong(piece.table());
       executed = execution.execute(one, refused, noWrites,
-          limitMs == 0 ? Batch.UNBOUNDED : WorkMeter.within(limitMs),
+          limitMs == 0 ? Batch.UNBOUNDED : Batch.within(limitMs),
           MissRetries.workingSet(piece.home()));
     } finally {
       gates.open(piece.stripe());

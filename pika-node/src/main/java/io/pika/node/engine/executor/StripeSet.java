@@ -1,13 +1,13 @@
 package io.pika.node.engine.executor;
 
-import io.pika.node.store.slot.StripedLocks;
+import io.pika.node.store.api.StripeArray;
 import java.util.Arrays;
 
 /** The locks that some commands need, sorted by a bit for each. A hot path. */
 public final class StripeSet {
   private static final int[] NONE = {};
 
-  private final long[] bits = new long[StripedLocks.GROUP_SIZE / Long.SIZE];
+  private final long[] bits = new long[StripeArray.GROUP_SIZE / Long.SIZE];
   /** The first stripe of the group that the bits stand for; -1 while empty. */
   private int base = -1;
   /** Stripes of other groups, unsorted. */
@@ -15,7 +15,7 @@ public final class StripeSet {
   private int otherCount;
 
   public void add(int stripe) {
-    int group = stripe & -StripedLocks.GROUP_SIZE;
+    int group = stripe & -StripeArray.GROUP_SIZE;
     if (base < 0 || base == group) {
       base = group;
       bits[(stripe - group) / Long.SIZE] |= 1L << stripe;

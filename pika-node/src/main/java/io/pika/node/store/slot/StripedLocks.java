@@ -1,5 +1,6 @@
 package io.pika.node.store.slot;
 
+import io.pika.node.store.api.StripeArray;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -11,10 +12,6 @@ import java.util.stream.IntStream;
  * number, so nobody ever waits in a circle.
  */
 public final class StripedLocks {
-  /** A power of two. */
-  public static final int GROUP_SIZE = 1024;
-  /** A table uses one group, so it can share a lock only with tables whose id differs by a multiple of this. */
-  static final int GROUPS = 256;
   private static final int MAX_YIELDS = 20;
   private static final long YIELD_NANOS = 50_000;
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -26,7 +23,8 @@ public final class StripedLocks {
 
   /** The number of a slot's lock. Neighbouring slots have different ones. */
   public int stripe(int table, int slot) {
-    return (table & GROUPS - 1) * GROUP_SIZE + ((table * 0x9E3779B1 >>> 16) + slot & GROUP_SIZE - 1);
+    return (table & StripeArray.GROUPS - 1) * StripeArray.GROUP_SIZE
+        + ((table * 0x9E3779B1 >>> 16) + slot & StripeArray.GROUP_SIZE - 1);
   }
 
   /** Waits only so long. False: it is not taken. */
@@ -75,8 +73,8 @@ public final class StripedLocks {
   }
 
   private static int[] groupOf(int table) {
-    int first = (table & GROUPS - 1) * GROUP_SIZE;
-    return IntStream.range(first, first + GROUP_SIZE).toArray();
+    int first = (table & StripeArray.GROUPS - 1) * StripeArray.GROUP_SIZE;
+    return IntStream.range(first, first + StripeArray.GROUP_SIZE).toArray();
   }
 
   private void lock(int[] stripes, int patientTries) {
