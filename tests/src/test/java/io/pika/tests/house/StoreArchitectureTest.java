@@ -32,10 +32,11 @@ class StoreArchitectureTest {
   private static final Map<String, Set<String>> API_MEMBERS = Map.of(
       "StripedLocks",
       Set.of("stripe", "lock", "tryLock", "unlock", "lockAfterWaiters", "lockTable", "unlockTable"),
+      "StripeArray", Set.of("<init>", "get", "find"),
       "DueSlots", Set.of("firstMs", "offer", "take", "takeOf", "takeGivenExpiry", "whenEarlier"),
       "HeavyKeys", Set.of("of", "found", "forget"),
       "SlotWalk", Set.of("next", "close"),
-      "Snapshots", Set.of("count", "bytes", "abandoned", "closeUnread"),
+      "Snapshots", Set.of("count", "bytes", "abandoned", "closeUnread", "hasOpen"),
       "WriteStallController", Set.of("await", "isRefused", "isWorthWaiting"),
       "RecordText", Set.of("<init>", "of"),
       "StoreDirectory", Set.of("open", "hasStore", "identity", "bind", "close"),

@@ -1,6 +1,6 @@
 package io.pika.node.engine.executor;
 
-import io.pika.node.store.api.StripeArray;
+import io.pika.node.store.slot.StripeArray;
 import io.pika.node.store.slot.StripedLocks;
 import java.util.ArrayDeque;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.pika.node.engine.executor;
 
-import io.pika.node.store.api.StripeArray;
+import io.pika.node.store.slot.StripeArray;
 import java.util.Arrays;
 
 /** The locks that some commands need, sorted by a bit for each. A hot path. */

@@ -1,6 +1,5 @@
 package io.pika.node.store.slot;
 
-import io.pika.node.store.api.StripeArray;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

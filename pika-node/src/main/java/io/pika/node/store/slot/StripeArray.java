@@ -1,4 +1,4 @@
-package io.pika.node.store.api;
+package io.pika.node.store.slot;
 
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
