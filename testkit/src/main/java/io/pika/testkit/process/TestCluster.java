@@ -1,5 +1,6 @@
 package io.pika.testkit.process;
 
+import io.pika.core.model.NodeRole;
 import io.pika.core.settings.NodeMemory;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
@@ -355,10 +356,10 @@ public final class TestCluster implements AutoCloseable {
     return api().get("/tables/" + name).good();
   }
 
-  /** Waits until every node that runs serves the table. */
+  /** Waits until every running node serves the table, except compute nodes, which learn only their own tables. */
   public void awaitTable(String name, String password) {
     for (Member node : nodes) {
-      if (node.isAlive()) {
+      if (node.isAlive() && !node.has(NodeRole.COMPUTE)) {
         try {
           await("table " + name + " on " + node.name(), Member.START, () -> serves(node, name, password));
         } catch (IllegalStateException late) {
