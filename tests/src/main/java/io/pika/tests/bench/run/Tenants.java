@@ -6,6 +6,9 @@ import io.pika.testkit.wire.RespValue;
 import io.pika.tests.bench.server.PikaServers;
 import io.pika.tests.bench.server.Target;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,18 +95,31 @@ public final class Tenants {
   /** The growth of the gateway's resident memory per connection that has logged in. It includes garbage. */
   public long bytesPerConnection(String tenant, int count) throws IOException {
     Target gateway = pika.gatewayAlone("");
-    List<RespConnection> clients = new ArrayList<>();
+    List<Socket> clients = new ArrayList<>();
     try {
-      clients.add(login(tenant));
+      clients.add(idleLogin(gateway.port(), tenant));
       long before = gateway.figures().rssBytes();
       while (clients.size() < count) {
-        clients.add(login(tenant));
+        clients.add(idleLogin(gateway.port(), tenant));
       }
       return (gateway.figures().rssBytes() - before) / count;
     } finally {
-      for (RespConnection client : clients) {
+      for (Socket client : clients) {
         client.close();
       }
     }
+  }
+
+  /** A bare socket, because the buffers of thousands of clients would not fit in the benchmark's heap. */
+  private static Socket idleLogin(int port, String tenant) throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    socket.setSoTimeout(30_000);
+    socket.getOutputStream()
+        .write(("AUTH " + tenant + " " + PASSWORD + "\r\n").getBytes(StandardCharsets.UTF_8));
+    if (!new String(socket.getInputStream().readNBytes(5), StandardCharsets.UTF_8).equals("+OK\r\n")) {
+      socket.close();
+      throw new IOException("the gateway refused a login");
+    }
+    return socket;
   }
 }
