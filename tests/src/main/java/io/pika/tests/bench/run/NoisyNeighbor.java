@@ -56,7 +56,7 @@ public final class NoisyNeighbor {
         Activations.expect(new RespValue.Int(i + 1),
             subscriber.call("PSUBSCRIBE", SLOW_PATTERN + i).items().getLast());
       }
-      Activations.expect(new RespValue.Int(0), client.call("SETBIT", "sparse", "4000000000", "1"));
+      Activations.expect(new RespValue.Int(0), client.call("SETBIT", "sparse", "200000000", "1"));
       return compare(Stream
           .of(List.of("PUBLISH", LONG_NAME, "message"), List.of("KEYS", SLOW_PATTERN),
               List.of("BITCOUNT", "sparse"),
