@@ -81,7 +81,7 @@ final class PoolSizer {
     if (now >= refillAtMs) {
       target = demand;
     }
-    options.provisioner().scaleTo(target);
+    options.provisioner().scaleTo(List.of(new Provisioner.Pool("", "", target)));
   }
 
   synchronized boolean expectsRefill() {

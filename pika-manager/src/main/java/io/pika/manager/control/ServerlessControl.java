@@ -182,7 +182,7 @@ public final class ServerlessControl {
   }
 
   void endTerm() {
-    options.provisioner().scaleTo(0);
+    options.provisioner().scaleTo(List.of());
   }
 
   void beforeApplying(Change change) {

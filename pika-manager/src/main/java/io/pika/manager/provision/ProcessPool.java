@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The processes compute-1, compute-2, ... of one directory. Blocks; for one thread, except {@link #error}. */
+/** The processes compute-1, compute-2, ... of one directory, or compute-v2-1, ... for revision v2. Blocks; for one thread, except {@link #error}. */
 final class ProcessPool {
   /** A refill usually follows a wake. While a spare remains it waits, so that the JVM's start does not take CPU from that wake. */
   static final long REFILL_DELAY_MS = 300;
@@ -31,7 +31,6 @@ final class ProcessPool {
   static final long STABLE_AFTER_MS = 10_000;
   private static final long MAX_BACKOFF_MS = 10_000;
   private static final Logger LOG = LoggerFactory.getLogger(ProcessPool.class);
-  private static final String PREFIX = "compute-";
   /** Stopped, released by the manager, SIGKILL and SIGTERM. */
   private static final Set<Integer> NORMAL_EXIT_CODES = Set.of(0, 7, 137, 143);
   private static final int LOG_LINES = 200;
@@ -51,6 +50,8 @@ final class ProcessPool {
 
   private final ProcessDirectory directory;
   private final Path commandFile;
+  private final String revision;
+  private final String prefix;
   private final int spares;
   private final String clusterSecret;
   private final SortedMap<String, Running> running = new TreeMap<>();
@@ -60,9 +61,12 @@ final class ProcessPool {
   private long backoffMs;
   private volatile String error = "";
 
-  ProcessPool(ProcessDirectory directory, Path commandFile, int spares, String clusterSecret) {
+  ProcessPool(ProcessDirectory directory, Path commandFile, String revision, int spares,
+      String clusterSecret) {
     this.directory = directory;
-    this.commandFile = commandFile;
+    this.commandFile = revision.isEmpty() ? commandFile : Path.of(commandFile + "." + revision);
+    this.revision = revision;
+    this.prefix = revision.isEmpty() ? "compute-" : "compute-" + revision + "-";
     this.spares = spares;
     this.clusterSecret = clusterSecret;
   }
@@ -98,8 +102,8 @@ final class ProcessPool {
   }
 
   private void adopt() throws IOException {
-    for (int number : directory.numbers(PREFIX)) {
-      String name = PREFIX + number;
+    for (int number : directory.numbers(prefix)) {
+      String name = prefix + number;
       Optional<ProcessHandle> handle = LocalProcess.running(directory.pidFile(name));
       if (handle.isPresent()) {
         long launchedAtMs = Files.getLastModifiedTime(directory.pidFile(name)).toMillis();
@@ -143,8 +147,8 @@ final class ProcessPool {
       return;
     }
     for (int number = 1; running.size() < target; number++) {
-      if (!running.containsKey(PREFIX + number)) {
-        start(PREFIX + number);
+      if (!running.containsKey(prefix + number)) {
+        start(prefix + number);
       }
     }
     refillAtMs = NEVER;
@@ -164,6 +168,9 @@ final class ProcessPool {
     for (String setting : List.of("name=" + name, "roles=compute", "dir=" + directory.data(name), "port=0",
         "peer-port=0", "admin-port=0")) {
       command.addAll(List.of("--set", setting));
+    }
+    if (!revision.isEmpty()) {
+      command.addAll(List.of("--set", "revision=" + revision));
     }
     wipe(name);
     if (!clusterSecret.isEmpty()) {

@@ -1,12 +1,22 @@
 package io.pika.manager.provision;
 
+import java.util.List;
+
 /** Supplies compute processes, which then register like any other node. Called by the leading manager; thread-safe and non-blocking. */
 public interface Provisioner extends AutoCloseable {
   /**
-   * Keeps at least this many processes running, idle and assigned ones together. A lower number stops none of them: it only means that
-   * processes that exit are not restarted. A manager that loses its leadership passes 0.
+   * The processes of one software revision.
+   *
+   * @param revision the value of their {@code revision} setting; empty for the base revision
+   * @param artifact their container image; empty for the configured one
    */
-  void scaleTo(int processes);
+  record Pool(String revision, String artifact, int processes) {}
+
+  /**
+   * Keeps at least the given processes running, idle and assigned ones together. A lower number stops none of them: it only means that
+   * processes that exit are not restarted. A manager that loses its leadership passes no pools.
+   */
+  void scaleTo(List<Pool> pools);
 
   /**
    * Kills an unresponsive process. Does nothing if it has exited or was not started by this provisioner.
@@ -25,7 +35,7 @@ public interface Provisioner extends AutoCloseable {
   /** For clusters whose compute processes are started by the operator or a service manager. */
   record None() implements Provisioner {
     @Override
-    public void scaleTo(int processes) {
+    public void scaleTo(List<Pool> pools) {
       // The operator decides how many there are.
     }
 

@@ -40,7 +40,8 @@ public final class ProvisionerSettings {
               "provisioner local needs provisioner-command-file, and \"" + command + "\" is not a file");
         }
         yield new LocalProvisioner(
-            new ProcessPool(new ProcessDirectory(settings.get(DIR).toAbsolutePath()), command, poolSize,
+            revision -> new ProcessPool(new ProcessDirectory(settings.get(DIR).toAbsolutePath()), command,
+                revision, poolSize,
                 clusterSecret));
       }
     };

@@ -96,7 +96,8 @@ final class ServerlessSim implements AutoCloseable {
     String error = "";
 
     @Override
-    public void scaleTo(int processes) {
+    public void scaleTo(List<Pool> pools) {
+      int processes = pools.stream().mapToInt(Pool::processes).sum();
       target = processes;
     }
 

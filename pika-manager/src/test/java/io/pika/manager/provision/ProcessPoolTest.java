@@ -29,7 +29,7 @@ class ProcessPoolTest {
   ProcessPoolTest(@TempDir Path root) throws IOException {
     directory = new ProcessDirectory(root);
     command = root.resolve("compute.command");
-    pool = new ProcessPool(directory, command, 2, SECRET);
+    pool = new ProcessPool(directory, command, "", 2, SECRET);
     program("echo \"$@\"; exec sleep 600");
   }
 
@@ -70,7 +70,7 @@ class ProcessPoolTest {
     pool.reconcile(1, 0);
     ProcessHandle first = process(1).orElseThrow();
     long startedAtMs = System.currentTimeMillis();
-    ProcessPool next = new ProcessPool(directory, command, 2, SECRET);
+    ProcessPool next = new ProcessPool(directory, command, "", 2, SECRET);
     next.reconcile(1, 0);
     assertThat(process(1)).contains(first);
 
@@ -100,8 +100,8 @@ class ProcessPoolTest {
 
   @Test
   void processGetsItsSettingsAndOutlivesTheProvisioner() throws IOException {
-    try (Provisioner provisioner = new LocalProvisioner(pool)) {
-      provisioner.scaleTo(1);
+    try (Provisioner provisioner = new LocalProvisioner(_ -> pool)) {
+      provisioner.scaleTo(List.of(new Provisioner.Pool("", "", 1)));
       await().until(() -> log()
           .contains("--set name=compute-1 --set roles=compute --set dir=" + directory.data("compute-1")));
     }
