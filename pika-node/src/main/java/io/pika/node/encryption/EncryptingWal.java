@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +44,23 @@ public final class EncryptingWal implements Wal {
     }
   }
 
-  /** Fetches the key meanwhile. Only the first write waits for it. */
   @Override
   public Fenced fence(Writer writer) throws WalException {
-    if (keys.isEnabled()) {
-      var _ = keys.ofTable(writer.table());
-    }
+    prefetchKey(writer.table());
     return wal.fence(writer);
+  }
+
+  @Override
+  public Optional<Fenced> fenceIfReleased(Writer writer) throws WalException {
+    prefetchKey(writer.table());
+    return wal.fenceIfReleased(writer);
+  }
+
+  /** Only the first write waits for the key. */
+  private void prefetchKey(int table) {
+    if (keys.isEnabled()) {
+      var _ = keys.ofTable(table);
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.pika.node.wal;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One raft group of the WAL service, as compute nodes and storage servers use it. A table's log is a byte stream of committed records in
@@ -42,11 +43,14 @@ public interface Wal {
   /** Durably shuts out writers of lower epochs, and other writers of the same epoch. */
   Fenced fence(Writer writer) throws WalException;
 
+  /** Like {@link #fence}, but does nothing and returns empty while a previous writer of these slots has not called {@link #release}. */
+  Optional<Fenced> fenceIfReleased(Writer writer) throws WalException;
+
   /**
    * Commits records, all or none. A writer makes one call at a time and repeats it unchanged until it knows the outcome. Success, also
    * of a repeated or empty call, proves that the writer was not fenced when the call began.
    *
-   * <p>Encryption lengthens the last record, so the log may grow by more than the given bytes.
+   * <p>Encryption lengthens the last record, and other writers append too, so the log may grow by more than the given bytes.
    *
    * @param records whole records of any size; may be empty. The buffer's position is not changed
    */

@@ -313,6 +313,11 @@ class ComputeNodeTest {
     }
 
     @Override
+    public Optional<Fenced> fenceIfReleased(Writer writer) {
+      return released ? Optional.of(fence(writer)) : Optional.empty();
+    }
+
+    @Override
     public Extent append(Writer writer, ByteBuffer records) throws WalException {
       if (!gate.join()) {
         throw new WalException(WalException.Kind.FENCED, "fenced");

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -66,6 +67,11 @@ final class FakeWal implements Wal {
 
   @Override
   public Fenced fence(Writer writer) {
+    throw new AssertionError("a storage server does not fence");
+  }
+
+  @Override
+  public Optional<Fenced> fenceIfReleased(Writer writer) {
     throw new AssertionError("a storage server does not fence");
   }
 

@@ -1,6 +1,7 @@
 package io.pika.node.wal.client;
 
 import com.google.protobuf.ByteString;
+import io.pika.core.model.Table;
 import io.pika.core.rpc.WalBacklogRequest;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalExecuteRequest;
@@ -17,6 +18,7 @@ import io.pika.node.wal.state.WalFormat;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Translates {@link Wal} calls to messages and splits large appends into fragments. */
@@ -37,7 +39,17 @@ final class RemoteWal implements Wal {
 
   @Override
   public Fenced fence(Writer writer) throws WalException {
-    WalReply reply = execute(command(writer).setFence(versionWith(writer.table())), TIMEOUT);
+    return fenced(execute(command(writer).setFence(versionWith(writer.table())), TIMEOUT));
+  }
+
+  @Override
+  public Optional<Fenced> fenceIfReleased(Writer writer) throws WalException {
+    WalReply reply = execute(command(writer).setFence(versionWith(writer.table())).setIfReleased(true),
+        TIMEOUT);
+    return reply.getStatus() == WalReply.Status.HELD ? Optional.empty() : Optional.of(fenced(reply));
+  }
+
+  private static Fenced fenced(WalReply reply) {
     return new Fenced(decode(reply.getExtents(0)),
         reply.getEndsList().stream().map(end -> new SlotEnd(end.getSlot(), end.getIndex(), end.getDigest()))
             .toList(),
@@ -60,7 +72,8 @@ final class RemoteWal implements Wal {
       return decode(execute(command(writer).setAppend(ByteString.copyFrom(rest)), TIMEOUT).getExtents(0));
     }
     WalFragment.Builder fragment = WalFragment.newBuilder()
-        .setUpload(ThreadLocalRandom.current().nextLong() | 1).setTotalBytes(total);
+        .setUpload(ThreadLocalRandom.current().nextLong() | 1).setTotalBytes(total)
+        .setConcurrent(sharesTable(writer));
     WalReply reply;
     do {
       fragment.setOffset(rest.position());
@@ -69,6 +82,11 @@ final class RemoteWal implements Wal {
           TIMEOUT.plusMillis(rest.position() / VALIDATED_BYTES_PER_MS));
     } while (rest.hasRemaining());
     return decode(reply.getExtents(0));
+  }
+
+  private boolean sharesTable(Writer writer) {
+    Table table = topology.table(writer.table());
+    return table != null && writer.toSlot() - writer.fromSlot() + 1 < table.slots();
   }
 
   @Override
@@ -116,7 +134,7 @@ final class RemoteWal implements Wal {
   private WalReply call(LeaderCalls.Request request, Duration timeout) throws WalException {
     WalReply reply = leader.call(request, timeout);
     return switch (reply.getStatus()) {
-      case OK -> reply;
+      case OK, HELD -> reply;
       case FENCED -> throw new WalException(WalException.Kind.FENCED, reply.getMessage());
       case OUT_OF_ORDER -> throw new WalException(WalException.Kind.OUT_OF_ORDER, reply.getMessage());
       case TRIMMED -> throw new WalException(WalException.Kind.TRIMMED, reply.getMessage());

@@ -28,6 +28,12 @@ final class Claims {
     return true;
   }
 
+  /** Whether the writer's fence would shut out an earlier writer that has not released its slots. */
+  boolean wouldPreempt(WalWriter writer) {
+    return owners(writer.getFromSlot(), writer.getToSlot()).stream()
+        .anyMatch(other -> other.getWriter().getEpoch() < writer.getEpoch() && !other.getReleased());
+  }
+
   /** The claims that are the latest for at least one of these slots. */
   private List<Claim.Builder> owners(int fromSlot, int toSlot) {
     List<Claim.Builder> owners = new ArrayList<>();

@@ -3,7 +3,10 @@ package io.pika.node.wal.state;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Holds each table's byte stream. Need not be durable between snapshots: the raft log is. One caller at a time. */
+/**
+ * Holds each table's byte stream, and scratch streams under negative ids. Need not be durable between snapshots: the raft log is. One
+ * caller at a time.
+ */
 public interface RecordStore {
   /** Replaces everything from the offset on. The offset is not beyond what was written. */
   void write(int table, long offset, ByteBuffer bytes) throws IOException;

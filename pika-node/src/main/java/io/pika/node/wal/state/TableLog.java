@@ -13,6 +13,8 @@ import io.pika.core.rpc.WalSnapshot.Claim;
 import io.pika.core.rpc.WalWriter;
 import io.pika.node.wal.Wal;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
@@ -20,7 +22,7 @@ import java.util.TreeMap;
 
 /**
  * One table's log. {@code [start, end)} is committed and retained. The fragments of one large append are staged after {@code end}, which
- * moves past them when the last has arrived.
+ * moves past them when the last has arrived. Tables with several writers use {@link ConcurrentUploads} instead.
  */
 final class TableLog {
   private static final int READ_BYTES = 1000 << 10;
@@ -28,6 +30,7 @@ final class TableLog {
   private final int id;
   private final RecordStore store;
   private final Claims claims;
+  private final ConcurrentUploads uploads;
   private final NavigableMap<Integer, Wal.SlotEnd> ends = new TreeMap<>();
   private long start;
   private long end;
@@ -36,10 +39,11 @@ final class TableLog {
   private long upload;
   private int stagedBytes;
 
-  TableLog(WalSnapshot.Table saved, RecordStore store) {
+  TableLog(WalSnapshot.Table saved, RecordStore store, BitSet streamsInUse) {
     this.store = store;
     id = saved.getId();
     claims = new Claims(saved.getClaimsList());
+    uploads = new ConcurrentUploads(saved.getUploadsList(), store, streamsInUse);
     saved.getEndsList().forEach(
         each -> ends.put(each.getSlot(), new Wal.SlotEnd(each.getSlot(), each.getIndex(), each.getDigest())));
     start = saved.getStart();
@@ -53,12 +57,13 @@ final class TableLog {
     return WalSnapshot.Table.newBuilder().setId(id).setStart(start).setEnd(end)
         .setTopologyVersion(topologyVersion)
         .addAllClaims(claims.save()).addAllEnds(encode(ends.values())).setUpload(upload)
-        .setStagedBytes(stagedBytes).build();
+        .setStagedBytes(stagedBytes).addAllUploads(uploads.save()).build();
   }
 
   WalReply fence(WalWriter writer, long seenInVersion) throws IOException {
     if (claims.acquire(writer)) {
       discardStaged();
+      uploads.discard(other -> claims.heldBy(other) == null);
     }
     Claim.Builder claim = claims.heldBy(writer);
     if (claim == null || claim.getReleased()) {
@@ -70,6 +75,12 @@ final class TableLog {
         .build();
   }
 
+  WalReply fenceIfReleased(WalWriter writer, long seenInVersion) throws IOException {
+    return claims.wouldPreempt(writer)
+        ? refusal(Status.HELD, "the previous writer has not released its slots")
+        : fence(writer, seenInVersion);
+  }
+
   WalReply release(WalWriter writer) throws IOException {
     Claim.Builder claim = claims.heldBy(writer);
     if (claim == null) {
@@ -77,6 +88,7 @@ final class TableLog {
     }
     claim.setReleased(true);
     discardStaged();
+    uploads.discard(writer::equals);
     return ok();
   }
 
@@ -101,22 +113,51 @@ final class TableLog {
     if (claim == null || claim.getReleased()) {
       return fenced(writer);
     }
+    if (fragment.getUpload() == claim.getLastUpload()) {
+      return ok();
+    }
+    return fragment.getConcurrent() ? stageAside(claim, fragment) : stageAtEnd(claim, fragment);
+  }
+
+  private WalReply stageAside(Claim.Builder claim, WalFragment fragment) throws IOException {
+    WalSnapshot.Upload staged = uploads.stage(claim.getWriter(), fragment);
+    if (staged == null) {
+      return restartUpload();
+    }
+    if (staged.getStagedBytes() < fragment.getTotalBytes()) {
+      return ok();
+    }
+    stagedBytes = staged.getStagedBytes();
+    for (long at = 0; at < stagedBytes; at += WalFormat.FRAGMENT_BYTES) {
+      int length = (int) Math.min(WalFormat.FRAGMENT_BYTES, stagedBytes - at);
+      store.write(id, end + at, ByteBuffer.wrap(store.read(staged.getStream(), at, length)));
+    }
+    uploads.discard(claim.getWriter()::equals);
+    return commitStaged(claim, fragment.getUpload());
+  }
+
+  private WalReply stageAtEnd(Claim.Builder claim, WalFragment fragment) throws IOException {
     boolean continues = fragment.getUpload() == upload;
-    if (fragment.getUpload() == claim.getLastUpload() || (continues && fragment.getOffset() < stagedBytes)) {
+    if (continues && fragment.getOffset() < stagedBytes) {
       return ok();
     }
     if (fragment.getOffset() != (continues ? stagedBytes : 0)) {
-      return refusal(Status.RESTART_UPLOAD, "a large append was interrupted and must be repeated");
+      return restartUpload();
     }
     store.write(id, end + fragment.getOffset(), fragment.getData().asReadOnlyByteBuffer());
     upload = fragment.getUpload();
     stagedBytes = fragment.getOffset() + fragment.getData().size();
-    if (stagedBytes < fragment.getTotalBytes()) {
-      return ok();
-    }
-    WalReply reply = commit(claim, checkStaged(writer), stagedBytes);
+    return stagedBytes < fragment.getTotalBytes() ? ok() : commitStaged(claim, upload);
+  }
+
+  private WalReply restartUpload() {
+    return refusal(Status.RESTART_UPLOAD, "a large append was interrupted and must be repeated");
+  }
+
+  private WalReply commitStaged(Claim.Builder claim, long uploadId) throws IOException {
+    WalReply reply = commit(claim, checkStaged(claim.getWriter()), stagedBytes);
     if (reply.getStatus() == Status.OK) {
-      claim.setLastUpload(fragment.getUpload());
+      claim.setLastUpload(uploadId);
     }
     discardStaged();
     return reply;
@@ -150,6 +191,11 @@ final class TableLog {
     upload = 0;
     stagedBytes = 0;
     store.retain(id, start, end);
+  }
+
+  void drop() throws IOException {
+    uploads.discard(_ -> true);
+    store.retain(id, 0, 0);
   }
 
   WalReply trim(long offset) throws IOException {

@@ -13,6 +13,7 @@ import io.pika.core.rpc.WalWriter;
 import io.pika.core.topology.Topology;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -22,6 +23,7 @@ import java.util.TreeSet;
 /** The state machine of one WAL group. Every command is validated here, in log order, so all members agree on its outcome. Not thread-safe. */
 public final class WalState {
   private final RecordStore store;
+  private final BitSet streamsInUse = new BitSet();
   private final SortedMap<Integer, TableLog> tables = new TreeMap<>();
   private final SortedMap<Integer, TableLog> backlog = new TreeMap<>();
   /** Kept for good, so that a stale writer cannot recreate a table. */
@@ -34,7 +36,7 @@ public final class WalState {
     this.store = store;
     dropped = new TreeSet<>(snapshot.getDroppedList());
     for (WalSnapshot.Table saved : snapshot.getTablesList()) {
-      tables.put(saved.getId(), new TableLog(saved, store));
+      tables.put(saved.getId(), new TableLog(saved, store, streamsInUse));
       unchecked.add(saved.getId());
       updateBacklog(saved.getId());
     }
@@ -46,7 +48,7 @@ public final class WalState {
     WalFragment fragment = command.getFragment();
     boolean claim = writer.getEpoch() > 0 && writer.getFromSlot() >= 0
         && writer.getFromSlot() <= writer.getToSlot() && writer.getToSlot() < Table.MAX_SLOTS;
-    return command.getSerializedSize() <= WalFormat.FRAGMENT_BYTES + 1024
+    return command.getTable() >= 0 && command.getSerializedSize() <= WalFormat.FRAGMENT_BYTES + 1024
         && switch (command.getOperationCase()) {
           case FENCE, APPEND, RELEASE -> claim;
           case FRAGMENT ->
@@ -70,7 +72,9 @@ public final class WalState {
       case FENCE -> {
         tables.put(id, table);
         unchecked.add(id);
-        yield table.fence(command.getWriter(), command.getFence());
+        yield command.getIfReleased()
+            ? table.fenceIfReleased(command.getWriter(), command.getFence())
+            : table.fence(command.getWriter(), command.getFence());
       }
       case APPEND -> table.append(command.getWriter(), command.getAppend());
       case FRAGMENT -> table.stage(command.getWriter(), command.getFragment());
@@ -82,7 +86,7 @@ public final class WalState {
         tables.remove(id);
         unchecked.remove(id);
         dropped.add(id);
-        store.retain(id, 0, 0);
+        table.drop();
         yield table.ok();
       }
       case OPERATION_NOT_SET ->
@@ -95,7 +99,7 @@ public final class WalState {
   private WalReply seed(int id, WalSeed seed) {
     TableLog table = tables.computeIfAbsent(id, _ -> new TableLog(WalSnapshot.Table.newBuilder().setId(id)
         .setStart(seed.getOffset()).setEnd(seed.getOffset()).addAllEnds(seed.getEndsList())
-        .setTopologyVersion(seed.getTopologyVersion()).build(), store));
+        .setTopologyVersion(seed.getTopologyVersion()).build(), store, streamsInUse));
     unchecked.add(id);
     return table.hasReached(seed)
         ? table.ok()
@@ -146,7 +150,9 @@ public final class WalState {
 
   private TableLog table(int id) {
     TableLog table = tables.get(id);
-    return table != null ? table : new TableLog(WalSnapshot.Table.newBuilder().setId(id).build(), store);
+    return table != null
+        ? table
+        : new TableLog(WalSnapshot.Table.newBuilder().setId(id).build(), store, streamsInUse);
   }
 
   private WalReply refuseDropped(int id) {

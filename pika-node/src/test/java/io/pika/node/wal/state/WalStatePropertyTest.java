@@ -131,7 +131,7 @@ class WalStatePropertyTest {
 
     private Status upload(Wal.Writer writer, ByteString records) throws IOException {
       WalFragment.Builder fragment = WalFragment.newBuilder().setUpload(random.nextLong() | 1)
-          .setTotalBytes(records.size());
+          .setTotalBytes(records.size()).setConcurrent(random.nextBoolean());
       for (int at = 0; at < records.size(); at += fragment.getData().size()) {
         disturb();
         if (random.nextInt(20) == 0) {

@@ -20,12 +20,15 @@ import io.pika.node.wal.Wal;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class WalStateTest {
   private static final Wal.Writer WRITER = new Wal.Writer(7, 0, 1, 3, 99);
+  private static final Wal.Writer LEFT = new Wal.Writer(7, 0, 0, 4, 1);
+  private static final Wal.Writer RIGHT = new Wal.Writer(7, 1, 1, 5, 2);
 
   private final MemoryRecords store = new MemoryRecords();
   private final WalState state = new WalState(WalSnapshot.getDefaultInstance(), store);
@@ -125,6 +128,75 @@ class WalStateTest {
     assertThat(WalFormat
         .decodeEntry(HexFormat.of().parseHex("010a17080852130864120d08011005190900000000000000180a")))
         .containsExactly(seed(8));
+  }
+
+  @Test
+  void aConditionalFenceLeavesTheWriterAloneUntilItReleases() throws IOException {
+    assertThat(state.apply(fenceIfReleased(LEFT)).getStatus()).isEqualTo(Status.HELD);
+    assertThat(append(TestRecords.record(WRITER, 0, 1, 10))).isEqualTo(Status.OK);
+    state.apply(TestRecords.command(WRITER).setRelease(true).build());
+
+    for (Wal.Writer successor : List.of(LEFT, RIGHT, LEFT)) {
+      assertThat(state.apply(fenceIfReleased(successor)).getReleased()).isTrue();
+    }
+  }
+
+  @Test
+  void largeAppendsOfTwoWritersInterleaveAndSurviveASnapshot() throws IOException {
+    ByteString small = TestRecords.record(RIGHT, 1, 1, 10);
+    ByteString left = TestRecords.record(LEFT, 0, 1, 58);
+    ByteString right = TestRecords.record(RIGHT, 1, 2, 58);
+    state.apply(TestRecords.command(LEFT).setFence(10).build());
+    state.apply(fragment(LEFT, left, 0));
+    state.apply(TestRecords.command(RIGHT).setFence(10).build());
+    state.apply(TestRecords.command(RIGHT).setAppend(small).build());
+    state.apply(fragment(RIGHT, right, 0));
+
+    WalState reloaded = new WalState(state.save().build(), store);
+    reloaded.apply(fragment(RIGHT, right, 50));
+    reloaded.apply(fragment(LEFT, left, 50));
+
+    assertThat(reloaded.read(7, 0).getData()).isEqualTo(small.concat(right).concat(left));
+    assertThat(List.of(store.bytes(-1), store.bytes(-2))).allMatch(Map::isEmpty);
+  }
+
+  @Test
+  void aFenceOrADropFreesStagedFragments() throws IOException {
+    for (Wal.Writer writer : List.of(LEFT, RIGHT)) {
+      state.apply(TestRecords.command(writer).setFence(10).build());
+      state.apply(fragment(writer, TestRecords.record(writer, writer.fromSlot(), 1, 58), 0));
+    }
+    state.apply(TestRecords.command(new Wal.Writer(7, 0, 0, 6, 3)).setFence(10).build());
+    assertThat(store.bytes(-1)).isEmpty();
+    assertThat(store.bytes(-2)).hasSize(50);
+    state.apply(WalCommand.newBuilder().setTable(7).setDrop(true).build());
+    assertThat(store.bytes(-2)).isEmpty();
+  }
+
+  @Test
+  void aStoredConcurrentUploadStaysReadable() throws IOException {
+    String writer = "0b1804210100000000000000";
+    state.apply(TestRecords.command(WRITER).setRelease(true).build());
+    List<WalCommand> commands = WalFormat.decodeEntry(HexFormat.of().parseHex(
+        "010a13080712" + writer + "180a5801" + "0a21080712" + writer
+            + "2a10090600000000000000182a2201002801"));
+    assertThat(commands).startsWith(fenceIfReleased(LEFT));
+    for (WalCommand command : commands) {
+      state.apply(command);
+    }
+    WalSnapshot.Table stored = WalSnapshot.Table
+        .parseFrom(ByteString.fromHex("4a1a0a" + writer + "11060000000000000018012001"));
+    assertThat(state.save().getTables(0).getUploadsList()).hasSize(1).isEqualTo(stored.getUploadsList());
+  }
+
+  private static WalCommand fenceIfReleased(Wal.Writer writer) {
+    return TestRecords.command(writer).setFence(10).setIfReleased(true).build();
+  }
+
+  private static WalCommand fragment(Wal.Writer writer, ByteString records, int offset) {
+    return TestRecords.command(writer).setFragment(WalFragment.newBuilder().setUpload(1).setConcurrent(true)
+        .setTotalBytes(records.size()).setOffset(offset).setData(records.substring(offset, offset + 50)))
+        .build();
   }
 
   private static WalCommand seed(int table) {
