@@ -19,7 +19,7 @@ final class SampleReads implements TableReads {
   static final Wal.SlotEnd END = new Wal.SlotEnd(0, 1, 1);
 
   @Override
-  public SortedMap<Integer, SlotSummary> attach(Wal.Fenced fenced) {
+  public SortedMap<Integer, SlotSummary> attach(long walOffset) {
     Position newest = new Position(1, END.index());
     return new TreeMap<>(Map.of(END.slot(), new SlotSummary(newest, END.digest(), History.since(newest), 1)));
   }

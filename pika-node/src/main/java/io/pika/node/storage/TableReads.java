@@ -1,7 +1,6 @@
 package io.pika.node.storage;
 
 import io.pika.node.store.api.SlotSummary;
-import io.pika.node.wal.Wal;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.LongSupplier;
@@ -57,8 +56,8 @@ public interface TableReads extends AutoCloseable {
   /** The first rows of a range, in scan order. A page that is not {@code complete} has at least one row; more may follow it. */
   record Page(List<Row> rows, boolean complete) {}
 
-  /** The slots that have records at the fenced end of the WAL. Fails unless their indexes and digests match those of the WAL. */
-  SortedMap<Integer, SlotSummary> attach(Wal.Fenced fenced) throws StorageException;
+  /** The slots that have records before a committed record boundary. */
+  SortedMap<Integer, SlotSummary> attach(long walOffset) throws StorageException;
 
   /** The rows of the first keys, at least one, with null for each absent key. */
   List<@Nullable Row> get(At at, List<byte[]> keys, Limits limits) throws StorageException;

@@ -119,7 +119,7 @@ class StorageServerTest {
   private ModelTable.Loaded load(ModelTable table) throws Exception {
     try (TableReads reads = open(table, TIMEOUT)) {
       ModelTable.Loaded loaded = new ModelTable.Loaded();
-      for (Map.Entry<Integer, SlotSummary> slot : reads.attach(table.fenced()).entrySet()) {
+      for (Map.Entry<Integer, SlotSummary> slot : reads.attach(table.extent().end()).entrySet()) {
         Range range = CollectedRows.allKeys(Direction.FORWARD);
         Page page;
         do {
@@ -323,7 +323,9 @@ class StorageServerTest {
         assertThat(row.value()).hasSize(7);
         assertThat(row.valueLength()).isEqualTo(100);
       });
-      assertThatThrownBy(() -> reads.attach(other.fenced())).hasMessageContaining("does not match the WAL");
+      assertThat(reads.attach(end.walOffset()).values()).singleElement().extracting(SlotSummary::digest)
+          .isEqualTo(model.fenced().ends().getFirst().digest())
+          .isNotEqualTo(other.fenced().ends().getFirst().digest());
     }
   }
 

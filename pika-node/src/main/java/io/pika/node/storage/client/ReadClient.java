@@ -5,9 +5,12 @@ import io.pika.core.rpc.ReadsProto.ReadHeader;
 import io.pika.core.rpc.ReadsProto.ReadOperation;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.ServiceChannels;
+import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +42,15 @@ public final class ReadClient implements TableReads.Source {
     RemoteTable reads = new RemoteTable(table, new ReadRouter(topology, channels, table, timeout), pin);
     reads.start();
     return reads;
+  }
+
+  /** Reads a few megabytes of whole records that the WAL has trimmed, from a record boundary on. */
+  public ByteBuffer uploadedRecords(int table, long offset) throws StorageException {
+    ReadHeader header = ReadHeader.newBuilder().setOperation(ReadOperation.READ_LOG).setTable(table)
+        .setWalOffset(offset)
+        .setMaxValueBytes(Integer.MAX_VALUE).build();
+    ReadCall.Result result = new ReadRouter(topology, channels, table, timeout).read(header, List.of());
+    return ByteBuffer.wrap(Objects.requireNonNull(result.rows().getFirst()).value());
   }
 
   /** Connects to each server and runs the code of a read, so that a wake has to do neither for the first time. */

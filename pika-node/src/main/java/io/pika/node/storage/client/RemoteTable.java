@@ -14,7 +14,6 @@ import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
 import io.pika.node.storage.format.Checkpoints;
 import io.pika.node.store.api.SlotSummary;
-import io.pika.node.wal.Wal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,18 +75,12 @@ final class RemoteTable implements TableReads {
   }
 
   @Override
-  public SortedMap<Integer, SlotSummary> attach(Wal.Fenced fenced) throws StorageException {
+  public SortedMap<Integer, SlotSummary> attach(long walOffset) throws StorageException {
     SortedMap<Integer, SlotSummary> slots = new TreeMap<>();
-    List<Wal.SlotEnd> ends = new ArrayList<>();
-    for (Row row : read(ReadOperation.READ_ATTACH, new At(0, fenced.extent().end()), List.of(), Limits.NONE)
+    for (Row row : read(ReadOperation.READ_ATTACH, new At(0, walOffset), List.of(), Limits.NONE)
         .rows()) {
       SlotCheckpoint slot = checkpoint(requireNonNull(row));
       slots.put(slot.getSlot(), Checkpoints.decode(slot));
-      ends.add(new Wal.SlotEnd(slot.getSlot(), slot.getIndex(), slot.getDigest()));
-    }
-    if (!ends.equals(fenced.ends())) {
-      throw StorageException.broken("the data from the storage server (" + records(ends)
-          + " records) does not match the WAL (" + records(fenced.ends()) + " records)");
     }
     return slots;
   }
@@ -98,10 +91,6 @@ final class RemoteTable implements TableReads {
     } catch (InvalidProtocolBufferException e) {
       throw StorageException.from(e);
     }
-  }
-
-  private static long records(List<Wal.SlotEnd> ends) {
-    return ends.stream().mapToLong(Wal.SlotEnd::index).sum();
   }
 
   @Override

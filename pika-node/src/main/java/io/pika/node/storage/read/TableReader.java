@@ -105,6 +105,11 @@ public final class TableReader implements AutoCloseable {
     });
   }
 
+  /** Adds one row whose value is the next uploaded records. */
+  public void log(long offset, RowSink rows) throws StorageException {
+    table.get().readDelta(offset, (_, records) -> rows.add(ByteBuffer.allocate(0), records, records.limit()));
+  }
+
   /** Fetches what reads of these keys would need. */
   public void warm(At at, List<ByteBuffer> keys) throws StorageException {
     boolean followsLog = at.walOffset() - warmedOffset.getAndSet(at.walOffset()) <= MAX_FOLLOWED_BYTES;

@@ -239,6 +239,10 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
         }
         yield true;
       }
+      case READ_LOG -> {
+        reader.log(at.walOffset(), rows);
+        yield true;
+      }
       case READ_WARM -> {
         reader.warm(at, keys);
         yield true;

@@ -166,9 +166,19 @@ public final class StoredTable {
     }
   }
 
+  /** Reads uploaded records, from a record boundary to the end of its delta. */
+  public void readDelta(long from, Deltas.Records sink) throws StorageException {
+    Optional<Manifest> cached = cachedManifest().filter(manifest -> manifest.getWalEnd() > from);
+    Manifest covering = history.atOffset(cached.isPresent() ? cached.get() : fetchManifest(), from);
+    long to = covering.getDeltasList().stream().filter(delta -> delta.getWalEnd() > from).findFirst()
+        .orElseThrow(() -> StorageException.unavailable("WAL offset " + from + " is not uploaded yet"))
+        .getWalEnd();
+    readRecords(covering, from, to, sink);
+  }
+
   /** Returns the offset reached, which is before the end if the WAL has been trimmed past it. */
   private long readWal(long from, long to, Deltas.Records sink) throws StorageException {
-    for (TableLog.Reader reader = log.read(from, to); reader.hasNext();) {
+    for (WalRecords reader = log.read(from, to); reader.hasNext();) {
       long offset = reader.offset();
       try (Spool records = blocks.newSpool()) {
         try {

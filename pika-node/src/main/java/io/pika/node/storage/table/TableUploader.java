@@ -69,7 +69,7 @@ public final class TableUploader {
       throws StorageException {
     Manifest.Builder draft = base.toBuilder().setStagingFrom(jobs.stagingFrom());
     RecordChain chain = new RecordChain(base.getSlotsList());
-    TableLog.Reader reader = table.log.read(base.getWalEnd(), walEnd);
+    WalRecords reader = table.log.read(base.getWalEnd(), walEnd);
     for (int i = 0; i < MAX_DELTAS_PER_CALL && reader.hasNext() && !isTailFull(draft); i++) {
       try (Spool records = table.blocks.newSpool(); Spool object = table.blocks.newSpool()) {
         reader.next(records);

@@ -27,8 +27,10 @@ final class HotSet {
 
   private HotSet() {}
 
-  static byte[] encode(List<Map.Entry<Page, Integer>> pages) {
+  /** @param kept of other writers; they get up to half of the space */
+  static byte[] encode(List<Item> kept, List<Map.Entry<Page, Integer>> pages) {
     ByteBuffer out = ByteBuffer.allocate(TableReads.MAX_HOT_SET_BYTES).put(VERSION);
+    kept.stream().takeWhile(_ -> out.position() < out.capacity() / 2).forEach(item -> write(out, item));
     for (int i = 0; i < pages.size() && out.remaining() > MAX_KEY_BYTES; i++) {
       Page page = pages.get(i).getKey();
       int slot = pages.get(i).getValue();

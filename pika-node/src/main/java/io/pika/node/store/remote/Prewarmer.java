@@ -23,6 +23,8 @@ public final class Prewarmer {
   private long loadedBytes;
   private volatile boolean hotSetLoaded;
   private volatile boolean stopped;
+  private volatile boolean finished;
+  private volatile boolean whole;
 
   public Prewarmer(RemoteTable table) {
     this.table = table;
@@ -31,28 +33,34 @@ public final class Prewarmer {
 
   /** Caches the start of each slot's expiry index, and whether it has orphaned keys, in one request per slot. */
   public void loadExpiryIndexes() {
-    for (int slot : table.summaries.keySet()) {
+    for (int slot : table.storedSlots()) {
       scan(slot, Layout.STRAYS_KEY, Layout.DATA_TO,
           new TableReads.Limits(SAMPLED_KEYS, Page.TARGET_BYTES, Page.SHORT_VALUE_BYTES));
     }
   }
 
-  /** Returns whether it read the whole table. */
+  /** Returns whether it read the whole table. Does nothing after a run that has finished. */
   public boolean run() {
-    boolean whole = looksSmall()
-        && table.summaries.keySet().stream()
+    if (finished) {
+      return whole;
+    }
+    loadedBytes = 0;
+    whole = looksSmall()
+        && table.storedSlots().stream()
             .allMatch(slot -> loadRange(slot, Layout.DATA_FROM, Layout.DATA_TO));
     loadedBytes = 0;
     if (!whole && mayLoad()) {
       loadHotSet();
     }
     hotSetLoaded = !whole && !stopped;
+    finished = !Thread.currentThread().isInterrupted();
     return whole;
   }
 
   private void loadHotSet() {
     Map<Integer, List<byte[]>> keys = new TreeMap<>();
-    List<HotSet.Item> items = HotSet.decode(table.reads.hotSet(), table.slots.size());
+    List<HotSet.Item> items = HotSet.decode(table.reads.hotSet(), table.slots.size()).stream()
+        .filter(item -> table.isAttached(item.slot())).toList();
     items.stream().filter(HotSet.Item::isKey)
         .forEach(item -> keys.computeIfAbsent(item.slot(), _ -> new ArrayList<>()).add(item.from()));
     keys.forEach(this::loadKeys);
@@ -95,12 +103,13 @@ public final class Prewarmer {
 
   /** Extrapolates from the first keys. A wrong guess wastes no more than the budget. */
   private boolean looksSmall() {
-    long keys = table.summaries.values().stream().mapToLong(SlotSummary::keys).sum();
+    List<Map.Entry<Integer, SlotSummary>> filled = table.summaries.entrySet().stream()
+        .filter(each -> table.isAttached(each.getKey()) && each.getValue().keys() > 0).toList();
+    long keys = filled.stream().mapToLong(each -> each.getValue().keys()).sum();
     if (keys == 0 || keys * Layout.HEAD_BYTES > budgetBytes) {
       return keys == 0;
     }
-    int slot = table.summaries.entrySet().stream().filter(each -> each.getValue().keys() > 0).findFirst()
-        .orElseThrow().getKey();
+    int slot = filled.getFirst().getKey();
     try (RemoteSnapshot snapshot = table.slots.get(slot).snapshot()) {
       // Past the cache, where these truncated values would replace hot ones.
       TableReads.Page sample = table.storage.scan(new TableReads.At(slot, snapshot.offset()),
@@ -129,9 +138,18 @@ public final class Prewarmer {
   /** Stops loading and saves the hot set. A small table needs none, and an activation too short to load the previous one keeps that. */
   public void saveHotSet() {
     stopped = true;
-    List<Map.Entry<Page, Integer>> hot = table.cache.hotPages();
-    if (hotSetLoaded && !hot.isEmpty()) {
-      table.reads.saveHotSet(HotSet.encode(hot));
+    if (hotSetLoaded) {
+      shareHotSet();
+    }
+  }
+
+  /** Replaces the attached slots' part of the saved hot set. Two writers that save at the same moment may lose one part. */
+  public void shareHotSet() {
+    List<Map.Entry<Page, Integer>> hot = table.cache.hotPages().stream()
+        .filter(page -> table.isAttached(page.getValue())).toList();
+    if (!hot.isEmpty()) {
+      table.reads.saveHotSet(HotSet.encode(HotSet.decode(table.reads.hotSet(), Integer.MAX_VALUE).stream()
+          .filter(item -> !table.isAttached(item.slot())).toList(), hot));
     }
   }
 }

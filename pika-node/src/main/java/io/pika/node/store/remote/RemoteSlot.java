@@ -96,6 +96,10 @@ final class RemoteSlot implements PageSource {
     }
   }
 
+  synchronized boolean hasRecords() {
+    return index > 0;
+  }
+
   synchronized boolean isGapProbeDue() { return ++absentLookups % GAP_PROBE_INTERVAL == 0; }
 
   synchronized RemoteSnapshot snapshot() {

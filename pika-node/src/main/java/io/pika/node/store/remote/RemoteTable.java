@@ -1,11 +1,9 @@
 package io.pika.node.store.remote;
 
-import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
 import io.pika.node.store.api.RemoteStats;
 import io.pika.node.store.api.SlotSummary;
 import io.pika.node.store.format.Layout;
-import io.pika.node.wal.Wal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,37 +19,42 @@ public final class RemoteTable implements AutoCloseable {
   final SortedMap<Integer, SlotSummary> summaries;
   final List<RemoteSlot> slots;
 
-  /** Reads the slot headers as of the fence, and nothing else. Fails unless they end exactly where the WAL does. */
-  public RemoteTable(Wal.Writer writer, Wal.Fenced fenced, TableReads reads, WalOffsets wal,
-      CacheBudget budget)
-      throws StorageException {
-    this.id = writer.table();
+  /** The slots in use. The others are never read, and hold no pin. */
+  private volatile List<RemoteSlot> attached;
+
+  /** @param summaries as of the committed offset, of those slots from {@code fromSlot} through {@code toSlot} that have records */
+  public RemoteTable(int id, int fromSlot, int toSlot, SortedMap<Integer, SlotSummary> summaries,
+      TableReads reads, WalOffsets wal, CacheBudget budget) {
+    this.id = id;
     this.wal = wal;
     this.reads = reads;
     this.storage = new MeteredReads(reads);
-    this.cache = new PageCache(writer.toSlot() + 1, budget);
-    this.summaries = reads.attach(fenced);
-    List<Wal.SlotEnd> ends = summaries.entrySet().stream()
-        .map(slot -> new Wal.SlotEnd(slot.getKey(), slot.getValue().newest().index(),
-            slot.getValue().digest()))
-        .toList();
-    if (!ends.equals(fenced.ends())) {
-      throw StorageException.broken("the data from the storage server (" + records(ends)
-          + " records) does not match the WAL (" + records(fenced.ends()) + " records)");
-    }
+    this.cache = new PageCache(toSlot + 1, budget);
+    this.summaries = summaries;
     this.slots = new ArrayList<>();
-    for (int slot = 0; slot <= writer.toSlot(); slot++) {
+    for (int slot = 0; slot <= toSlot; slot++) {
       SlotSummary summary = summaries.get(slot);
-      slots.add(new RemoteSlot(slot, fenced.extent().end(), summary == null ? 0 : summary.newest().index(),
+      slots.add(new RemoteSlot(slot, wal.committed(), summary == null ? 0 : summary.newest().index(),
           cache, storage));
-      if (summary == null) {
+      if (summary == null && slot >= fromSlot) {
         cache.put(slot, Page.empty(Layout.DATA_FROM, Layout.DATA_TO, 0));
       }
     }
+    this.attached = slots.subList(fromSlot, toSlot + 1);
   }
 
-  private static long records(List<Wal.SlotEnd> ends) {
-    return ends.stream().mapToLong(Wal.SlotEnd::index).sum();
+  /** Gives up the slots outside an inclusive range. */
+  public void narrow(int fromSlot, int toSlot) {
+    attached = slots.subList(fromSlot, toSlot + 1);
+  }
+
+  boolean isAttached(int slot) {
+    return slot >= attached.getFirst().id && slot <= attached.getLast().id;
+  }
+
+  /** The attached slots that have records below the write buffer. */
+  List<Integer> storedSlots() {
+    return attached.stream().filter(RemoteSlot::hasRecords).map(slot -> slot.id).toList();
   }
 
   /**
@@ -65,7 +68,7 @@ public final class RemoteTable implements AutoCloseable {
 
   /** The oldest WAL offset that may still be read. It never decreases. */
   public long oldestOffset() {
-    return slots.stream().mapToLong(RemoteSlot::oldestOffset).min().orElseThrow();
+    return attached.stream().mapToLong(RemoteSlot::oldestOffset).min().orElseThrow();
   }
 
   public void trimCache() {

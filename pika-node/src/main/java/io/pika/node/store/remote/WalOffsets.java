@@ -51,12 +51,16 @@ public final class WalOffsets {
     return committed;
   }
 
-  /** Records a commit. Fails if the WAL grew by too little, because reads would then name the wrong offsets. */
-  public synchronized void commit(int bytes, long end) {
-    if (bytes == 0 ? end != committed : end < committed + bytes) {
-      throw new IllegalStateException(
-          "an append of " + bytes + " bytes at offset " + committed + " cannot end at " + end);
+  /**
+   * Records that an append occupies [start, end) of the WAL. Other writers' records may precede it. Fails if that is impossible, because
+   * reads would then name the wrong offsets.
+   */
+  public synchronized void commit(int bytes, long start, long end) {
+    if (start < committed || (bytes == 0 ? end != start : end < start + bytes)) {
+      throw new IllegalStateException("an append of " + bytes + " bytes after offset " + committed
+          + " cannot span offsets " + start + " to " + end);
     }
+    committed = start;
     resolveMarks(committedBytes + bytes - 1);
     committedBytes += bytes;
     committed = end;

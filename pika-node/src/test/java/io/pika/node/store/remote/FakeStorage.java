@@ -85,7 +85,7 @@ public final class FakeStorage implements TableReads, TableReads.Source {
   }
 
   @Override
-  public synchronized SortedMap<Integer, SlotSummary> attach(Wal.Fenced fenced) {
+  public synchronized SortedMap<Integer, SlotSummary> attach(long walOffset) {
     return new TreeMap<>(summaries);
   }
 
