@@ -59,7 +59,7 @@ public final class EncryptedAppend {
   }
 
   /** Writes records of the same lengths, in the form that {@link RecordView#markDecrypted} describes. Errors begin with the name. */
-  public static void decrypt(ByteBuffer stored, KeySource keys, String name, Consumer<ByteBuffer> out)
+  public static void decrypt(ByteBuffer stored, DecryptionKeys keys, String name, Consumer<ByteBuffer> out)
       throws StorageException {
     if (!isWellFormed(stored)) {
       throw StorageException.broken(name + " is damaged: it does not consist of whole records");

@@ -6,7 +6,7 @@ import io.pika.node.storage.StorageException;
 import java.util.Optional;
 
 /** The keys of a node that uses the object store. Thread-safe. Calls may wait for the manager and the object store, up to a deadline. */
-public interface KeySource {
+public interface KeySource extends DecryptionKeys {
   /** For a store without encrypted data. */
   KeySource NONE = new KeySource() {
     @Override
@@ -27,8 +27,6 @@ public interface KeySource {
 
   /** The current key of the table's tenant, whose wrapped copy is in the object store. Empty if encryption is off. */
   Optional<DataKey> forWriting(int table) throws StorageException;
-
-  DataKey forReading(KeyId id) throws StorageException;
 
   /** Makes the manager keep and rewrap a keyring for as long as the table's tenant exists. Idempotent. */
   void adopt(int table, String keyring) throws StorageException;

@@ -10,6 +10,7 @@ import io.pika.core.rpc.EncryptionProto.WrappedKey;
 import io.pika.core.topology.Topology;
 import io.pika.node.storage.StorageException;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -55,6 +56,18 @@ public final class ManagerKeys {
     return table == null
         ? CompletableFuture.failedFuture(new NoSuchElementException())
         : cache.get(tenantEntry(table.tenant()), () -> fetch(() -> manager.tableKeys(id)));
+  }
+
+  /** The keys with which a compute node decrypts the WAL of one of its tables. */
+  public DecryptionKeys forWal(int table) {
+    return id -> {
+      Optional<DataKey> cached = UnwrappedKeyring.await(ofTable(table)).find(id);
+      // The writer may learn of a rotation first.
+      return cached.isPresent()
+          ? cached.get()
+          : UnwrappedKeyring.await(fetch(() -> manager.tableKeys(table))).find(id)
+              .orElseThrow(() -> StorageException.broken("key " + id + " is not available"));
+    };
   }
 
   /** Empty if the manager does not have the keyring. */

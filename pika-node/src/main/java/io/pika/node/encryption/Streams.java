@@ -68,7 +68,7 @@ final class Streams {
   }
 
   /** Errors begin with the given name. After an error, the sink may have received a part of the message. */
-  static void decrypt(KeySource keys, byte[] associatedData, InputStream message, String name,
+  static void decrypt(DecryptionKeys keys, byte[] associatedData, InputStream message, String name,
       Consumer<ByteBuffer> sink) throws StorageException {
     try (InputStream plain = keys.forReading(DataKey.readId(message)).decrypt(message, associatedData)) {
       plain.transferTo(writingTo(sink));

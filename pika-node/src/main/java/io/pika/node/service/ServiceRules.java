@@ -21,6 +21,8 @@ public final class ServiceRules {
     ComputeKeys keys = new ComputeKeys(secret, clusterId);
     ComputeRules<ServiceCaller> rules = new ComputeRules<ServiceCaller>()
         .allow(WalServiceGrpc.getExecuteMethod(), ServiceRules::mayExecute)
+        .allow(WalServiceGrpc.getReadMethod(), (caller, request) -> caller.runs(request.getTable()))
+        .allow(WalServiceGrpc.getFollowMethod(), (caller, request) -> caller.runs(request.getTable()))
         .allow(StorageReadsGrpc.getReadMethod(),
             (caller, request) -> !request.hasHeader() || mayRead(caller, request.getHeader().getTable()))
         .allow(StorageReadsGrpc.getPinMethod(), (caller, request) -> mayRead(caller, request.getTable()))

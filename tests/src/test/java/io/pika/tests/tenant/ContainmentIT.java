@@ -141,7 +141,8 @@ class ContainmentIT {
         .map(MethodDescriptor::getFullMethodName).map(name -> name.substring(name.lastIndexOf('.') + 1))
         .containsExactlyInAnyOrder("NodeDirectory/Heartbeat", "NodeDirectory/WatchTopology",
             "NodeDirectory/Attend", "NodeDirectory/ReportCompute",
-            "KeyService/GetTableKeys", "WalService/Execute", "StorageReads/Read", "StorageReads/Pin",
+            "KeyService/GetTableKeys", "WalService/Execute", "WalService/Read", "WalService/Follow",
+            "StorageReads/Read", "StorageReads/Pin",
             "StorageReads/SaveHotSet",
             "StorageReads/GetHotSet");
   }

@@ -1,7 +1,7 @@
 package io.pika.node.storage.table;
 
+import io.pika.node.encryption.DecryptionKeys;
 import io.pika.node.encryption.EncryptedAppend;
-import io.pika.node.encryption.KeySource;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.format.Spool;
 import io.pika.node.wal.Wal;
@@ -13,7 +13,15 @@ import java.util.function.Supplier;
 public final class WalRecords {
   private static final int SEGMENT_BYTES = 4 << 20;
 
-  public record Source(Wal wal, int table, KeySource keys, Supplier<Spool> spools) {}
+  public record Source(Wal wal, int table, DecryptionKeys keys, Supplier<Spool> spools) {
+    public long committedEnd() throws StorageException {
+      try {
+        return wal.extent(table).end();
+      } catch (WalException e) {
+        throw TableLog.translate(e);
+      }
+    }
+  }
 
   private final Source source;
   private final long end;
@@ -76,7 +84,7 @@ public final class WalRecords {
       throws StorageException {
     long start = record - append.distance();
     long appendEnd = start + append.bytes();
-    if (start < 0 || appendEnd < offset || (appendEnd > end && appendEnd > committedEnd())) {
+    if (start < 0 || appendEnd < offset || (appendEnd > end && appendEnd > source.committedEnd())) {
       throw invalidRecord(record);
     }
     try (Spool stored = source.spools.get()) {
@@ -97,14 +105,6 @@ public final class WalRecords {
         EncryptedAppend.decrypt(stored.content(), source.keys, name, plain::write);
         out.write(plain.content().slice(append.distance(), (int) (offset - record)));
       }
-    }
-  }
-
-  private long committedEnd() throws StorageException {
-    try {
-      return source.wal.extent(source.table).end();
-    } catch (WalException e) {
-      throw TableLog.translate(e);
     }
   }
 

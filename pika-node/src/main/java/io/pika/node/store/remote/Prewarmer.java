@@ -31,11 +31,13 @@ public final class Prewarmer {
     this.budgetBytes = Math.min(MAX_BYTES, table.cache.capacityBytes() / 2);
   }
 
-  /** Caches the start of each slot's expiry index, and whether it has orphaned keys, in one request per slot. */
+  /** Caches the start of each slot's expiry index, and whether it has orphaned keys, usually in one request per slot. */
   public void loadExpiryIndexes() {
+    TableReads.Limits limits = new TableReads.Limits(SAMPLED_KEYS, Page.TARGET_BYTES, Page.SHORT_VALUE_BYTES);
     for (int slot : table.storedSlots()) {
-      scan(slot, Layout.STRAYS_KEY, Layout.DATA_TO,
-          new TableReads.Limits(SAMPLED_KEYS, Page.TARGET_BYTES, Page.SHORT_VALUE_BYTES));
+      if (!scan(slot, Layout.STRAYS_KEY, Layout.DATA_TO, limits).covers(Layout.EXPIRY_FROM)) {
+        scan(slot, Layout.EXPIRY_FROM, Layout.DATA_TO, limits);
+      }
     }
   }
 

@@ -52,15 +52,19 @@ public final class WalOffsets {
   }
 
   /**
-   * Records that an append occupies [start, end) of the WAL. Other writers' records may precede it. Fails if that is impossible, because
-   * reads would then name the wrong offsets.
+   * How many logged bytes precede the next mark. An append must end there if the table has other writers, whose records make the offsets
+   * inside an append unknown.
    */
-  public synchronized void commit(int bytes, long start, long end) {
-    if (start < committed || (bytes == 0 ? end != start : end < start + bytes)) {
-      throw new IllegalStateException("an append of " + bytes + " bytes after offset " + committed
-          + " cannot span offsets " + start + " to " + end);
+  public synchronized long maxAppendBytes() {
+    return (marks.isEmpty() ? loggedBytes.getAsLong() : marks.firstKey()) - committedBytes;
+  }
+
+  /** Records a commit. Fails if the WAL grew by too little, because reads would then name the wrong offsets. */
+  public synchronized void commit(int bytes, long end) {
+    if (end < committed + bytes) {
+      throw new IllegalStateException(
+          "an append of " + bytes + " bytes at offset " + committed + " cannot end at " + end);
     }
-    committed = start;
     resolveMarks(committedBytes + bytes - 1);
     committedBytes += bytes;
     committed = end;

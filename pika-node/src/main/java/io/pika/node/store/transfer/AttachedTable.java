@@ -151,7 +151,7 @@ public final class AttachedTable implements AutoCloseable {
   }
 
   private void skipTo(long offset) {
-    wal.commit(0, offset, offset);
+    wal.commit(0, offset);
   }
 
   /**
@@ -171,14 +171,14 @@ public final class AttachedTable implements AutoCloseable {
     return frames;
   }
 
-  /** The WAL has committed the next bytes of the table's records, and now ends at the given offset. */
-  public void committed(int bytes, long endOffset) {
-    committed(bytes, offset(), endOffset);
+  /** The limit for the next append, which is a frame boundary. */
+  public long maxAppendBytes() {
+    return wal.maxAppendBytes();
   }
 
-  /** The WAL has committed the next bytes of the table's records between these offsets. Other writers' records may precede them. */
-  public void committed(int bytes, long startOffset, long endOffset) {
-    wal.commit(bytes, startOffset, endOffset);
+  /** The WAL has committed the next bytes of the table's records, and now ends at the given offset. */
+  public void committed(int bytes, long endOffset) {
+    wal.commit(bytes, endOffset);
     frames.shipped(bytes);
   }
 

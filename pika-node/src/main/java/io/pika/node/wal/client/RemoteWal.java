@@ -14,6 +14,7 @@ import io.pika.core.rpc.WalWriter;
 import io.pika.core.topology.Topology;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
+import io.pika.node.wal.WalTail;
 import io.pika.node.wal.state.WalFormat;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Translates {@link Wal} calls to messages and splits large appends into fragments. */
-final class RemoteWal implements Wal {
+final class RemoteWal implements Wal, WalTail {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   /** The last fragment waits while the servers checksum the whole append, at this rate or better. */
   private static final int VALIDATED_BYTES_PER_MS = 20_000;
@@ -111,6 +112,14 @@ final class RemoteWal implements Wal {
     WalReadRequest request = WalReadRequest.newBuilder().setGroup(group).setTable(table).setOffset(offset)
         .build();
     return call((stub, reply) -> stub.read(request, reply), TIMEOUT).getData().asReadOnlyByteBuffer();
+  }
+
+  @Override
+  public WalTail.Chunk follow(int table, long offset) throws WalException {
+    WalReadRequest request = WalReadRequest.newBuilder().setGroup(group).setTable(table).setOffset(offset)
+        .build();
+    WalReply reply = call((stub, observer) -> stub.follow(request, observer), TIMEOUT);
+    return new WalTail.Chunk(reply.getData().asReadOnlyByteBuffer(), reply.getExtents(0).getEnd());
   }
 
   @Override

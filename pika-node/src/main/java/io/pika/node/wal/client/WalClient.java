@@ -3,6 +3,7 @@ package io.pika.node.wal.client;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.ServiceChannels;
 import io.pika.node.wal.Wal;
+import io.pika.node.wal.WalTail;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -10,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class WalClient {
   private final Topology topology;
   private final ServiceChannels channels;
-  private final Map<Integer, Wal> groups = new ConcurrentHashMap<>();
+  private final Map<Integer, RemoteWal> groups = new ConcurrentHashMap<>();
 
   public WalClient(Topology topology, ServiceChannels channels) {
     this.topology = topology;
@@ -18,6 +19,14 @@ public final class WalClient {
   }
 
   public Wal group(int id) {
+    return remote(id);
+  }
+
+  public WalTail tail(int id) {
+    return remote(id);
+  }
+
+  private RemoteWal remote(int id) {
     return groups.computeIfAbsent(id,
         _ -> new RemoteWal(id, topology, new LeaderCalls(id, topology, channels)));
   }

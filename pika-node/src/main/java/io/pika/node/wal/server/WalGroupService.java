@@ -20,6 +20,7 @@ final class WalGroupService implements AutoCloseable {
 
   private final RaftMember member;
   private final GroupCommit commits;
+  private final TailWaiters waiters = new TailWaiters();
   private final IntFunction<Share> shares;
   private volatile SpaceBudget budget;
   private volatile List<TableBacklog> largest = List.of();
@@ -49,7 +50,12 @@ final class WalGroupService implements AutoCloseable {
       return CompletableFuture
           .completedFuture(annotate(unavailable("too much of this tenant's log waits for upload")));
     }
-    return commits.submit(share, command).thenApply(this::annotate);
+    return commits.submit(share, command).thenApply(reply -> {
+      if (!command.getAppend().isEmpty() || command.hasFragment()) {
+        waiters.wake(command.getTable());
+      }
+      return annotate(reply);
+    });
   }
 
   /** Blocks. */
@@ -68,6 +74,17 @@ final class WalGroupService implements AutoCloseable {
     } catch (IOException error) {
       return unavailable("it cannot read its records");
     }
+  }
+
+  /** Blocks. */
+  WalReply follow(int table, long offset) {
+    return waiters.poll(table, () -> {
+      try {
+        return member.isLeader() ? member.machine().read(table, offset) : notLeader();
+      } catch (IOException error) {
+        return unavailable("it cannot read its records");
+      }
+    });
   }
 
   WalReply backlog() {

@@ -38,6 +38,12 @@ final class WalGrpcService extends WalServiceGrpc.WalServiceImplBase {
   }
 
   @Override
+  public void follow(WalReadRequest request, StreamObserver<WalReply> observer) {
+    route(request.getGroup(), observer,
+        group -> send(observer, group.follow(request.getTable(), request.getOffset())));
+  }
+
+  @Override
   public void backlog(WalBacklogRequest request, StreamObserver<WalReply> observer) {
     route(request.getGroup(), observer, group -> send(observer, group.backlog()));
   }

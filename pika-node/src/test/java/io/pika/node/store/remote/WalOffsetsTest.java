@@ -18,24 +18,27 @@ class WalOffsetsTest {
       logged.set(100L * record);
       marks.add(wal.mark());
     }
-    wal.commit(200, 1000, 1290);
-    wal.commit(0, 1290, 1290);
-    wal.commit(200, 1290, 1580);
+    wal.commit(200, 1290);
+    wal.commit(0, 1290);
+    wal.commit(200, 1580);
     marks.add(wal.mark());
 
     assertThat(marks.stream().map(mark -> wal.await(mark).orElseThrow())).containsExactly(1000L, 1100L, 1290L,
         1390L, 1580L, 1580L);
-    assertThatThrownBy(() -> wal.commit(100, 1580, 1679)).isInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> wal.commit(0, 1580, 1581)).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> wal.commit(100, 1679)).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> wal.commit(0, 1579)).isInstanceOf(IllegalStateException.class);
   }
 
   @Test
-  void marksSkipTheRecordsOfOtherWriters() {
-    WalOffsets wal = new WalOffsets(1000, () -> 100);
-    WalOffsets.Mark inside = wal.mark();
-    wal.commit(200, 5000, 5200);
+  void appendsEndAtMarksSoOtherWritersCannotShiftThem() {
+    AtomicLong logged = new AtomicLong(100);
+    WalOffsets wal = new WalOffsets(1000, logged::get);
+    WalOffsets.Mark mark = wal.mark();
+    logged.set(250);
 
-    assertThat(wal.await(inside)).hasValue(5100);
-    assertThatThrownBy(() -> wal.commit(100, 5100, 5300)).isInstanceOf(IllegalStateException.class);
+    assertThat(wal.maxAppendBytes()).isEqualTo(100);
+    wal.commit(100, 5000);
+    assertThat(wal.await(mark)).hasValue(5000);
+    assertThat(wal.maxAppendBytes()).isEqualTo(150);
   }
 }
