@@ -57,6 +57,10 @@
 #cluster-ca-file: ""
 # Rack or data centre. Replicas are spread over zones.
 #zone: ""
+# Machine that this process runs on, if its address does not tell.
+#host-label: ""
+# Software revision of a compute node.
+#revision: ""
 # How long a node waits after SIGTERM for other nodes to take over its work.
 #shutdown-timeout: 20s
 

@@ -91,7 +91,8 @@ final class Roles implements AutoCloseable {
     this.host = listeners.peers().getAddress();
     this.profile = new NodeProfile(settings.get(NodeSettings.NAME), roles,
         wal || storage ? freePort(settings, NodeSettings.SERVICE_PORT, host) : 0,
-        wal ? freePort(settings, NodeSettings.RAFT_PORT, host) : 0);
+        wal ? freePort(settings, NodeSettings.RAFT_PORT, host) : 0,
+        settings.get(NodeSettings.REVISION), settings.get(NodeSettings.HOST_LABEL));
     boolean backups = roles.contains(NodeRole.DATA) && !settings.get(NodeSettings.OBJECT_STORE).isBlank();
     this.objects = storage || backups ? objectStore(settings) : null;
   }

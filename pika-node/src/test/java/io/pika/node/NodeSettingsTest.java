@@ -34,6 +34,8 @@ class NodeSettingsTest {
       admin-port: 8221
       advertise-host:
       zone:
+      host-label:
+      revision:
       manager: 127.0.0.1:9301
       manager-ca-file:
       cluster-secret-file:

@@ -27,4 +27,9 @@ public record NodeInfo(int id, String host, int clientPort, int tlsPort, int pee
   public boolean has(NodeRole role) {
     return profile.roles().contains(role);
   }
+
+  /** Equal for nodes on one machine: the host label, or else the address. */
+  public String machine() {
+    return profile.host().isEmpty() ? host : profile.host();
+  }
 }

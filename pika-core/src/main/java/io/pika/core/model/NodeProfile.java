@@ -11,15 +11,29 @@ import java.util.Set;
  * @param roles not empty; iterates in declaration order
  * @param servicePort gRPC port of the WAL and storage services; 0 without these roles
  * @param raftPort for traffic between WAL servers; 0 without that role
+ * @param revision the software revision that it runs; may be empty
+ * @param host the machine that it runs on, if its address does not tell; may be empty
  */
-public record NodeProfile(String name, Set<NodeRole> roles, int servicePort, int raftPort) {
+public record NodeProfile(String name, Set<NodeRole> roles, int servicePort, int raftPort, String revision,
+    String host) {
   /** Every node at {@link FeatureLevel#CLASSIC}. */
   public static final NodeProfile CLASSIC = new NodeProfile("", Set.of(NodeRole.DATA), 0, 0);
+  public static final String LABEL_RULE = "at most 253 letters, digits, dots, hyphens and underscores";
+
+  /** Without labels. */
+  public NodeProfile(String name, Set<NodeRole> roles, int servicePort, int raftPort) {
+    this(name, roles, servicePort, raftPort, "", "");
+  }
 
   public NodeProfile {
     if (roles.isEmpty()) {
       throw new IllegalArgumentException("a node needs at least one role");
     }
     roles = Collections.unmodifiableSet(EnumSet.copyOf(roles));
+  }
+
+  /** Whether the text may be a revision or host label. */
+  public static boolean isLabel(String text) {
+    return text.matches("[A-Za-z0-9._-]{0,253}");
   }
 }

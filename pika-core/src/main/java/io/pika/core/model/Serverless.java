@@ -3,17 +3,23 @@ package io.pika.core.model;
 import io.pika.core.bytes.Bytes;
 
 /**
- * What a serverless table has in addition to a classic one. Its single slot range names the compute node as the only replica, or
- * {@link SlotRange#NO_LEADER} while it is suspended. Every assignment of a compute node raises the epoch.
+ * What a serverless table has in addition to a classic one. Each slot range names its writer as the only replica. A suspended table has one
+ * range with {@link SlotRange#NO_LEADER}. Every new writer gets an epoch above all others of the table.
  *
  * @param walGroup id of the {@link WalGroup} that holds its log; never changes
  * @param suspendAfterMs idle time before it is suspended; 0: never
  * @param retentionMs how far back a branch can start; 0: only at the present
  */
 public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Activation activation,
-    long retentionMs) {
+    long retentionMs, ComputeLayout layout, Scaling scaling) {
   public static final int MAX_SLOTS = 1024;
   public static final long DEFAULT_RETENTION_MS = 24 * 3_600_000L;
+
+  /** With one writer and no readers. */
+  public Serverless(int walGroup, Storage storage, long suspendAfterMs, Activation activation,
+      long retentionMs) {
+    this(walGroup, storage, suspendAfterMs, activation, retentionMs, ComputeLayout.EMPTY, Scaling.DEFAULT);
+  }
 
   /** With the default retention. */
   public Serverless(int walGroup, Storage storage, long suspendAfterMs, Activation activation) {
@@ -60,18 +66,26 @@ public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Act
   }
 
   public Serverless with(Activation changed) {
-    return new Serverless(walGroup, storage, suspendAfterMs, changed, retentionMs);
+    return new Serverless(walGroup, storage, suspendAfterMs, changed, retentionMs, layout, scaling);
   }
 
   public Serverless with(Storage changed) {
-    return new Serverless(walGroup, changed, suspendAfterMs, activation, retentionMs);
+    return new Serverless(walGroup, changed, suspendAfterMs, activation, retentionMs, layout, scaling);
+  }
+
+  public Serverless with(ComputeLayout changed) {
+    return new Serverless(walGroup, storage, suspendAfterMs, activation, retentionMs, changed, scaling);
+  }
+
+  public Serverless with(Scaling changed) {
+    return new Serverless(walGroup, storage, suspendAfterMs, activation, retentionMs, layout, changed);
   }
 
   public Serverless withSuspendAfter(long ms) {
-    return new Serverless(walGroup, storage, ms, activation, retentionMs);
+    return new Serverless(walGroup, storage, ms, activation, retentionMs, layout, scaling);
   }
 
   public Serverless withRetention(long ms) {
-    return new Serverless(walGroup, storage, suspendAfterMs, activation, ms);
+    return new Serverless(walGroup, storage, suspendAfterMs, activation, ms, layout, scaling);
   }
 }

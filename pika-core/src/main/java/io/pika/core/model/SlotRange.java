@@ -1,6 +1,7 @@
 package io.pika.core.model;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Neighbouring slots of one table that have the same epoch, leader and replicas.
@@ -60,5 +61,19 @@ public record SlotRange(int from, int to, long epoch, int leader, List<Integer> 
 
   public int slots() {
     return to - from + 1;
+  }
+
+  /** The first of the ranges that a node leads. */
+  public static Optional<SlotRange> ledBy(List<SlotRange> ranges, int node) {
+    return ranges.stream().filter(range -> range.leader == node).findFirst();
+  }
+
+  /** Omits {@link #NO_LEADER}. */
+  public static List<Integer> leaders(List<SlotRange> ranges) {
+    return ranges.stream().map(SlotRange::leader).filter(node -> node != NO_LEADER).toList();
+  }
+
+  public static long maxEpoch(List<SlotRange> ranges) {
+    return ranges.stream().mapToLong(SlotRange::epoch).max().orElse(0);
   }
 }

@@ -1,6 +1,7 @@
 package io.pika.core.model;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +19,20 @@ import org.jspecify.annotations.Nullable;
  * @param coming so many slots are about to be added: see {@link #isClosed}
  * @param serverless null for a classic table
  * @param keyRanges null for a hash table
+ * @param readConsistency for connections that choose none
  */
 public record Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
     CrossSlot crossSlot, Acks acks, List<SlotRange> ranges, int coming, @Nullable Serverless serverless,
-    Tenancy tenancy, @Nullable KeyRanges keyRanges) {
+    Tenancy tenancy, @Nullable KeyRanges keyRanges, ReadConsistency readConsistency) {
   public static final int MAX_SLOTS = 16384;
+
+  /** A table with strong reads. */
+  public Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
+      CrossSlot crossSlot, Acks acks, List<SlotRange> ranges, int coming, @Nullable Serverless serverless,
+      Tenancy tenancy, @Nullable KeyRanges keyRanges) {
+    this(id, name, slots, state, blocked, passwordHash, crossSlot, acks, ranges, coming, serverless, tenancy,
+        keyRanges, ReadConsistency.STRONG);
+  }
 
   /** A hash table. */
   public Table(int id, String name, int slots, TableState state, boolean blocked, String passwordHash,
@@ -104,6 +114,30 @@ public record Table(int id, String name, int slots, TableState state, boolean bl
 
   public boolean isServerless() { return serverless != null; }
 
+  /** Empty for a classic table. */
+  public ComputeLayout layout() {
+    return serverless == null ? ComputeLayout.EMPTY : serverless.layout();
+  }
+
+  /** The compute nodes of all roles, writers first. */
+  public List<Integer> computeNodes() {
+    return serverless == null ? List.of() : serverless.layout().nodes(ranges);
+  }
+
+  /** Whether a compute node has any role in this table. */
+  public boolean hasCompute(int node) {
+    return computeNodes().contains(node);
+  }
+
+  /** The range of a current writer. */
+  public Optional<SlotRange> rangeOf(int computeNode) {
+    return SlotRange.ledBy(serverless == null ? List.of() : ranges, computeNode);
+  }
+
+  public long maxEpoch() {
+    return SlotRange.maxEpoch(ranges);
+  }
+
   /** Whether it needs no password. A tenant's table without its own password needs the tenant's. */
   public boolean isOpen() {
     return passwordHash.isEmpty() && tenant() == Tenant.DEFAULT_ID;
@@ -128,7 +162,7 @@ public record Table(int id, String name, int slots, TableState state, boolean bl
 
   public Table with(Tenancy changed) {
     return new Table(id, name, slots, state, blocked, passwordHash, crossSlot, acks, ranges, coming,
-        serverless, changed, keyRanges);
+        serverless, changed, keyRanges, readConsistency);
   }
 
   /** The slot that a later one takes half of the keys of when it is added; not of slot 0. */

@@ -3,8 +3,10 @@ package io.pika.core.topology;
 import com.google.protobuf.ByteString;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.Scaling;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.ClusterConfigEntry;
@@ -21,7 +23,8 @@ public final class ServerlessCodec {
   public static NodeProfileEntry encode(NodeProfile profile) {
     return NodeProfileEntry.newBuilder().setName(profile.name())
         .addAllRoles(profile.roles().stream().map(NodeRole::word).toList())
-        .setServicePort(profile.servicePort()).setRaftPort(profile.raftPort()).build();
+        .setServicePort(profile.servicePort()).setRaftPort(profile.raftPort()).setRevision(profile.revision())
+        .setHost(profile.host()).build();
   }
 
   public static NodeProfile decode(NodeProfileEntry entry) {
@@ -31,7 +34,8 @@ public final class ServerlessCodec {
     Set<NodeRole> roles = entry.getRolesList().stream()
         .map(word -> NodeRole.of(word).orElseThrow(() -> unknown("node role " + word)))
         .collect(Collectors.toSet());
-    return new NodeProfile(entry.getName(), roles, entry.getServicePort(), entry.getRaftPort());
+    return new NodeProfile(entry.getName(), roles, entry.getServicePort(), entry.getRaftPort(),
+        entry.getRevision(), entry.getHost());
   }
 
   public static ClusterConfigEntry encode(ClusterConfig config) {
@@ -50,7 +54,14 @@ public final class ServerlessCodec {
 
   public static ServerlessEntry encode(Serverless table) {
     Serverless.Activation activation = table.activation();
-    return ServerlessEntry.newBuilder().setWalGroup(table.walGroup()).setStorageNode(table.storage().node())
+    ServerlessEntry.Builder entry = ServerlessEntry.newBuilder();
+    if (!table.layout().equals(ComputeLayout.EMPTY)) {
+      entry.setLayout(LayoutCodec.encode(table.layout()));
+    }
+    if (!table.scaling().equals(Scaling.DEFAULT)) {
+      entry.setScaling(LayoutCodec.encode(table.scaling()));
+    }
+    return entry.setWalGroup(table.walGroup()).setStorageNode(table.storage().node())
         .setStorageGeneration(table.storage().generation()).setObjectPrefix(table.storage().prefix())
         .setSuspendAfterMs(table.suspendAfterMs()).setPhase(encode(activation.phase()))
         .setError(activation.error()).setKeys(activation.keys()).setRetentionMs(table.retentionMs())
@@ -62,7 +73,9 @@ public final class ServerlessCodec {
         new Serverless.Storage(entry.getStorageNode(), entry.getStorageGeneration(), entry.getObjectPrefix()),
         entry.getSuspendAfterMs(), new Serverless.Activation(decode(entry.getPhase()), entry.getError(),
             entry.getKeys(), Bytes.of(entry.getIdleWaits().toByteArray())),
-        entry.hasRetentionMs() ? entry.getRetentionMs() : Serverless.DEFAULT_RETENTION_MS);
+        entry.hasRetentionMs() ? entry.getRetentionMs() : Serverless.DEFAULT_RETENTION_MS,
+        entry.hasLayout() ? LayoutCodec.decode(entry.getLayout()) : ComputeLayout.EMPTY,
+        entry.hasScaling() ? LayoutCodec.decode(entry.getScaling()) : Scaling.DEFAULT);
   }
 
   private static TablePhase encode(Serverless.Phase phase) {

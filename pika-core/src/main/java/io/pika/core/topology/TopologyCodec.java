@@ -9,6 +9,7 @@ import io.pika.core.model.CrossSlot;
 import io.pika.core.model.KeyRanges;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeProfile;
+import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
@@ -104,6 +105,9 @@ public final class TopologyCodec {
     if (table.keyRanges() != null) {
       entry.setKeyRanges(UnsafeByteOperations.unsafeWrap(table.keyRanges().encode()));
     }
+    if (table.readConsistency() != ReadConsistency.STRONG) {
+      entry.setReadConsistency(table.readConsistency().word());
+    }
     if (table.serverless() != null) {
       entry.setServerless(ServerlessCodec.encode(table.serverless()));
     }
@@ -118,7 +122,8 @@ public final class TopologyCodec {
         entry.getRangesList().stream().map(TopologyCodec::decode).toList(), entry.getComing(),
         entry.hasServerless() ? ServerlessCodec.decode(entry.getServerless()) : null,
         entry.hasTenancy() ? TenantCodec.decode(entry.getTenancy()) : Tenancy.DEFAULT,
-        entry.getKeyRanges().isEmpty() ? null : KeyRanges.decode(entry.getKeyRanges().toByteArray()));
+        entry.getKeyRanges().isEmpty() ? null : KeyRanges.decode(entry.getKeyRanges().toByteArray()),
+        ReadConsistency.of(entry.getReadConsistency()).orElse(ReadConsistency.STRONG));
   }
 
   private static SlotRangeEntry encode(SlotRange range) {

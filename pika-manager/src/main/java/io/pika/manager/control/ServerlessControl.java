@@ -125,7 +125,7 @@ public final class ServerlessControl {
           new Activation(Phase.SUSPENDED, "", report.getKeys(),
               Bytes.of(report.getIdleWaits().toByteArray())));
       case COMPUTE_FAILED -> new Request.EndActivation(id, table.epoch(), compute.pool(), error);
-      case COMPUTE_UNSPECIFIED, UNRECOGNIZED -> null;
+      case COMPUTE_PREPARED, COMPUTE_FOLLOWING, COMPUTE_UNSPECIFIED, UNRECOGNIZED -> null;
     });
   }
 

@@ -65,6 +65,7 @@ final class ManagerRules {
   private Optional<RegisterRequest> register(ManagerCaller caller, RegisterRequest request) {
     ComputeTicket ticket = caller.ticket();
     NodeProfileEntry compute = NodeProfileEntry.newBuilder().setName(request.getProfile().getName())
+        .setRevision(request.getProfile().getRevision()).setHost(request.getProfile().getHost())
         .addRoles(NodeRole.COMPUTE.word()).build();
     if (ticket == null || request.getNodeId() != 0 || !request.getProfile().equals(compute)) {
       return Optional.empty();

@@ -1,5 +1,7 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.NodeRole;
+import io.pika.core.model.Tenant;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,5 +31,13 @@ public record ComputePool(List<Integer> spares, List<Integer> unusable) {
   private boolean isUsable(StateView state, int id) {
     NodeRecord node = state.node(id);
     return node != null && node.stays() && !unusable.contains(id);
+  }
+
+  /** Whether the node may be given a role in the table: it has none yet, and has never served another tenant. */
+  static boolean mayJoin(StateView state, TableRecord table, int id) {
+    NodeRecord node = state.node(id);
+    return node != null && node.has(NodeRole.COMPUTE) && node.stays() && !table.hasCompute(id)
+        && state.tablesOfCompute(id).stream()
+            .allMatch(other -> other.tenant() == table.tenant() && other.tenant() != Tenant.DEFAULT_ID);
   }
 }

@@ -3,12 +3,14 @@ package io.pika.manager.state;
 import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.BalancePolicy;
+import io.pika.core.model.ComputeSize;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.KeyRanges;
 import io.pika.core.model.Limits;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.RangeChange;
+import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Tenancy;
@@ -114,6 +116,22 @@ public sealed interface Request {
   record SetSuspendAfter(int table, long suspendAfterMs) implements OfServerless {}
 
   record SetRetention(int table, long retentionMs) implements OfServerless {}
+
+  /** Sets the bounds of a table's size, and clamps its desired size to them. */
+  record SetScaling(int table, ComputeSize min, ComputeSize max) implements OfServerless {}
+
+  /** Sets the desired size, clamped to the bounds. Does nothing unless the table is active. */
+  record Resize(int table, ComputeSize desired, String reason) implements OfServerless {}
+
+  /**
+   * Asks to move an active table off a node. The planner does it once there is a successor.
+   *
+   * @param fromNode a writer or reader; 0: every writer
+   * @param toNode the preferred successor; 0: any
+   */
+  record Relocate(int table, int fromNode, int toNode, String reason) implements OfServerless {}
+
+  record SetReadConsistency(int table, ReadConsistency consistency) implements Request {}
 
   /** The object store has the table's descriptor as of a topology version. */
   record DescriptorPublished(int table, long version) implements OfServerless {}

@@ -16,6 +16,10 @@ final class RoleRules {
     if (info.has(NodeRole.COMPUTE) && profile.roles().size() > 1) {
       return Refusal.invalid("invalid_node", "the compute role cannot be combined with other roles", "");
     }
+    if (!NodeProfile.isLabel(profile.revision()) || !NodeProfile.isLabel(profile.host())) {
+      return Refusal.invalid("invalid_node", "the revision or host label is not valid",
+          NodeProfile.LABEL_RULE);
+    }
     boolean needsServicePort = info.has(NodeRole.WAL) || info.has(NodeRole.STORAGE);
     if ((needsServicePort && !Registration.isPort(profile.servicePort()))
         || (info.has(NodeRole.WAL) && !Registration.isPort(profile.raftPort()))) {

@@ -121,6 +121,9 @@ public final class ServerlessTables {
       case Request.SuspendTable suspend -> Activations.suspend(state, table);
       case Request.SetSuspendAfter set -> setSuspendAfter(state, table, set.suspendAfterMs());
       case Request.SetRetention set -> setRetention(state, table, set.retentionMs());
+      case Request.SetScaling set -> ElasticSettings.setBounds(state, table, set);
+      case Request.Resize resize -> ElasticSettings.resize(state, table, resize);
+      case Request.Relocate relocate -> ElasticSettings.relocate(state, table, relocate);
       case Request.DescriptorPublished published -> markPublished(table, published.version());
     };
   }

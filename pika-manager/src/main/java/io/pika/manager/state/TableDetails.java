@@ -2,6 +2,7 @@ package io.pika.manager.state;
 
 import io.pika.core.model.BalancePolicy;
 import io.pika.core.model.KeyRanges;
+import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.Tenancy;
 import org.jspecify.annotations.Nullable;
 
@@ -13,31 +14,35 @@ import org.jspecify.annotations.Nullable;
  * @param keyRanges null for a hash table
  */
 public record TableDetails(@Nullable Lineage lineage, long unpublishedVersion, Tenancy tenancy,
-    @Nullable KeyRanges keyRanges, BalancePolicy balance) {
+    @Nullable KeyRanges keyRanges, BalancePolicy balance, ReadConsistency readConsistency) {
   public static final TableDetails NONE = new TableDetails(null, 1, Tenancy.DEFAULT);
 
   /** Of a hash table without a balancing policy. */
   public TableDetails(@Nullable Lineage lineage, long unpublishedVersion, Tenancy tenancy) {
-    this(lineage, unpublishedVersion, tenancy, null, BalancePolicy.OFF);
+    this(lineage, unpublishedVersion, tenancy, null, BalancePolicy.OFF, ReadConsistency.STRONG);
   }
 
   TableDetails with(Lineage changed) {
-    return new TableDetails(changed, unpublishedVersion, tenancy, keyRanges, balance);
+    return new TableDetails(changed, unpublishedVersion, tenancy, keyRanges, balance, readConsistency);
   }
 
   TableDetails withUnpublished(long version) {
-    return new TableDetails(lineage, version, tenancy, keyRanges, balance);
+    return new TableDetails(lineage, version, tenancy, keyRanges, balance, readConsistency);
   }
 
   TableDetails with(Tenancy changed) {
-    return new TableDetails(lineage, unpublishedVersion, changed, keyRanges, balance);
+    return new TableDetails(lineage, unpublishedVersion, changed, keyRanges, balance, readConsistency);
   }
 
   TableDetails with(KeyRanges changed) {
-    return new TableDetails(lineage, unpublishedVersion, tenancy, changed, balance);
+    return new TableDetails(lineage, unpublishedVersion, tenancy, changed, balance, readConsistency);
   }
 
   TableDetails with(BalancePolicy changed) {
-    return new TableDetails(lineage, unpublishedVersion, tenancy, keyRanges, changed);
+    return new TableDetails(lineage, unpublishedVersion, tenancy, keyRanges, changed, readConsistency);
+  }
+
+  TableDetails with(ReadConsistency changed) {
+    return new TableDetails(lineage, unpublishedVersion, tenancy, keyRanges, balance, changed);
   }
 }

@@ -1,9 +1,12 @@
 package io.pika.manager.state;
 
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.ComputeLayout;
+import io.pika.core.model.ComputeSize;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.KeyRanges;
 import io.pika.core.model.Limits;
+import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
@@ -12,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -62,14 +66,34 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
     return Objects.requireNonNull(serverless, "not a serverless table");
   }
 
-  /** {@link SlotRange#NO_LEADER} for a classic or suspended table. */
+  /** Empty for a classic table. */
+  public ComputeLayout layout() {
+    return serverless == null ? ComputeLayout.EMPTY : serverless.layout();
+  }
+
+  /** The compute nodes of all roles, writers first. */
+  public List<Integer> computeNodes() {
+    return serverless == null ? List.of() : serverless.layout().nodes(ranges);
+  }
+
+  /** Whether a compute node has any role in this table. */
+  public boolean hasCompute(int node) {
+    return computeNodes().contains(node);
+  }
+
+  /** The range of a current writer. */
+  public Optional<SlotRange> rangeOf(int computeNode) {
+    return SlotRange.ledBy(serverless == null ? List.of() : ranges, computeNode);
+  }
+
+  /** The writer of slot 0; {@link SlotRange#NO_LEADER} for a classic or suspended table. */
   public int computeNode() {
     return isServerless() ? ranges.getFirst().leader() : SlotRange.NO_LEADER;
   }
 
-  /** The epoch of a serverless table's latest activation. */
+  /** The epoch of a serverless table's newest writer. */
   public long epoch() {
-    return ranges.getFirst().epoch();
+    return SlotRange.maxEpoch(ranges);
   }
 
   /** The ranges that are stored on data nodes: none of a serverless table. */
@@ -85,7 +109,7 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
   /** As nodes know it; only of a placed one. */
   public Table table() {
     return new Table(id, name, slots, state, blocked, passwordHash, crossSlot, replication.acks(), ranges,
-        coming, serverless, details.tenancy(), keyRanges());
+        coming, serverless, details.tenancy(), keyRanges(), details.readConsistency());
   }
 
   public int tenant() {
@@ -200,6 +224,12 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
         + replication.replicas() + '\n' + replication.acks().followers() + '\n'
         + replication.acks().majority()
         + (serverless == null ? "" : "\n" + serverless.suspendAfterMs() + "\n" + serverless.retentionMs());
+    if (details.readConsistency() != ReadConsistency.STRONG) {
+      settings += "\n" + details.readConsistency();
+    }
+    if (serverless != null && !serverless.scaling().max().equals(ComputeSize.DEFAULT)) {
+      settings += "\n" + serverless.scaling().min() + serverless.scaling().max();
+    }
     return Expected.versionOf(limits().equals(Limits.NONE) ? settings : settings + limits().byName());
   }
 

@@ -13,6 +13,7 @@ import io.pika.core.model.KeyRanges;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.Serverless.Phase;
@@ -172,6 +173,7 @@ final class Records {
         .put("suspendAfter", table.suspendAfterMs()).put("phase", activation.phase().name())
         .put("error", activation.error()).put("keys", activation.keys())
         .put("waits", Base64.getEncoder().encodeToString(activation.idleWaits().array()));
+    LayoutRecords.put(json, table);
     if (table.retentionMs() != Serverless.DEFAULT_RETENTION_MS) {
       json.put("retention", table.retentionMs());
     }
@@ -187,6 +189,9 @@ final class Records {
       json.put("moves", details.balance().moves()).put("splitBytes", details.balance().splitBytes())
           .put("splitOps", details.balance().splitOps());
     }
+    if (details.readConsistency() != ReadConsistency.STRONG) {
+      json.put("reads", details.readConsistency().name());
+    }
     Lineage lineage = details.lineage();
     if (lineage != null) {
       json.putObject("lineage").put("kind", lineage.kind().name()).put("name", lineage.sourceName())
@@ -201,7 +206,8 @@ final class Records {
         json.has("moves")
             ? new BalancePolicy(json.get("moves").asBoolean(), json.path("splitBytes").asLong(),
                 json.path("splitOps").asLong())
-            : BalancePolicy.OFF);
+            : BalancePolicy.OFF,
+        ReadConsistency.valueOf(json.path("reads").asString(ReadConsistency.STRONG.name())));
   }
 
   private static Lineage lineage(JsonNode json) {
@@ -216,7 +222,8 @@ final class Records {
         json.path("suspendAfter").asLong(),
         new Activation(Phase.valueOf(text(json, "phase")), text(json, "error"), json.path("keys").asLong(),
             Bytes.of(Base64.getDecoder().decode(text(json, "waits")))),
-        json.path("retention").asLong(Serverless.DEFAULT_RETENTION_MS));
+        json.path("retention").asLong(Serverless.DEFAULT_RETENTION_MS), LayoutRecords.layout(json),
+        LayoutRecords.scaling(json));
   }
 
   private static void write(SlotRange range, ArrayNode json) {
@@ -306,6 +313,9 @@ final class Records {
           .put("service", profile.servicePort())
           .put("raft", profile.raftPort()).putArray("roles");
       profile.roles().forEach(role -> roles.add(role.name()));
+      if (!profile.revision().isEmpty() || !profile.host().isEmpty()) {
+        json.withObjectProperty("profile").put("revision", profile.revision()).put("host", profile.host());
+      }
     }
     return bytes(json);
   }
@@ -314,7 +324,7 @@ final class Records {
     Set<NodeRole> roles = json.path("roles").valueStream().map(role -> NodeRole.valueOf(role.asString()))
         .collect(Collectors.toSet());
     return new NodeProfile(text(json, "name"), roles, json.path("service").asInt(),
-        json.path("raft").asInt());
+        json.path("raft").asInt(), text(json, "revision"), text(json, "host"));
   }
 
   static NodeRecord node(Bytes value) {

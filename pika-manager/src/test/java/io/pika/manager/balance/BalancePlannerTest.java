@@ -7,6 +7,7 @@ import io.pika.core.model.BalancePolicy;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.KeyRanges;
 import io.pika.core.model.RangeChange;
+import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenancy;
@@ -101,7 +102,7 @@ final class BalancePlannerTest {
     }
     var table = new TableRecord(1, "t", leaders.length, TableState.READY, false, "", CrossSlot.REFUSE,
         Replication.NONE, placed, 0, 0, Map.of(), List.of(), 0, null,
-        new TableDetails(null, 0, Tenancy.DEFAULT, ranges, policy));
+        new TableDetails(null, 0, Tenancy.DEFAULT, ranges, policy, ReadConsistency.STRONG));
     return new BalancePlanner(table, new TableLoad(loads), new TreeMap<>(Map.of(1, "", 2, "", 3, ""))).plan();
   }
 }

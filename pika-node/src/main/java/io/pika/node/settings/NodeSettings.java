@@ -1,5 +1,6 @@
 package io.pika.node.settings;
 
+import io.pika.core.model.NodeProfile;
 import io.pika.core.settings.HostPort;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.Setting;
@@ -53,6 +54,12 @@ public final class NodeSettings {
       "Host at which clients and other nodes reach this node; defaults to the first address of bind.");
   public static final Setting<String> ZONE = Setting.string("zone", "",
       "Failure domain, such as a rack or a data centre; replicas are spread over zones.");
+  public static final Setting<String> HOST_LABEL = Setting.string("host-label", "",
+      "Machine that this process runs on; defaults to its address. A table's compute nodes are spread over machines.")
+      .check(NodeProfile::isLabel, NodeProfile.LABEL_RULE);
+  public static final Setting<String> REVISION = Setting.string("revision", "",
+      "Software revision of a compute node. Rollout rules choose a revision for each table.")
+      .check(NodeProfile::isLabel, NodeProfile.LABEL_RULE);
 
   public static final Setting<List<HostPort>> MANAGER = Setting.addresses("manager", "127.0.0.1:9301",
       "RPC addresses (rpc-port) of all managers.");
@@ -212,7 +219,8 @@ public final class NodeSettings {
   public static final SettingsSpec SPEC = SettingsSpec.of("pika-node", DIR, NAME, ROLES, BIND, PORT, TLS_PORT,
       TLS_BIND, TENANT_DOMAIN,
       TLS_CERT_FILE, TLS_KEY_FILE, PEER_BIND, PEER_PORT, SERVICE_PORT, RAFT_PORT,
-      ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ZONE, MANAGER, MANAGER_CA_FILE, CLUSTER_SECRET_FILE,
+      ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ZONE, HOST_LABEL, REVISION, MANAGER, MANAGER_CA_FILE,
+      CLUSTER_SECRET_FILE,
       COMPUTE_TICKET_FILE,
       CLUSTER_CERT_FILE, CLUSTER_KEY_FILE, CLUSTER_CA_FILE, ADMIN_TOKEN_FILE,
       REQUIRE_PASSWORD,
