@@ -6,11 +6,13 @@ import io.pika.core.grpc.ComputeCaller;
 import io.pika.core.grpc.ComputeKeys;
 import io.pika.core.grpc.ComputeRules;
 import io.pika.core.grpc.RefusalCounters;
+import io.pika.core.rpc.ReadsProto.PinRequest;
 import io.pika.core.rpc.StorageReadsGrpc;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalExecuteRequest;
 import io.pika.core.rpc.WalServiceGrpc;
 import io.pika.core.topology.Topology;
+import java.util.Optional;
 
 /** What compute nodes may ask of WAL and storage servers. Every method that is not listed here is denied. */
 public final class ServiceRules {
@@ -25,13 +27,20 @@ public final class ServiceRules {
         .allow(WalServiceGrpc.getFollowMethod(), (caller, request) -> caller.runs(request.getTable()))
         .allow(StorageReadsGrpc.getReadMethod(),
             (caller, request) -> !request.hasHeader() || mayRead(caller, request.getHeader().getTable()))
-        .allow(StorageReadsGrpc.getPinMethod(), (caller, request) -> mayRead(caller, request.getTable()))
+        .filter(StorageReadsGrpc.getPinMethod(), ServiceRules::ownPin)
         .allow(StorageReadsGrpc.getGetHotSetMethod(),
             (caller, request) -> mayRead(caller, request.getTable()))
         .allow(StorageReadsGrpc.getSaveHotSetMethod(), (caller, request) -> caller.runs(request.getTable()));
     return new CallerCheck<>(secret,
         text -> keys.verify(text).map(credential -> new ServiceCaller(credential, topology)), rules,
         refusals);
+  }
+
+  /** A node can move only its own pin. */
+  private static Optional<PinRequest> ownPin(ServiceCaller caller, PinRequest request) {
+    return mayRead(caller, request.getTable())
+        ? Optional.of(request.toBuilder().setNode(caller.credential().node()).build())
+        : Optional.empty();
   }
 
   private static boolean mayRead(ServiceCaller caller, int table) {

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.pika.core.model.Table;
 import io.pika.core.rpc.ReadsProto.HotSetRequest;
 import io.pika.core.rpc.ReadsProto.PinRequest;
 import io.pika.core.rpc.ReadsProto.ReadAck;
@@ -254,7 +255,10 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
 
   @Override
   public void pin(PinRequest request, StreamObserver<ReadAck> reply) {
-    owned.worker(request.getTable()).ifPresent(worker -> worker.stored().pin(request.getWalOffset()));
+    Table table = topology.table(request.getTable());
+    if (table != null) {
+      owned.worker(table.id()).ifPresent(worker -> worker.pin(table, request));
+    }
     answer(reply, ReadAck.getDefaultInstance());
   }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.rpc.ReadsProto.PinRequest;
 import io.pika.core.rpc.TableUpload;
 import io.pika.node.quota.StorageMeter;
 import io.pika.node.storage.StorageException;
@@ -40,6 +41,7 @@ final class TableWorker {
   private final Duration uploadInterval;
   private final StorageMeter meter;
   private final Backoff backoff = new Backoff();
+  private final NodePins pins = new NodePins();
   private long walStart;
   private long walEnd;
   /** A branch or backup waits for the upload up to this offset. */
@@ -67,6 +69,11 @@ final class TableWorker {
 
   StoredTable stored() {
     return stored;
+  }
+
+  void pin(Table table, PinRequest request) {
+    int node = request.getNode() == 0 ? table.range(0).leader() : request.getNode();
+    pins.update(node, request.getWalOffset(), table.computeNodes(), System.nanoTime()).ifPresent(stored::pin);
   }
 
   boolean isDropped() { return dropped; }
@@ -179,7 +186,7 @@ final class TableWorker {
     Serverless serverless = requireNonNull(table.serverless());
     boolean suspended = serverless.phase() == Serverless.Phase.SUSPENDED;
     if (suspended) {
-      stored.markSuspended(table.range(0).epoch());
+      stored.markSuspended(table.maxEpoch());
     }
     FoldPolicy policy = suspended ? FoldPolicy.SUSPENDED : FoldPolicy.ACTIVE;
     long windowStartMs = windowStartMs(serverless.retentionMs());
@@ -200,7 +207,7 @@ final class TableWorker {
 
   /** A table in its first epoch has never been written, and a waking one has a client waiting. */
   static boolean needsInspection(Table table) {
-    return table.state() == TableState.READY && table.range(0).epoch() > 1
+    return table.state() == TableState.READY && table.maxEpoch() > 1
         && requireNonNull(table.serverless()).phase() != Serverless.Phase.WAKING;
   }
 
