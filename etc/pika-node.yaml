@@ -35,6 +35,10 @@
 #tenant-domain: ""                               # with example.com, the server name acme.example.com selects tenant acme
 #tls-cert-file: ""
 #tls-key-file: ""
+
+# Relays to and from the gateways of other regions (docs/regions.md).
+#region-secret-file: ""
+#region-ca-file: ""
 #peer-bind: 127.0.0.1
 #peer-port: 19221
 #admin-bind: 127.0.0.1

@@ -24,6 +24,67 @@ paths:
       description: Idempotent. Refused while a node does not support the level. Cannot be undone.
       x-role: admin
       responses: {"200": {$ref: "#/components/responses/Upgrade"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/revisions:
+    get:
+      summary: Get the compute revisions, their rules and the rollout progress
+      x-role: viewer
+      responses: {"200": {description: "{region, tables, pending, error, revisions: [{name, image, idleNodes, activeNodes, tables, wantedTables}], rules: [{revision, percent, region, tenantPrefix}]}"}, default: {$ref: "#/components/responses/Error"}}
+    post:
+      summary: Add a revision
+      x-role: admin
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [name], properties: {name: {type: string}, image: {type: string}}}}}}
+      responses: {"200": {description: "The revisions and rules"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/revisions/{revision}:
+    parameters: [{name: revision, in: path, required: true, schema: {type: string}}]
+    delete:
+      summary: Remove an unused revision
+      x-role: admin
+      responses: {"200": {description: "The revisions and rules"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/revisions/{revision}/rollout:
+    parameters: [{name: revision, in: path, required: true, schema: {type: string}}]
+    post:
+      summary: Assign a percentage of the tenants to a revision
+      x-role: admin
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [percent], properties: {percent: {type: integer, minimum: 0, maximum: 100}, region: {type: string}, tenantPrefix: {type: string}}}}}}
+      responses: {"200": {description: "The revisions and rules"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/revisions/{revision}/rollback:
+    parameters: [{name: revision, in: path, required: true, schema: {type: string}}]
+    post:
+      summary: Remove all rules of a revision
+      x-role: admin
+      responses: {"200": {description: "The revisions and rules"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/regions:
+    get:
+      summary: Get the regions and the tenant-to-region map
+      x-role: viewer
+      responses: {"200": {description: "{local, regions: [{name, gateways, tls}], homes: [{tenant, region}]}"}, default: {$ref: "#/components/responses/Error"}}
+    put:
+      summary: Set the region name of this cluster
+      x-role: admin
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [local], properties: {local: {type: string}}}}}}
+      responses: {"200": {description: "The regions and the map"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/regions/{region}:
+    parameters: [{name: region, in: path, required: true, schema: {type: string}}]
+    put:
+      summary: Add another region or replace its gateways
+      x-role: admin
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [gateways], properties: {gateways: {type: array, items: {type: string}}, tls: {type: boolean}}}}}}
+      responses: {"200": {description: "The regions and the map"}, default: {$ref: "#/components/responses/Error"}}
+    delete:
+      summary: Remove an unused region
+      x-role: admin
+      responses: {"200": {description: "The regions and the map"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/region-homes/{pattern}:
+    parameters: [{name: pattern, in: path, required: true, schema: {type: string}}]
+    put:
+      summary: Set the home region of a tenant or tenant prefix
+      x-role: admin
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [region], properties: {region: {type: string}}}}}}
+      responses: {"200": {description: "The regions and the map"}, default: {$ref: "#/components/responses/Error"}}
+    delete:
+      summary: Remove an entry from the tenant-to-region map
+      x-role: admin
+      responses: {"200": {description: "The regions and the map"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/encryption:
     get:
       summary: Get the status of encryption at rest

@@ -7,6 +7,7 @@ import io.pika.core.model.NodeRole;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.core.text.SecretText;
+import io.pika.node.region.RelayCredentials;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.RoleList;
 import io.pika.proxy.peer.ClusterSecret;
@@ -30,6 +31,12 @@ record Secrets(String cluster, @Nullable String admin) {
       throw new StartException(ExitCode.USAGE, "the cluster secret in " + settings.get(
           NodeSettings.CLUSTER_SECRET_FILE) + " has " + cluster.length() + " characters; it needs at least "
           + ClusterSecret.MIN_BYTES);
+    }
+    try {
+      RelayCredentials.read(settings);
+    } catch (IOException unusable) {
+      throw new StartException(ExitCode.USAGE,
+          "cannot use region-secret-file or region-ca-file: " + unusable.getMessage());
     }
     return new Secrets(cluster == null ? "" : cluster, read(settings, NodeSettings.ADMIN_TOKEN_FILE));
   }

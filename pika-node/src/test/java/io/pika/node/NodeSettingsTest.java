@@ -24,6 +24,8 @@ class NodeSettingsTest {
       tls-port: 0
       tls-bind:
       tenant-domain:
+      region-secret-file:
+      region-ca-file:
       tls-cert-file:
       tls-key-file:
       peer-bind: 127.0.0.1

@@ -51,6 +51,8 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new TenantCommands(surroundings));
     root.addSubcommand(new UsageCommand(surroundings));
     root.addSubcommand(new EncryptionCommands(surroundings));
+    root.addSubcommand(new RevisionCommands(surroundings));
+    root.addSubcommand(new RegionCommands(surroundings));
     root.addSubcommand(new NodeCommands(surroundings));
     root.addSubcommand(new ServerlessCommand(surroundings));
     root.addSubcommand(new RecoverCommand(surroundings));

@@ -114,12 +114,22 @@ public final class LocalCluster {
 
   /** Sets the command of the compute processes that start from now on. */
   public void writeComputeCommand(Member.Compute member, ClusterDir.Description cluster) throws IOException {
+    writeCommand(dir.computeCommand(), member, cluster);
+  }
+
+  /** Makes a revision's compute processes run this object's programs. */
+  public void writeRevisionCommand(String revision, ClusterDir.Description cluster) throws IOException {
+    writeCommand(Path.of(dir.computeCommand() + "." + revision), Member.Compute.ANY, cluster);
+  }
+
+  private void writeCommand(Path file, Member.Compute member, ClusterDir.Description cluster)
+      throws IOException {
     List<String> lines = new ArrayList<>(
-        List.of("# Rewritten by ./pika up. Settings belong in etc/compute.yaml.", "env"));
+        List.of("# Rewritten by ./pika. Settings belong in etc/compute.yaml.", "env"));
     programs.variables(member, dir)
         .forEach((name, value) -> lines.add(name + "=" + System.getenv().getOrDefault(name, value)));
     lines.addAll(programs.command(member, dir, cluster));
-    LocalFiles.replace(dir.computeCommand(), String.join("\n", lines) + "\n");
+    LocalFiles.replace(file, String.join("\n", lines) + "\n");
   }
 
   /** Nobody else starts or stops processes of this directory until it is closed. */

@@ -10,21 +10,21 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** Appends an HMAC-SHA256 to a text, after a dot. Each kind of text starts with its own prefix, so none is valid as another. */
-final class Signer {
+public final class Signer {
   private static final String ALGORITHM = "HmacSHA256";
 
   private final SecretKeySpec key;
 
-  Signer(String secret) {
+  public Signer(String secret) {
     key = new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
   }
 
-  String sign(String text) {
+  public String sign(String text) {
     return text + "." + HexFormat.of().formatHex(mac(text));
   }
 
   /** The dot-separated fields after the prefix; empty unless this key signed them. */
-  Optional<List<String>> verify(String prefix, String signed) {
+  public Optional<List<String>> verify(String prefix, String signed) {
     String text = signed.substring(0, Math.max(0, signed.lastIndexOf('.')));
     boolean valid = text.startsWith(prefix) && MessageDigest
         .isEqual(sign(text).getBytes(StandardCharsets.UTF_8), signed.getBytes(StandardCharsets.UTF_8));

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param featureLevel the finalized {@link FeatureLevel}
  * @param keyEpoch 0 while encryption is off; grows when nodes must fetch their keys again
  */
-public record ClusterConfig(int featureLevel, List<WalGroup> walGroups, long keyEpoch) {
+public record ClusterConfig(int featureLevel, List<WalGroup> walGroups, long keyEpoch, Regions regions) {
   public static final ClusterConfig CLASSIC = new ClusterConfig(FeatureLevel.CLASSIC, List.of());
 
   public ClusterConfig {
@@ -20,8 +20,16 @@ public record ClusterConfig(int featureLevel, List<WalGroup> walGroups, long key
     this(featureLevel, walGroups, 0);
   }
 
+  public ClusterConfig(int featureLevel, List<WalGroup> walGroups, long keyEpoch) {
+    this(featureLevel, walGroups, keyEpoch, Regions.NONE);
+  }
+
+  public ClusterConfig with(Regions changed) {
+    return new ClusterConfig(featureLevel, walGroups, keyEpoch, changed);
+  }
+
   public ClusterConfig withNextKeyEpoch() {
-    return new ClusterConfig(featureLevel, walGroups, keyEpoch + 1);
+    return new ClusterConfig(featureLevel, walGroups, keyEpoch + 1, regions);
   }
 
   public Optional<WalGroup> walGroup(int id) {

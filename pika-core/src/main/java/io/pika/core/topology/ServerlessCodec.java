@@ -6,14 +6,19 @@ import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.Regions;
 import io.pika.core.model.Scaling;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.ClusterConfigEntry;
 import io.pika.core.rpc.NodeProfileEntry;
+import io.pika.core.rpc.RegionsEntry;
 import io.pika.core.rpc.ServerlessEntry;
 import io.pika.core.rpc.TablePhase;
+import io.pika.core.settings.HostPort;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Converts the topology fields of feature level 2 to and from protobuf. Unknown values throw IllegalArgumentException. */
@@ -40,7 +45,7 @@ public final class ServerlessCodec {
 
   public static ClusterConfigEntry encode(ClusterConfig config) {
     ClusterConfigEntry.Builder entry = ClusterConfigEntry.newBuilder().setFeatureLevel(config.featureLevel())
-        .setKeyEpoch(config.keyEpoch());
+        .setKeyEpoch(config.keyEpoch()).setRegions(encode(config.regions()));
     config.walGroups().forEach(group -> entry.addWalGroupsBuilder().setId(group.id())
         .addAllFounders(group.founders()).addAllMembers(group.members()));
     return entry.build();
@@ -49,7 +54,23 @@ public final class ServerlessCodec {
   public static ClusterConfig decode(ClusterConfigEntry entry) {
     return new ClusterConfig(entry.getFeatureLevel(), entry.getWalGroupsList().stream()
         .map(group -> new WalGroup(group.getId(), group.getFoundersList(), group.getMembersList())).toList(),
-        entry.getKeyEpoch());
+        entry.getKeyEpoch(), decode(entry.getRegions()));
+  }
+
+  private static RegionsEntry encode(Regions regions) {
+    RegionsEntry.Builder entry = RegionsEntry.newBuilder().setLocal(regions.local())
+        .putAllHomes(regions.homes());
+    regions.remotes().forEach(
+        (name, remote) -> entry.putRemotes(name, RegionsEntry.Remote.newBuilder().setTls(remote.tls())
+            .addAllGateways(remote.gateways().stream().map(HostPort::toString).toList()).build()));
+    return entry.build();
+  }
+
+  private static Regions decode(RegionsEntry entry) {
+    Map<String, Regions.Remote> remotes = new TreeMap<>();
+    entry.getRemotesMap().forEach((name, remote) -> remotes.put(name, new Regions.Remote(
+        remote.getGatewaysList().stream().map(HostPort::parse).toList(), remote.getTls())));
+    return new Regions(entry.getLocal(), remotes, entry.getHomesMap());
   }
 
   public static ServerlessEntry encode(Serverless table) {

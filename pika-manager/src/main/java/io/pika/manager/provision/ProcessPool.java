@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The processes compute-1, compute-2, ... of one directory, or compute-v2-1, ... for revision v2. Blocks; for one thread, except {@link #error}. */
+/** The processes compute-1, compute-2, ... of one revision. The pools of a directory share its names and one thread. Blocks; for one thread, except {@link #error}. */
 final class ProcessPool {
   /** A refill usually follows a wake. While a spare remains it waits, so that the JVM's start does not take CPU from that wake. */
   static final long REFILL_DELAY_MS = 300;
@@ -31,6 +31,7 @@ final class ProcessPool {
   static final long STABLE_AFTER_MS = 10_000;
   private static final long MAX_BACKOFF_MS = 10_000;
   private static final Logger LOG = LoggerFactory.getLogger(ProcessPool.class);
+  private static final String PREFIX = "compute-";
   /** Stopped, released by the manager, SIGKILL and SIGTERM. */
   private static final Set<Integer> NORMAL_EXIT_CODES = Set.of(0, 7, 137, 143);
   private static final int LOG_LINES = 200;
@@ -51,7 +52,6 @@ final class ProcessPool {
   private final ProcessDirectory directory;
   private final Path commandFile;
   private final String revision;
-  private final String prefix;
   private final int spares;
   private final String clusterSecret;
   private final SortedMap<String, Running> running = new TreeMap<>();
@@ -66,7 +66,6 @@ final class ProcessPool {
     this.directory = directory;
     this.commandFile = revision.isEmpty() ? commandFile : Path.of(commandFile + "." + revision);
     this.revision = revision;
-    this.prefix = revision.isEmpty() ? "compute-" : "compute-" + revision + "-";
     this.spares = spares;
     this.clusterSecret = clusterSecret;
   }
@@ -102,8 +101,11 @@ final class ProcessPool {
   }
 
   private void adopt() throws IOException {
-    for (int number : directory.numbers(prefix)) {
-      String name = prefix + number;
+    for (int number : directory.numbers(PREFIX)) {
+      String name = PREFIX + number;
+      if (!revision.equals(Files.exists(revisionFile(name)) ? Files.readString(revisionFile(name)) : "")) {
+        continue;
+      }
       Optional<ProcessHandle> handle = LocalProcess.running(directory.pidFile(name));
       if (handle.isPresent()) {
         long launchedAtMs = Files.getLastModifiedTime(directory.pidFile(name)).toMillis();
@@ -147,8 +149,8 @@ final class ProcessPool {
       return;
     }
     for (int number = 1; running.size() < target; number++) {
-      if (!running.containsKey(prefix + number)) {
-        start(prefix + number);
+      if (!running.containsKey(PREFIX + number) && Files.notExists(directory.pidFile(PREFIX + number))) {
+        start(PREFIX + number);
       }
     }
     refillAtMs = NEVER;
@@ -176,11 +178,18 @@ final class ProcessPool {
     if (!clusterSecret.isEmpty()) {
       command.addAll(List.of("--set", "compute-ticket-file=" + writeTicket(name)));
     }
+    Files.createDirectories(revisionFile(name).getParent());
+    Files.writeString(revisionFile(name), revision);
     long launchedAtMs = System.currentTimeMillis();
     Process child = directory.start(name, command,
         environment -> environment.keySet().removeIf(INHERITED.asMatchPredicate().negate()));
     running.put(name, new Running(child.toHandle(), child, launchedAtMs));
     LOG.info("started {} (pid {})", name, child.pid());
+  }
+
+  /** Tells the next manager which pool the process belongs to. */
+  private Path revisionFile(String name) {
+    return directory.pidFile(name).resolveSibling(name + ".revision");
   }
 
   private Path writeTicket(String name) throws IOException {

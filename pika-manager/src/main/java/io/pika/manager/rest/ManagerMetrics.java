@@ -17,6 +17,7 @@ import io.pika.manager.history.AlertBook;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.plan.Health;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.status.RolloutStatus;
 import io.pika.manager.status.ServerlessStatus;
 import java.time.Duration;
 import java.util.List;
@@ -100,7 +101,8 @@ final class ManagerMetrics {
     return registry.scrape() + cluster.scrape()
         + (term == null
             ? ""
-            : ServerlessMetrics.text(ServerlessStatus.of(term), term.metering().alerts().restrictions()));
+            : ServerlessMetrics.text(ServerlessStatus.of(term), term.metering().alerts().restrictions())
+                + ServerlessMetrics.text(term.state().cluster().rollout(), RolloutStatus.of(term.state())));
   }
 
   /** @param leader empty: nobody leads, or it is not known */

@@ -112,6 +112,8 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new BackupPolicyApi(nowMs).routes());
     all.addAll(new UpgradeApi().routes());
     all.addAll(new EncryptionApi().routes());
+    all.addAll(new RevisionsApi().routes());
+    all.addAll(new RegionsApi().routes());
     all.addAll(new UsersApi(passwords).routes());
     all.addAll(new FailoverApi().routes());
     all.addAll(new VerificationApi(nowMs).routes());

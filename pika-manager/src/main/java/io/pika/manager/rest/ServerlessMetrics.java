@@ -6,7 +6,9 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.rpc.Restrictions;
 import io.pika.core.rpc.TieringStatus;
+import io.pika.manager.state.Rollout;
 import io.pika.manager.status.PoolStatus;
+import io.pika.manager.status.RolloutStatus;
 import io.pika.manager.status.ServerlessStatus;
 import io.pika.manager.status.StorageHealth;
 import io.pika.manager.status.Tiering;
@@ -26,6 +28,18 @@ final class ServerlessMetrics {
     metrics.gauge("pika_quota_storage_exceeded", "Tables and tenants over their storage quota",
         restrictions.getFullTablesCount() + restrictions.getFullTenantsCount());
     metrics.registerTiering(Tiering.total(status.storage()));
+    return metrics.registry.scrape();
+  }
+
+  /** One series for each revision. */
+  static String text(Rollout rollout, RolloutStatus status) {
+    ServerlessMetrics metrics = new ServerlessMetrics();
+    rollout.all()
+        .forEach(revision -> metrics.gauge("pika_revision_tables",
+            "Active tables by the revision of their compute nodes",
+            status.running().getOrDefault(revision.name(), 0), "revision", revision.name()));
+    metrics.gauge("pika_revision_pending_tables", "Active tables that have yet to move to their revision",
+        status.pending());
     return metrics.registry.scrape();
   }
 

@@ -115,7 +115,7 @@ final class ComputeTopology implements TopologyWatcher.Source {
         .setEra(update.getEra())
         .setSnapshot(update.getSnapshot()).setComplete(update.getComplete());
     if (update.hasConfig()) {
-      visible.setConfig(update.getConfig());
+      visible.setConfig(update.getConfig().toBuilder().clearRegions());
     }
     copyNodes(update, visible);
     copyTables(update, visible);

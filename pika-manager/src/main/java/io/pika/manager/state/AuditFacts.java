@@ -61,7 +61,9 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       case Change.TenantGone gone -> NONE;
       case Change.OfAccess about -> of(state, about);
       case Change.JobGone gone -> NONE;
-      case Change.ClusterPut put -> NONE;
+      case Change.ClusterPut put -> put.cluster().rollout().equals(state.cluster().rollout())
+          ? NONE
+          : difference("revisions", facts(state.cluster().rollout()), facts(put.cluster().rollout()));
       case Change.ConfigPut put -> difference("cluster", facts(state.config()), facts(put.config()));
       case Change.CountersPut put -> NONE;
     };
@@ -150,7 +152,20 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
   }
 
   private static SortedMap<String, String> facts(ClusterConfig config) {
-    return new TreeMap<>(Map.of("featureLevel", Integer.toString(config.featureLevel())));
+    SortedMap<String, String> facts = new TreeMap<>(
+        Map.of("featureLevel", Integer.toString(config.featureLevel()), "region", config.regions().local()));
+    config.regions().remotes().forEach(
+        (name, remote) -> facts.put("region " + name, remote.gateways() + (remote.tls() ? " over TLS" : "")));
+    config.regions().homes().forEach((pattern, region) -> facts.put("home of " + pattern, region));
+    return facts;
+  }
+
+  private static SortedMap<String, String> facts(Rollout rollout) {
+    SortedMap<String, String> facts = new TreeMap<>();
+    rollout.revisions().forEach(revision -> facts.put("revision " + revision.name(), revision.image()));
+    rollout.rules().forEach(rule -> facts.put(rule.revision() + " for tenants " + rule.tenantPrefix() + "*"
+        + (rule.region().isEmpty() ? "" : " in " + rule.region()), rule.percent() + "%"));
+    return facts;
   }
 
   private static SortedMap<String, String> facts(TokenRecord token) {

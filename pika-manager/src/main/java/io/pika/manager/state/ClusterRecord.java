@@ -6,14 +6,23 @@ package io.pika.manager.state;
  * @param clusterId random, carried by every directory of data; empty until the cluster is founded
  * @param defaultTableMade the table {@code default} was made once; it is not made again after it was dropped
  */
-public record ClusterRecord(String clusterId, long createdAtMs, boolean defaultTableMade, Eras eras) {
+public record ClusterRecord(String clusterId, long createdAtMs, boolean defaultTableMade, Eras eras,
+    Rollout rollout) {
   public static final ClusterRecord NONE = new ClusterRecord("", 0, false, Eras.NONE);
 
+  public ClusterRecord(String clusterId, long createdAtMs, boolean defaultTableMade, Eras eras) {
+    this(clusterId, createdAtMs, defaultTableMade, eras, Rollout.NONE);
+  }
+
   ClusterRecord withDefaultTable() {
-    return new ClusterRecord(clusterId, createdAtMs, true, eras);
+    return new ClusterRecord(clusterId, createdAtMs, true, eras, rollout);
   }
 
   public ClusterRecord with(Eras more) {
-    return new ClusterRecord(clusterId, createdAtMs, defaultTableMade, more);
+    return new ClusterRecord(clusterId, createdAtMs, defaultTableMade, more, rollout);
+  }
+
+  ClusterRecord with(Rollout changed) {
+    return new ClusterRecord(clusterId, createdAtMs, defaultTableMade, eras, changed);
   }
 }

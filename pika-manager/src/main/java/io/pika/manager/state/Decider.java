@@ -39,6 +39,7 @@ public final class Decider {
       case Request.PutWalGroup put -> putWalGroup(state, put.group());
       case Request.KeysChanged _ ->
         new Decision.Accepted(List.of(new Change.ConfigPut(state.config().withNextKeyEpoch())), 0);
+      case DeploymentRequest change -> new DeploymentChanges(state).decide(change);
       case Request.FinalizeUpgrade upgrade -> FeatureLevels.finalizeUpgrade(state, upgrade);
       case Request.Depose depose -> Elections.depose(state, depose);
       case Request.Elect elect -> Elections.elect(state, elect);
@@ -334,7 +335,8 @@ public final class Decider {
     groups.sort(Comparator.comparingInt(WalGroup::id));
     return new Decision.Accepted(
         List.of(new Change.ConfigPut(
-            new ClusterConfig(state.config().featureLevel(), groups, state.config().keyEpoch()))),
+            new ClusterConfig(state.config().featureLevel(), groups, state.config().keyEpoch(),
+                state.config().regions()))),
         group.id());
   }
 

@@ -58,7 +58,8 @@ public final class FeatureLevels {
     }
     return new Decision.Accepted(
         List.of(new Change.ConfigPut(
-            new ClusterConfig(FeatureLevel.MAX, state.config().walGroups(), state.config().keyEpoch()))),
+            new ClusterConfig(FeatureLevel.MAX, state.config().walGroups(), state.config().keyEpoch(),
+                state.config().regions()))),
         FeatureLevel.MAX);
   }
 }

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Something that wants to change the state. */
 public sealed interface Request {
+  /** Revisions and regions. */
+  sealed interface OfDeployment extends Request permits DeploymentRequest {}
+
   /** From people: becomes a job. */
   sealed interface Order extends Request {
     Origin origin();

@@ -84,11 +84,14 @@ public record Rollout(List<Revision> revisions, List<Rule> rules) {
     return List.copyOf(names);
   }
 
-  /** A new rule goes first. A changed percentage keeps its place, and 0 removes the rule. */
+  /** A new rule goes first. A changed percentage keeps its place unless a rule for everyone precedes it, and 0 removes the rule. */
   public Rollout with(Rule changed) {
-    Stream<Rule> next = rules.stream().anyMatch(changed::hasScopeOf)
+    boolean inEffect = rules.stream()
+        .filter(rule -> changed.hasScopeOf(rule) || (rule.coversAllTenants() && rule.region().isEmpty()))
+        .limit(1).anyMatch(changed::hasScopeOf);
+    Stream<Rule> next = inEffect
         ? rules.stream().map(rule -> changed.hasScopeOf(rule) ? changed : rule)
-        : Stream.concat(Stream.of(changed), rules.stream());
+        : Stream.concat(Stream.of(changed), rules.stream().filter(rule -> !changed.hasScopeOf(rule)));
     return new Rollout(revisions, next.filter(rule -> rule.percent() > 0).toList());
   }
 

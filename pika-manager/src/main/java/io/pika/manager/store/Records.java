@@ -80,6 +80,7 @@ final class Records {
   static Bytes write(ClusterRecord cluster) {
     ObjectNode json = JSON.createObjectNode().put("id", cluster.clusterId()).put("at", cluster.createdAtMs())
         .put("default", cluster.defaultTableMade());
+    DeploymentRecords.put(json, cluster.rollout());
     for (Eras.Era era : cluster.eras().all()) {
       json.withArrayProperty("eras").addArray().add(era.id()).add(era.afterVersion()).add(era.firstTable());
     }
@@ -91,11 +92,12 @@ final class Records {
     List<Eras.Era> eras = json.path("eras").valueStream()
         .map(era -> new Eras.Era(era.get(0).asLong(), era.get(1).asLong(), era.get(2).asInt())).toList();
     return new ClusterRecord(text(json, "id"), json.path("at").asLong(), json.path("default").asBoolean(),
-        new Eras(eras));
+        new Eras(eras), DeploymentRecords.rollout(json));
   }
 
   static Bytes write(ClusterConfig config) {
     ObjectNode json = JSON.createObjectNode().put("level", config.featureLevel());
+    DeploymentRecords.put(json, config.regions());
     if (config.keyEpoch() > 0) {
       json.put("keyEpoch", config.keyEpoch());
     }
@@ -116,7 +118,7 @@ final class Records {
     return new ClusterConfig(level,
         json.path("wal").valueStream().map(group -> new WalGroup(group.path("id").asInt(),
             numbers(group.path("founders")), numbers(group.path("members")))).toList(),
-        json.path("keyEpoch").asLong(0));
+        json.path("keyEpoch").asLong(0), DeploymentRecords.regions(json));
   }
 
   static Bytes write(Counters counters) {

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.node.gateway.ClientGate;
 import io.pika.node.pubsub.Subscriptions;
+import io.pika.node.region.Relays;
 import io.pika.node.server.auth.AclLog;
 import io.pika.node.server.auth.CommandChecks;
 import io.pika.node.server.auth.ConnectionQuotas;
@@ -17,6 +18,7 @@ import io.pika.node.server.auth.TableUsers;
 import io.pika.node.server.connection.ClientConnections;
 import io.pika.node.server.connection.ConnectionGuard;
 import io.pika.node.server.handler.LoginCommands;
+import io.pika.node.server.handler.RegionLogins;
 import io.pika.node.server.handler.SessionMoves;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.Statistics;
@@ -30,6 +32,7 @@ final class ClientAccess implements MeterBinder {
   final CommandChecks checks;
   final ConnectionQuotas quotas;
   final ClientConnections connections;
+  final Relays relays;
   private final ConnectionGuard guard;
   private final PasswordChecks passwords;
   private final SessionMoves moves;
@@ -44,7 +47,9 @@ final class ClientAccess implements MeterBinder {
         parts.nanoTime());
     passwords = new PasswordChecks(parts.random(), hashing, clock);
     moves = new SessionMoves(tables, quotas, guard, subscriptions);
-    login = new LoginCommands(tables, users, passwords, statistics, moves, log);
+    relays = new Relays(parts.topology(), parts.transport(), parts.settings());
+    login = new LoginCommands(tables, users, passwords, statistics, moves, log,
+        new RegionLogins(relays, tables, users, moves, guard));
     CommandChecks.Denials denials = (session, request, denial) -> {
       statistics.commandsDenied.increment();
       log.denied(session, request, denial);
@@ -56,6 +61,7 @@ final class ClientAccess implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     guard.bindTo(registry);
+    relays.bindTo(registry);
     FunctionCounter.builder("pika.connections.over.quota", moves, SessionMoves::overQuota)
         .description("Connections closed by the connection limit of a table or tenant").register(registry);
     FunctionCounter.builder("pika.logins.throttled", login, LoginCommands::throttled)

@@ -226,7 +226,7 @@ public final class NodeServer implements AutoCloseable {
         dispatcher(), new EventLoopBatcher(parts.engine(), streaks::get), ServerLimits.limits(settings),
         parts.clock(), parts.nanoTime());
     this.clients = new ClientServer(parts.transport().group(), context,
-        settings.get(NodeSettings.TENANT_DOMAIN));
+        settings.get(NodeSettings.TENANT_DOMAIN), admission.relays);
     this.load = new LoadMeter(statistics, parts.nanoTime());
     this.requestTimes = new RequestTimes(statistics.node());
     follow(settings, budget);
@@ -404,8 +404,7 @@ public final class NodeServer implements AutoCloseable {
     change.removedTables().forEach(this::forget);
     if (change.snapshot() || !change.tables().isEmpty() || !change.removedTables().isEmpty()
         || !change.tenants().isEmpty()) {
-      connections.all().stream().filter(each -> each.session().listens())
-          .forEach(each -> each.channel().eventLoop().execute(each::checkSubscriber));
+      clients.checkSubscribers();
     }
   }
 

@@ -34,6 +34,10 @@ public final class NodeSettings {
       "Domain of tenant endpoints: with example.com, the TLS server name acme.example.com selects tenant acme.")
       .check(domain -> domain.matches("([A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*)?"),
           "a DNS name without a wildcard");
+  public static final Setting<Path> REGION_SECRET_FILE = Setting.path("region-secret-file", "",
+      "File with the secret that the gateways of all regions share. Without it, the node neither opens nor accepts relays.");
+  public static final Setting<Path> REGION_CA_FILE = Setting.path("region-ca-file", "",
+      "PEM file of the CA certificates for relays over TLS. Empty: Java's trust store.");
   public static final Setting<Path> TLS_CERT_FILE = Setting.path("tls-cert-file", "",
       "PEM certificate chain for tls-port, server certificate first. Reloaded when it changes.");
   public static final Setting<Path> TLS_KEY_FILE = Setting.path("tls-key-file", "",
@@ -217,7 +221,7 @@ public final class NodeSettings {
       "Log as plain text, or as one JSON object per line.");
 
   public static final SettingsSpec SPEC = SettingsSpec.of("pika-node", DIR, NAME, ROLES, BIND, PORT, TLS_PORT,
-      TLS_BIND, TENANT_DOMAIN,
+      TLS_BIND, TENANT_DOMAIN, REGION_SECRET_FILE, REGION_CA_FILE,
       TLS_CERT_FILE, TLS_KEY_FILE, PEER_BIND, PEER_PORT, SERVICE_PORT, RAFT_PORT,
       ADMIN_BIND, ADMIN_PORT, ADVERTISE_HOST, ZONE, HOST_LABEL, REVISION, MANAGER, MANAGER_CA_FILE,
       CLUSTER_SECRET_FILE,

@@ -39,7 +39,7 @@ final class Walkthrough {
         code = !code;
       } else if (code && !line.isBlank() && !DEVELOPMENT.matcher(line).find()) {
         assertThat(line).as("a command of %s that this test may run", page)
-            .matches("(\\./pika|redis-cli|cat) .*");
+            .matches("(\\./pika|redis-cli|cat|echo|head) .*");
         remaining.add(line);
       }
     }

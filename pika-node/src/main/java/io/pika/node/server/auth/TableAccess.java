@@ -151,8 +151,7 @@ public final class TableAccess {
   }
 
   /** Null for the default tenant, which has no login of its own. */
-  @Nullable
-  Tenant tenant(String name) {
+  public @Nullable Tenant tenant(String name) {
     Tenant tenant = topology.tenant(name);
     return tenant == null || tenant.id() == Tenant.DEFAULT_ID ? null : tenant;
   }

@@ -436,12 +436,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** The topology has changed: whoever may not use the table any more hears nothing of it any more. */
-  public void checkSubscriber() {
-    if (session.listens() && !server.dispatcher().admits(session)) {
-      LOG.info("disconnecting subscriber {}: its table may not be used any more", address());
-      cut();
-    }
+  /** Hands the input that follows the current request over to a relay. */
+  public ByteBuf moveInputTo(ByteBuf target) {
+    input.moveTo(target);
+    account();
+    return target;
   }
 
   private void protocolError(ProtocolException broken) {
@@ -593,6 +592,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
   }
 
   public String address() {
-    return Addresses.text(channel.remoteAddress());
+    return Addresses.text(session.isRelayed() ? session.address() : channel.remoteAddress());
   }
 }

@@ -147,6 +147,12 @@ final class ClientInput {
     account(0);
   }
 
+  void moveTo(ByteBuf target) {
+    target.writeBytes(bytes);
+    backlog.forEach(target::writeBytes);
+    drop();
+  }
+
   void drop() {
     while (!backlog.isEmpty()) {
       backlog.removeFirst().release();

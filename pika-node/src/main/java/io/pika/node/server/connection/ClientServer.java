@@ -11,6 +11,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.util.internal.PlatformDependent;
+import io.pika.node.region.Relays;
+import io.pika.node.region.Splice;
 import io.pika.node.server.session.Addresses;
 import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Probes;
@@ -24,9 +26,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The listening sockets for clients. Stopping is in order: no new clients, what is under way is answered, then all close. */
 public final class ClientServer {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
   /** Bytes of replies in a socket's queue at which the connection is not read any more, and is read again. */
   private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
   private static final long SWEEP_MS = 1_000;
@@ -35,11 +40,13 @@ public final class ClientServer {
   private final EventLoopGroup loops;
   private final ServerContext context;
   private final String tenantDomain;
+  private final Relays relays;
   private final ReadBuffers reads = new ReadBuffers(PlatformDependent.maxDirectMemory() / 16);
   private final List<Channel> listeners = new ArrayList<>();
   private volatile boolean stopped;
 
-  public ClientServer(EventLoopGroup loops, ServerContext context, String tenantDomain) {
+  public ClientServer(EventLoopGroup loops, ServerContext context, String tenantDomain, Relays relays) {
+    this.relays = relays;
     this.loops = loops;
     this.context = context;
     this.tenantDomain = tenantDomain;
@@ -78,6 +85,7 @@ public final class ClientServer {
               tls.add(channel, context.inputBudget());
               ClientTls.findTenant(channel, tenantDomain, client.session());
             }
+            relays.accept(channel, client.session()::relayedFor);
             channel.pipeline().addLast(new TrafficMeter(context.statistics(), client.session()), client);
           }
         });
@@ -112,13 +120,25 @@ public final class ClientServer {
     });
   }
 
+  /** Disconnects the subscribers that may no longer use their table. */
+  public void checkSubscribers() {
+    context.connections().all().stream().filter(each -> each.session().listens())
+        .forEach(each -> each.channel().eventLoop().execute(() -> {
+          if (each.session().listens() && !context.dispatcher().admits(each.session())) {
+            LOG.info("disconnecting subscriber {}: its table may not be used any more", each.address());
+            each.cut();
+          }
+        }));
+  }
+
   /** A subscriber is silent by nature. */
   private void sweep() {
     long idleNanos = TimeUnit.SECONDS.toNanos(context.limits().idleSeconds());
     long now = context.nanoTime().getAsLong();
     for (ClientConnection each : context.connections().all()) {
       boolean listens = each.session().isSubscriber() || each.session().isMonitor() || each.isWaiting();
-      if (idleNanos > 0 && !listens && now - each.lastActiveNanos() > idleNanos) {
+      if (idleNanos > 0 && !listens && now - each.lastActiveNanos() > idleNanos
+          && !Splice.isJoined(each.channel())) {
         each.cut();
       } else if (each.outputBytes() > 0) {
         each.channel().eventLoop().execute(each.outputWatch()::check);
@@ -132,6 +152,8 @@ public final class ClientServer {
     for (Channel listener : listeners) {
       listener.close().await(1, TimeUnit.SECONDS);
     }
+    context.connections().all().stream().filter(each -> Splice.isJoined(each.channel()))
+        .forEach(ClientConnection::cut);
     context.connections().all().forEach(ClientConnection::finish);
     long end = context.nanoTime().getAsLong() + patience.toNanos();
     while (context.connections().size() > 0 && end - context.nanoTime().getAsLong() > 0) {

@@ -56,9 +56,11 @@ public final class LoginCommands {
   private final LoginNames names;
   private final LongAdder throttled = new LongAdder();
   private final AclLog log;
+  private final RegionLogins regions;
 
   public LoginCommands(TableAccess access, TableUsers users, PasswordChecks passwords, Statistics statistics,
-      SessionMoves moves, AclLog log) {
+      SessionMoves moves, AclLog log, RegionLogins regions) {
+    this.regions = regions;
     this.access = access;
     this.users = users;
     this.log = log;
@@ -77,7 +79,9 @@ public final class LoginCommands {
     Credentials given = request.size() == 2
         ? new Credentials(TableUsers.DEFAULT, request.arg(1))
         : new Credentials(request.text(1), request.arg(2));
-    login(connection, given, error -> reply.complete(error == null ? Reply.OK : error));
+    if (!regions.relay(connection, request, given.user, given.password, reply)) {
+      login(connection, given, error -> reply.complete(error == null ? Reply.OK : error));
+    }
   }
 
   /** @param done told on the connection's event loop, with an error or null */
@@ -299,6 +303,9 @@ public final class LoginCommands {
     Greeting greeting = new Greeting(protocol, name);
     if (credentials == null) {
       greet(connection, greeting, access.refusal(connection.session()) == TableAccess.NO_AUTH, reply);
+      return;
+    }
+    if (regions.relay(connection, request, credentials.user, credentials.password, reply)) {
       return;
     }
     login(connection, credentials, error -> {

@@ -8,6 +8,7 @@ import io.pika.node.acl.User;
 import io.pika.node.pubsub.OwnChannels;
 import io.pika.node.pubsub.Subscriber;
 import io.pika.node.pubsub.Subscriptions;
+import io.pika.node.region.RelayedClient;
 import java.net.InetSocketAddress;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ public final class Session {
   }
 
   private final boolean loopback;
+  private volatile boolean relayed;
   private @Nullable InetSocketAddress address;
   /** The TLS server name, if it is a tenant's. */
   private @Nullable String serverName;
@@ -274,6 +276,20 @@ public final class Session {
     address = remote;
   }
 
+  /** Takes over what another region's gateway knows of the client. Called before the first command. */
+  public void relayedFor(RelayedClient client) {
+    serverName = client.serverName().isEmpty() ? null : client.serverName();
+    reset();
+    address = client.address();
+    protocol = client.protocol();
+    name = client.name();
+    libraryName = client.libraryName();
+    libraryVersion = client.libraryVersion();
+    relayed = true;
+  }
+
+  public boolean isRelayed() { return relayed; }
+
   public @Nullable InetSocketAddress address() {
     return address;
   }
@@ -353,7 +369,7 @@ public final class Session {
 
   public boolean isUnproven() { return unproven; }
 
-  public boolean isLoopback() { return loopback; }
+  public boolean isLoopback() { return loopback && !relayed; }
 
   public byte @Nullable [] keptPassword() {
     return keptPassword;

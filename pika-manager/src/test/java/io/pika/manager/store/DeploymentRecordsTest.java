@@ -1,0 +1,41 @@
+package io.pika.manager.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.Regions;
+import io.pika.core.settings.HostPort;
+import io.pika.core.topology.ServerlessCodec;
+import io.pika.manager.state.ClusterRecord;
+import io.pika.manager.state.Rollout;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The texts are fixtures of feature level 2. */
+class DeploymentRecordsTest {
+  private static Bytes json(String text) {
+    return Bytes.of(text.replace('\'', '"'));
+  }
+
+  @Test
+  void rolloutStaysReadable() {
+    ClusterRecord cluster = Records
+        .cluster(json("{'id':'c','at':1,'default':true,'revisions':[{'name':'v2','image':'pika:2'}],"
+            + "'rules':[{'revision':'v2','percent':5,'region':'eu','prefix':'a'}]}"));
+    assertThat(cluster.rollout()).isEqualTo(new Rollout(List.of(new Rollout.Revision("v2", "pika:2")),
+        List.of(new Rollout.Rule("v2", 5, "eu", "a"))));
+    assertThat(Records.cluster(Records.write(cluster))).isEqualTo(cluster);
+  }
+
+  @Test
+  void regionsStayReadable() {
+    ClusterConfig config = Records.config(json(
+        "{'level':2,'region':'eu','regions':{'us':{'tls':true,'gateways':['[::1]:6380']}},'homes':{'us-*':'us'}}"));
+    assertThat(config.regions()).isEqualTo(new Regions("eu",
+        Map.of("us", new Regions.Remote(List.of(new HostPort("::1", 6380)), true)), Map.of("us-*", "us")));
+    assertThat(Records.config(Records.write(config))).isEqualTo(config);
+    assertThat(ServerlessCodec.decode(ServerlessCodec.encode(config))).isEqualTo(config);
+  }
+}
