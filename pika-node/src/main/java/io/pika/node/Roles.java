@@ -36,6 +36,8 @@ import io.pika.node.service.ServiceRules;
 import io.pika.node.service.ServiceServer;
 import io.pika.node.settings.NodeSettings;
 import io.pika.node.settings.RoleList;
+import io.pika.node.standby.RemoteLog;
+import io.pika.node.standby.Standbys;
 import io.pika.node.storage.client.ReadClient;
 import io.pika.node.storage.server.HistoryService;
 import io.pika.node.storage.server.StorageServer;
@@ -205,7 +207,8 @@ final class Roles implements AutoCloseable {
     }
   }
 
-  private void startCompute(Node node, WalClient wal, ServiceChannels channels) throws InterruptedException {
+  private void startCompute(Node node, WalClient wal, ServiceChannels channels)
+      throws IOException, InterruptedException {
     ComputeParts.Manager manager = new ComputeParts.Manager() {
       @Override
       public CompletableFuture<?> report(ComputeReport report) {
@@ -222,18 +225,32 @@ final class Roles implements AutoCloseable {
         settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5));
     ManagerKeys keys = new ManagerKeys(node.topology(), node.control().keys());
     EncryptingWal.warmUp(keys);
+    Standbys standbys = standbys(node, storage, keys);
     ComputeParts parts = new ComputeParts(node.server().self(), node.topology(), executor.store(),
         executor, path.admission(), path.commits(),
-        group -> new EncryptingWal(wal.group(group), keys, settings.get(NodeSettings.DIR)), storage,
+        group -> new EncryptingWal(wal.group(group), keys, settings.get(NodeSettings.DIR)), storage, standbys,
         manager,
-        node.server()::activity, node.server()::idleWaits, node.peers().connections()::sum, node.clock());
+        node.server()::activity, node.server()::idleWaits, node.server().pubSub()::isPublishing,
+        node.peers().connections()::sum, node.clock());
     try (PeerPool peers = node.newPeerPool().get()) {
       WarmUp.run(parts, storage, peers);
     }
-    ComputeNode compute = new ComputeNode(parts, () -> node.end().accept(ExitCode.RESTART));
+    ComputeNode compute = new ComputeNode(parts, List.of(), () -> node.end().accept(ExitCode.RESTART));
     compute.start();
     closers.add(compute::close);
     metrics.add(compute);
+  }
+
+  /** With their own connections, so that long polls do not use up the calls that appends need. */
+  private Standbys standbys(Node node, ReadClient storage, ManagerKeys keys) throws IOException {
+    ServiceChannels channels = new ServiceChannels(node.topology(), node.control()::computeCredential,
+        node.credentials().tls());
+    closers.add(channels::close);
+    Standbys standbys = new Standbys(node.engine().store().orElseThrow(), storage, RemoteLog.opener(
+        new WalClient(node.topology(), channels), storage::uploadedRecords, keys,
+        settings.get(NodeSettings.DIR)));
+    metrics.add(standbys.metrics());
+    return standbys;
   }
 
   private void startServices(Node node, WalClient wal) throws IOException, StartException {

@@ -73,12 +73,18 @@ final class CommitQueue {
     return Math.min(position, logEnd.getAsLong());
   }
 
-  boolean mustWait(long position) {
+  /** Asks for an append if less than half of the lease is left. Returns the nanoseconds that are left. */
+  long renewLease() {
     long leaseLeft = leaseEndNanos - nanoTime.getAsLong();
     if (leaseLeft < LEASE_NANOS / 2 && !renewalWanted) {
       renewalWanted = true;
       wakeShipper.run();
     }
+    return leaseLeft;
+  }
+
+  boolean mustWait(long position) {
+    long leaseLeft = renewLease();
     return own(position) > committed || (leaseLeft <= 0 && !sealed);
   }
 

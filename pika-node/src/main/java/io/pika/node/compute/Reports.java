@@ -2,23 +2,24 @@ package io.pika.node.compute;
 
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
-import io.pika.node.wal.Wal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends an assignment's reports to the manager. Callers repeat a report until the topology shows its effect; this paces the repeats. */
+/** Sends a role's reports to the manager. Callers repeat a report until the topology shows its effect; this paces the repeats. */
 final class Reports {
   private static final Duration REPEAT = Duration.ofMillis(150);
 
   private final ComputeParts.Manager manager;
-  private final Wal.Writer writer;
+  private final int table;
+  private final long epoch;
   private ComputeEvent last = ComputeEvent.COMPUTE_UNSPECIFIED;
   private CompletableFuture<?> call = CompletableFuture.completedFuture(true);
   private long sentNanos;
 
-  Reports(ComputeParts.Manager manager, Wal.Writer writer) {
+  Reports(ComputeParts.Manager manager, int table, long epoch) {
     this.manager = manager;
-    this.writer = writer;
+    this.table = table;
+    this.epoch = epoch;
   }
 
   static ComputeReport.Builder of(ComputeEvent event) {
@@ -29,7 +30,7 @@ final class Reports {
     if (report.getEvent() != last || (call.isDone() && System.nanoTime() - sentNanos > REPEAT.toNanos())) {
       last = report.getEvent();
       sentNanos = System.nanoTime();
-      call = manager.report(report.setTable(writer.table()).setEpoch(writer.epoch()).build());
+      call = manager.report(report.setTable(table).setEpoch(epoch).build());
     }
   }
 }

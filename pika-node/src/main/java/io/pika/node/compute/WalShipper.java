@@ -83,10 +83,11 @@ final class WalShipper implements AutoCloseable {
     }
   }
 
-  /** Whole frames, up to half the buffer so that the last one usually fits. */
+  /** Whole frames, up to half the buffer so that the last one usually fits. A batch ends at a flush mark, which needs its offset. */
   private ByteBuffer nextBatch() throws IOException, LogCursor.GoneException {
     ByteBuffer batch = reusable.clear();
-    while (batch.position() < BATCH_BYTES / 2) {
+    long limit = Math.min(BATCH_BYTES / 2, table.maxAppendBytes());
+    while (batch.position() < limit) {
       TableFrames.Ref next = frames.poll();
       if (next == null) {
         break;

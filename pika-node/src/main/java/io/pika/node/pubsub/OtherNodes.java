@@ -113,7 +113,7 @@ public final class OtherNodes {
     answers.arrived();
   }
 
-  /** A table's own compute node has no subscribers, but it caches and runs the table's scripts. */
+  /** A table's own compute nodes have no subscribers, but they cache and run the table's scripts. */
   private List<Integer> computeNodes(int id, Request request) {
     Table table = topology.table(id);
     boolean aboutScripts = request.command() == Command.SCRIPT || request.command() == Command.FUNCTION;
@@ -122,8 +122,9 @@ public final class OtherNodes {
     }
     // A tenant's node keeps the scripts of a table that has suspended.
     return request.subCommand() == SubCommand.SCRIPT_FLUSH && table.tenant() != Tenant.DEFAULT_ID
-        ? topology.tablesOf(table.tenant()).stream().map(each -> each.range(0).leader()).distinct().toList()
-        : List.of(table.range(0).leader());
+        ? topology.tablesOf(table.tenant()).stream().flatMap(each -> each.computeNodes().stream()).distinct()
+            .toList()
+        : table.computeNodes();
   }
 
   private void send(int node, Other other, int table, Request request, Answers answers) {

@@ -60,6 +60,12 @@ final class Outbox {
     goOn();
   }
 
+  boolean isEmpty() {
+    synchronized (waiting) {
+      return !underWay && waiting.isEmpty();
+    }
+  }
+
   /** How many a request to other nodes has; one that is about something else counts as one. */
   static int messages(Request request) {
     return Math.max(1, (request.size() - 1) / 2);

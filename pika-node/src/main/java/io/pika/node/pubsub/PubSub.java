@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,12 @@ public final class PubSub {
   /** Whether a publisher should wait for the answers to what it has published before it goes on. */
   public boolean isBusy() {
     return others.areBusy();
+  }
+
+  /** Whether messages from {@link #tell} or {@link #tellShard} have yet to reach the other nodes. */
+  public boolean isPublishing(int table) {
+    return Stream.of(new Line(table, false), new Line(table, true)).map(outboxes::get)
+        .anyMatch(outbox -> outbox != null && !outbox.isEmpty());
   }
 
   /** Messages that another node did not get because it took them too slowly. */

@@ -78,7 +78,8 @@ public final class ComputePeers implements PeerService {
     public void batchEnd() {
       while (!pending.isEmpty()) {
         Table table = topology.table(pending.element().request().table());
-        if (table != null && table.isServerless() && table.range(0).leader() == node) {
+        if (table != null
+            && (table.rangeOf(node).isPresent() || table.layout().departing(node).isPresent())) {
           Pending allowed = pending.remove();
           session.request(allowed.request(), allowed.answer());
         } else if (checks >= pending.element().lastCheck()) {

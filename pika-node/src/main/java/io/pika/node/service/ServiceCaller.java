@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.pika.core.grpc.ComputeCaller;
 import io.pika.core.grpc.ComputeCredential;
 import io.pika.core.model.Table;
+import io.pika.core.rpc.WalWriter;
 import io.pika.core.topology.Topology;
 
 /**
@@ -19,24 +20,33 @@ record ServiceCaller(ComputeCredential credential, Topology topology) implements
     // The version is read first, because the topology sets it last.
     boolean behind = isTopologyBehind();
     Table table = topology.table(id);
-    if ((table != null && table.isServerless() && table.range(0).leader() == credential.node())
-        || (behind && credential.tables().contains(id))) {
-      return true;
-    }
-    if (behind && credential.tables().size() == ComputeCredential.MAX_TABLES) {
-      throw Status.UNAVAILABLE.withDescription("this server's topology is behind").asRuntimeException();
-    }
-    return false;
+    return (table != null && table.hasCompute(credential.node()))
+        || (behind && id >= 0
+            && (credential.tables().contains(ComputeCredential.readOnly(id)) || listsAsWriter(id)));
   }
 
-  /** Nothing trims a log in another group, and a fence at a future epoch would lock out the node's successors. */
-  boolean mayWrite(int id, int walGroup, long epoch) {
-    if (isTopologyBehind()) {
-      return runs(id);
-    }
+  /**
+   * Only a current or departing writer, and only its own range. Nothing trims a log in another group, and a fence at a future epoch would
+   * lock out the node's successors.
+   */
+  boolean mayWrite(int id, int walGroup, WalWriter writer) {
+    boolean behind = isTopologyBehind();
     Table table = topology.table(id);
-    return runs(id) && table != null && table.serverless() != null
-        && table.serverless().walGroup() == walGroup && epoch <= table.range(0).epoch();
+    boolean assigned = table != null && table.serverless() != null
+        && table.serverless().walGroup() == walGroup
+        && table.rangeOf(credential.node()).or(() -> table.layout().departing(credential.node()))
+            .filter(range -> range.from() == writer.getFromSlot() && range.to() == writer.getToSlot()
+                && writer.getEpoch() <= range.epoch())
+            .isPresent();
+    return assigned || (behind && id >= 0 && listsAsWriter(id));
+  }
+
+  private boolean listsAsWriter(int id) {
+    boolean listed = credential.tables().contains(id);
+    if (!listed && credential.tables().size() == ComputeCredential.MAX_TABLES) {
+      throw Status.UNAVAILABLE.withDescription("this server's topology is behind").asRuntimeException();
+    }
+    return listed;
   }
 
   private boolean isTopologyBehind() { return topology.version() < credential.version(); }

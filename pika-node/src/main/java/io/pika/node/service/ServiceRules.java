@@ -51,7 +51,7 @@ public final class ServiceRules {
     WalCommand command = request.getCommand();
     return switch (command.getOperationCase()) {
       case FENCE, APPEND, FRAGMENT, RELEASE ->
-        caller.mayWrite(command.getTable(), request.getGroup(), command.getWriter().getEpoch());
+        caller.mayWrite(command.getTable(), request.getGroup(), command.getWriter());
       case EXTENT -> mayRead(caller, command.getTable());
       case TRIM, DROP, SEED, OPERATION_NOT_SET -> false;
     };

@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
 import io.pika.core.model.Acks;
+import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.Handover;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
@@ -25,6 +27,9 @@ import io.pika.node.engine.spi.TaskReply;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.engine.task.SlotTask;
+import io.pika.node.standby.CommittedLog;
+import io.pika.node.standby.Standbys;
+import io.pika.node.storage.TableReads;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.StoreOptions;
@@ -40,8 +45,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +70,7 @@ class ComputeNodeTest {
   private int tenant = Tenant.DEFAULT_ID;
   private Store store;
   private SlotExecutor executor;
+  private Standbys standbys;
   private ComputeNode node;
 
   @BeforeEach
@@ -80,11 +88,12 @@ class ComputeNodeTest {
       @Override
       public boolean isMember() { return true; }
     };
+    TableReads.Source storage = (table, pin) -> walOf(table).storage.open(table, pin);
+    standbys = new Standbys(store, storage, table -> walOf(table.id()));
     node = new ComputeNode(
-        new ComputeParts(1, topology, store, executor, admission, commits, this::walOf,
-            (table, pin) -> walOf(table).storage.open(table, pin), manager, table -> 0, table -> new byte[0],
-            () -> 0, Clock.systemUTC()),
-        () -> exited.complete(true));
+        new ComputeParts(1, topology, store, executor, admission, commits, this::walOf, storage, standbys,
+            manager, table -> 0, table -> new byte[0], _ -> false, () -> 0, Clock.systemUTC()),
+        List.of(), () -> exited.complete(true));
     node.start();
   }
 
@@ -219,6 +228,77 @@ class ComputeNodeTest {
     assertThat(reports).noneMatch(report -> report.getTable() == 7);
   }
 
+  @Test
+  void aSourceServesUntilTheSwitchAndCommitsBeforeItReleases() {
+    wake(table(TABLE, 2, Serverless.Phase.WAKING));
+    activate(range(2, 1), handover(Handover.Stage.SAVING, range(3, 9)));
+    reported(ComputeEvent.COMPUTE_PREPARED);
+    write();
+    activate(range(3, 9), ComputeLayout.EMPTY.withDeparting(List.of(range(2, 1))));
+    await().until(() -> executor.leadership().epoch(TABLE, 0) == 0);
+    assertThat(outcomes).isEmpty();
+    assertThat(wal.released).isFalse();
+
+    wal.gate.complete(true);
+
+    assertThat(reported(ComputeEvent.COMPUTE_RELEASED).getEpoch()).isEqualTo(2);
+    assertThat(outcomes).containsExactly(Reply.OK);
+    assertThat(wal.released).isTrue();
+    activate(range(3, 9), ComputeLayout.EMPTY);
+    await().until(exited::isDone);
+  }
+
+  @Test
+  void aTargetDoesNotPreemptASourceThatReleases() {
+    wal.released = true;
+    takeOver();
+    assertThat(wal.preempted).isFalse();
+  }
+
+  @Test
+  void aTargetFencesASourceThatNeverReleases() {
+    takeOver();
+    assertThat(wal.preempted).isTrue();
+  }
+
+  private void takeOver() {
+    wal.gate.complete(true);
+    prewarm();
+    assertThat(outcome(append(TABLE, 3))).isEqualTo(Verdict.NOT_LEADER);
+    activate(range(3, 1), ComputeLayout.EMPTY.withDeparting(List.of(range(2, 9))));
+    reported(ComputeEvent.COMPUTE_SERVING);
+    assertThat(outcome(append(TABLE, 3))).isEqualTo(Reply.of(1));
+  }
+
+  @Test
+  void anAbandonedHandoverLeavesNothingOnTheTarget() {
+    tenant = 1;
+    wake(table(SIBLING, 2, Serverless.Phase.WAKING));
+    prewarm();
+    assertThat(standbys.isFresh(TABLE, 0)).isTrue();
+    activate(range(2, 9), ComputeLayout.EMPTY);
+    await().until(() -> !standbys.isFresh(TABLE, 0));
+    assertThat(wal.preempted).isFalse();
+    wake(table(TABLE, 3, Serverless.Phase.WAKING));
+  }
+
+  private void prewarm() {
+    activate(range(2, 9), handover(Handover.Stage.WARMING, range(3, 1)));
+    reported(ComputeEvent.COMPUTE_PREPARED);
+  }
+
+  private static ComputeLayout handover(Handover.Stage stage, SlotRange target) {
+    return ComputeLayout.EMPTY.withHandover(new Handover(1, stage, List.of(target), List.of(1), "test"));
+  }
+
+  private void activate(SlotRange writer, ComputeLayout layout) {
+    apply(table(TABLE, writer, Serverless.Phase.ACTIVE, layout));
+  }
+
+  private static SlotRange range(long epoch, int leader) {
+    return new SlotRange(0, 0, epoch, leader, List.of(leader));
+  }
+
   private void wakeBoth() {
     tenant = 1;
     siblingWal.gate.complete(true);
@@ -246,9 +326,14 @@ class ComputeNodeTest {
   /** Each table has a WAL group with its own id. */
   private Table table(int id, long epoch, Serverless.Phase phase) {
     int leader = phase == Serverless.Phase.SUSPENDED ? SlotRange.NO_LEADER : 1;
+    return table(id, range(epoch, leader), phase, ComputeLayout.EMPTY);
+  }
+
+  private Table table(int id, SlotRange writer, Serverless.Phase phase, ComputeLayout layout) {
     return new Table(id, "t" + id, 1, TableState.READY, false, "", CrossSlot.REFUSE, Acks.NONE,
-        List.of(new SlotRange(0, 0, epoch, leader, List.of(leader))), 0,
-        new Serverless(id, new Serverless.Storage(2, 1, "shop/"), 1, Serverless.Activation.of(phase, 0)))
+        List.of(writer), 0,
+        new Serverless(id, new Serverless.Storage(2, 1, "shop/"), 1, Serverless.Activation.of(phase, 0))
+            .with(layout))
         .with(new Tenancy(tenant, id, Limits.NONE));
   }
 
@@ -300,21 +385,35 @@ class ComputeNodeTest {
     });
   }
 
-  private static final class GatedWal implements Wal {
+  private static final class GatedWal implements Wal, CommittedLog {
     /** True commits appends, false fences them. */
     final CompletableFuture<Boolean> gate = new CompletableFuture<>();
     volatile List<SlotEnd> ends = List.of();
     volatile boolean released;
+    volatile boolean preempted;
     final FakeStorage storage = new FakeStorage();
 
     @Override
+    public long end() {
+      return extent(TABLE).end();
+    }
+
+    /** Nobody else writes. */
+    @Override
+    public OptionalLong read(long offset, Sink sink) {
+      LockSupport.parkNanos(1_000_000);
+      return OptionalLong.of(offset);
+    }
+
+    @Override
     public Fenced fence(Writer writer) {
+      preempted = true;
       return ends.isEmpty() ? storage.fence(writer.table()) : new Fenced(extent(TABLE), ends, true);
     }
 
     @Override
     public Optional<Fenced> fenceIfReleased(Writer writer) {
-      return released ? Optional.of(fence(writer)) : Optional.empty();
+      return released ? Optional.of(storage.fence(writer.table())) : Optional.empty();
     }
 
     @Override
