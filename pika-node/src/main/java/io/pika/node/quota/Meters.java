@@ -189,7 +189,7 @@ public final class Meters implements StorageMeter, MeterBinder {
     rates.values().forEach(limit -> report.addRates(limit.report(nowNanos)));
     connectionsByTable.forEach((id, count) -> {
       Table table = topology.table(id);
-      if (table != null && table.limits().connections() > 0) {
+      if (table != null && (table.limits().connections() > 0 || isActiveServerless(table))) {
         report.getConnectionsBuilder().putTables(id, count);
       }
     });
@@ -199,6 +199,11 @@ public final class Meters implements StorageMeter, MeterBinder {
       }
     });
     return report;
+  }
+
+  /** The autoscaler needs the connections of these tables. */
+  private static boolean isActiveServerless(Table table) {
+    return table.isServerless() && !table.computeNodes().isEmpty();
   }
 
   /** Also picks up limits that have changed in the topology. */

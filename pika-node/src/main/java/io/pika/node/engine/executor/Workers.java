@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntUnaryOperator;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,7 @@ public final class Workers implements AutoCloseable {
   private final LongAdder refused = new LongAdder();
   private final LongAdder done = new LongAdder();
   private volatile IntUnaryOperator shareOf = table -> table;
+  private volatile ObjLongConsumer<Integer> timings = (_, _) -> {};
 
   private static final class Share {
     final Deque<Runnable> waiting = new ArrayDeque<>();
@@ -58,6 +60,11 @@ public final class Workers implements AutoCloseable {
   /** Tables that map to the same number take turns and are limited as one. */
   public void shareBy(IntUnaryOperator shares) {
     shareOf = shares;
+  }
+
+  /** After each piece of work, the listener gets its share and its duration in nanoseconds. */
+  public void reportTimings(ObjLongConsumer<Integer> listener) {
+    timings = listener;
   }
 
   /** False: the line is full, or the table's share of it. Never blocks. */
@@ -129,11 +136,13 @@ public final class Workers implements AutoCloseable {
 
   private void run(Turn first) {
     for (Turn turn = first; turn != null; turn = take()) {
+      long startedNanos = System.nanoTime();
       try {
         turn.work.run();
       } catch (RuntimeException | Error bug) {
         LOG.error("Work for table {} failed: a bug", turn.table, bug);
       }
+      timings.accept(turn.table, System.nanoTime() - startedNanos);
       done.increment();
       end(turn.table);
     }

@@ -1,12 +1,15 @@
 package io.pika.node.store.remote;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Divides the page cache between the attached tables. Each is entitled to an equal part, and may borrow what is unused. Thread-safe. */
 public final class CacheBudget {
   final long capacityBytes;
   private final List<PageCache> caches = new CopyOnWriteArrayList<>();
+  private final Map<PageCache, Long> caps = new ConcurrentHashMap<>();
 
   CacheBudget(long capacityBytes) {
     this.capacityBytes = capacityBytes;
@@ -16,8 +19,16 @@ public final class CacheBudget {
     caches.add(cache);
   }
 
-  void remove(PageCache cache) {
+  synchronized void remove(PageCache cache) {
     caches.remove(cache);
+    caps.remove(cache);
+  }
+
+  /** The cache gets no more than this, even if space is unused. */
+  synchronized void cap(PageCache cache, long bytes) {
+    if (caches.contains(cache)) {
+      caps.put(cache, bytes);
+    }
   }
 
   /** Takes no lock, so the caller may hold that of its cache. */
@@ -30,6 +41,6 @@ public final class CacheBudget {
         tables++;
       }
     }
-    return Math.max(capacityBytes / tables, unusedBytes);
+    return Math.min(Math.max(capacityBytes / tables, unusedBytes), caps.getOrDefault(own, Long.MAX_VALUE));
   }
 }

@@ -1,5 +1,7 @@
 package io.pika.node.store.remote;
 
+import io.pika.node.store.api.PageCaches;
+import io.pika.node.store.api.RemoteStats;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.engine.EngineBatch;
 import io.pika.node.store.engine.EngineIterator;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Slot headers and the store's own keys are held in memory. An iterator without a slot prefix sees only those, which is enough to list
  * tables and slots. Slot data can be written only by the flusher; see {@link RemoteBatch}.
  */
-public final class RemoteEngine implements StorageEngine, RemoteReader {
+public final class RemoteEngine implements StorageEngine, RemoteReader, PageCaches {
   private static final long ROUND_TRIP_NANOS = 500_000;
   private static final int PREFIX_BYTES = Layout.prefix(0, 0).length;
 
@@ -40,6 +42,20 @@ public final class RemoteEngine implements StorageEngine, RemoteReader {
 
   public CacheBudget cacheBudget() {
     return cacheBudget;
+  }
+
+  @Override
+  public void limit(int table, long bytes) {
+    RemoteTable remote = attached.get(table);
+    if (remote != null) {
+      cacheBudget.cap(remote.cache, bytes);
+    }
+  }
+
+  @Override
+  public RemoteStats stats(int table) {
+    RemoteTable remote = attached.get(table);
+    return remote == null ? RemoteStats.NONE : remote.stats();
   }
 
   public void attach(RemoteTable table) {

@@ -1,0 +1,47 @@
+package io.pika.node.capacity;
+
+import io.netty.buffer.ByteBuf;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Flag;
+import io.pika.proxy.protocol.ProtocolException;
+import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.RequestLimits;
+import io.pika.proxy.protocol.RequestParser;
+import io.pika.proxy.protocol.StreakFrame;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts what one table is asked to do. Any thread; a hot path. */
+final class Workload {
+  /** Rough costs. They only decide how the measured CPU time is divided between the tables of a process. */
+  private static final long REQUEST_NANOS = 5_000;
+  private static final long NANOS_PER_BYTE = 10;
+  /** One request in so many is parsed to tell reads from writes. */
+  private static final int SAMPLING = 32;
+
+  final LongAdder estimatedNanos = new LongAdder();
+  final LongAdder reads = new LongAdder();
+  final LongAdder writes = new LongAdder();
+
+  /** Counts a forwarded command or fast-path batch, and leaves the buffer unchanged. */
+  void add(ByteBuf frame) {
+    estimatedNanos.add(REQUEST_NANOS + NANOS_PER_BYTE * frame.readableBytes());
+    if (ThreadLocalRandom.current().nextInt(SAMPLING) == 0) {
+      classify(StreakFrame.is(frame) ? StreakFrame.requests(frame) : frame.slice());
+    }
+  }
+
+  /** Whatever is not a plain read counts as a write, because it needs the writer. */
+  private void classify(ByteBuf commands) {
+    RequestParser parser = new RequestParser(RequestLimits.DEFAULT);
+    try {
+      for (Request request = parser.next(commands); request != null; request = parser.next(commands)) {
+        Command command = request.command();
+        (command != null && command.has(Flag.READS) ? reads : writes).add(SAMPLING);
+        request.release();
+      }
+    } catch (ProtocolException _) {
+      writes.add(SAMPLING);
+    }
+  }
+}
