@@ -10,6 +10,7 @@ import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.plan.Alerts;
+import io.pika.manager.scaling.CapacityReports;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.TableRecord;
 import io.pika.manager.status.ServerlessAlerts;
@@ -186,7 +187,10 @@ public final class Recorder implements AutoCloseable {
             Tiering.ofTable(term, id).map(TableTiering::getStoredBytes).orElse(0L));
       }
       figures.put(Subject.table(id), new Figures(activities.table(id), Double.NaN,
-          size == null ? Double.NaN : size.bytes(), Double.NaN, size == null ? Double.NaN : size.keys()));
+          size == null ? Double.NaN : size.bytes(), Double.NaN, size == null ? Double.NaN : size.keys(),
+          table != null && table.isServerless()
+              ? ComputeFigures.of(new CapacityReports(term), table)
+              : ComputeFigures.NONE));
     }
     return figures;
   }

@@ -27,12 +27,14 @@ final class Ring implements Closeable {
   private static final class Sum {
     private Activity activity = Activity.NONE;
     private int looks;
-    private final double[] gauges = new double[4];
+    private final double[] gauges = new double[8];
 
     void add(Figures figures) {
       activity = activity.plus(figures.activity());
       looks++;
-      double[] now = {figures.memory(), figures.disk(), figures.connections(), figures.keys()};
+      ComputeFigures compute = figures.compute();
+      double[] now = {figures.memory(), figures.disk(), figures.connections(), figures.keys(),
+          compute.capacity(), compute.load(), compute.readers(), compute.writers()};
       for (int i = 0; i < now.length; i++) {
         gauges[i] += now[i];
       }
@@ -41,7 +43,8 @@ final class Ring implements Closeable {
     float[] values() {
       double[] means = Arrays.stream(gauges).map(sum -> sum / looks).toArray();
       return new float[]{(float) (activity.perSecond() / looks), activity.p50Micros(), activity.p99Micros(),
-          (float) means[0], (float) means[1], (float) means[2], (float) means[3]};
+          (float) means[0], (float) means[1], (float) means[2], (float) means[3], (float) means[4],
+          (float) means[5], (float) means[6], (float) means[7]};
     }
   }
 

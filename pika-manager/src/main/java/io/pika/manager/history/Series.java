@@ -11,7 +11,11 @@ public enum Series {
   /** Bytes that nodes have in use. */
   MEMORY(3),
   /** Bytes in files. */
-  DISK(4), CONNECTIONS(5), KEYS(6);
+  DISK(4), CONNECTIONS(5), KEYS(6),
+  /** Capacity units of a serverless table, over all its nodes. */
+  CAPACITY(7),
+  /** Its CPU demand in capacity units. */
+  LOAD(8), READERS(9), WRITERS(10);
 
   static final int COUNT = values().length;
 

@@ -25,17 +25,17 @@ import java.util.Map;
 final class ServerlessEvents {
   /** Wakes and suspends beyond this are dropped, so that they cannot push failures out of the bounded timeline. */
   static final int MAX_ROUTINE_EVENTS_PER_HOUR = 60;
+  private static final int MAX_SCALING_EVENTS_PER_HOUR = 600;
   private static final long HOUR_MS = 3_600_000;
-
-  private record Assignment(Phase phase, int node) {}
 
   private final TopologyFeed feed;
   /** By table id; suspended tables have no entry. */
-  private final Map<Integer, Assignment> assignments = new HashMap<>();
+  private final Map<Integer, Table> assignments = new HashMap<>();
   private ClusterConfig config = ClusterConfig.CLASSIC;
   private long version;
   private long hour;
   private int routineEvents;
+  private int scalingEvents;
 
   ServerlessEvents(TopologyFeed feed) {
     this.feed = feed;
@@ -63,9 +63,13 @@ final class ServerlessEvents {
     if (nowMs / HOUR_MS != hour) {
       hour = nowMs / HOUR_MS;
       routineEvents = 0;
+      scalingEvents = 0;
     }
-    boolean routine = event.kind() == Kind.TABLE_WOKE || event.kind() == Kind.TABLE_SUSPENDED;
-    return !routine || routineEvents++ < MAX_ROUTINE_EVENTS_PER_HOUR;
+    return switch (event.kind()) {
+      case TABLE_WOKE, TABLE_SUSPENDED -> routineEvents++ < MAX_ROUTINE_EVENTS_PER_HOUR;
+      case TABLE_SCALED, TABLE_MOVED, READERS_CHANGED -> scalingEvents++ < MAX_SCALING_EVENTS_PER_HOUR;
+      default -> true;
+    };
   }
 
   private void apply(TopologyUpdate update, List<Occurrence> events) {
@@ -93,32 +97,14 @@ final class ServerlessEvents {
   }
 
   private void applyTable(Table table, List<Occurrence> events) {
-    Assignment before = assignments.remove(table.id());
+    Table before = assignments.remove(table.id());
     Serverless serverless = table.serverless();
     if (serverless == null || table.state() == TableState.DROPPING) {
       return;
     }
-    Assignment now = new Assignment(serverless.phase(), table.range(0).leader());
-    if (now.phase() != Phase.SUSPENDED) {
-      assignments.put(table.id(), now);
+    if (serverless.phase() != Phase.SUSPENDED) {
+      assignments.put(table.id(), table);
     }
-    if (before != null && before.node() != now.node()) {
-      if (before.phase() == Phase.ACTIVE) {
-        events.add(event(Kind.COMPUTE_FAILOVER, Severity.WARNING, table, "lost compute node " + before.node()
-            + (now.phase() == Phase.SUSPENDED
-                ? " and is suspended"
-                : "; node " + now.node() + " takes over")));
-      } else if (before.phase() == Phase.SUSPENDING) {
-        events.add(event(Kind.TABLE_SUSPENDED, Severity.INFO, table, "is suspended"));
-      }
-    }
-    if (now.phase() == Phase.ACTIVE && !now.equals(before)) {
-      events.add(event(Kind.TABLE_WOKE, Severity.INFO, table, "is active on compute node " + now.node()));
-    }
-  }
-
-  private static Occurrence event(Kind kind, Severity severity, Table table, String text) {
-    return Occurrence.of(kind, severity, "table " + table.name() + " " + text).ofTable(table.name())
-        .ofTenant(table.tenant());
+    events.addAll(ComputeEvents.between(before, table));
   }
 }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.DoubleStream;
-import org.jspecify.annotations.Nullable;
+
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -55,7 +55,7 @@ final class HistoryApi {
     if (from >= to) {
       throw ApiError.badRequest("invalid_parameter", "from has to be before to", "");
     }
-    History.Curve curve = recorder.history().curve(subject(call), series(call.query("series")),
+    History.Curve curve = recorder.history().curve(subject(call), series(call),
         new History.Span(from, to, now), call.query("points", USUAL_POINTS, 1, MOST_POINTS));
     ObjectNode json = Call.object().put("stepSeconds", curve.stepSeconds())
         .put("from", Instant.ofEpochSecond(curve.fromSeconds()).toString());
@@ -65,7 +65,7 @@ final class HistoryApi {
       DoubleStream.of(values).forEach(value -> {
         if (Double.isNaN(value)) {
           array.addNull();
-        } else if (series == Series.OPERATIONS) {
+        } else if (series == Series.OPERATIONS || series == Series.CAPACITY || series == Series.LOAD) {
           array.add(Math.round(value * 10) / 10.0);
         } else {
           array.add(Math.round(value));
@@ -90,9 +90,12 @@ final class HistoryApi {
     return table == null ? Subject.CLUSTER : Subject.table(TablesApi.find(call, table).id());
   }
 
-  private static Set<Series> series(@Nullable String names) {
+  private static Set<Series> series(Call call) {
+    String names = call.query("series");
     if (names == null) {
-      return EnumSet.allOf(Series.class);
+      String table = call.query("table");
+      boolean isServerless = table != null && TablesApi.find(call, table).isServerless();
+      return EnumSet.range(Series.OPERATIONS, isServerless ? Series.WRITERS : Series.KEYS);
     }
     Set<Series> wanted = EnumSet.noneOf(Series.class);
     for (String name : names.split(",", -1)) {

@@ -51,6 +51,14 @@ final class JsonFields {
     return value.asInt();
   }
 
+  double number(String name, double otherwise) {
+    JsonNode value = take(name);
+    if (value != null && !value.isNumber()) {
+      throw wrongType(name, "a number");
+    }
+    return value == null ? otherwise : value.numberValue().doubleValue();
+  }
+
   /** A required whole number from 0 to {@code max}. */
   long nonNegative(String name, long max) {
     JsonNode value = take(name);

@@ -31,7 +31,8 @@ final class TenantTimeline {
   /** Replaces the texts that may name nodes. */
   private static String text(Occurrence event, String table) {
     return switch (event.kind()) {
-      case TABLE_CREATED, TABLE_DROPPED, TABLE_SUSPENDED, JOB_DONE, ALERT_BEGAN, ALERT_ENDED -> event.text();
+      case TABLE_CREATED, TABLE_DROPPED, TABLE_SUSPENDED, TABLE_SCALED, JOB_DONE, ALERT_BEGAN, ALERT_ENDED ->
+        event.text();
       default -> table + ": " + Views.word(event.kind()).replace('-', ' ');
     };
   }

@@ -60,6 +60,7 @@ final class UsageApi {
 
   private static void put(ObjectNode view, Amounts used, Prices prices) {
     view.put("requestUnits", used.requestUnits()).put("computeSeconds", used.computeMs() / 1000.0)
+        .put("capacityUnitSeconds", used.capacityUnitMs() / 1000.0)
         .put("storedByteHours", Math.round(used.storedByteHours())).put("egressBytes", used.egressBytes())
         .put("cost", Math.rint(prices.cost(used) * 1e9) / 1e9);
   }

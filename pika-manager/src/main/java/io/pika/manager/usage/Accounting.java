@@ -34,7 +34,7 @@ final class Accounting {
   private final ClusterState state;
   private final Metering.Options options;
   private final QuotaAlerts alerts;
-  private final Map<MeteredTable, Long> computeMs = new HashMap<>();
+  private final Map<MeteredTable, UsageSums> compute = new HashMap<>();
   /** Tables whose size or name may differ from the ledger's. */
   private final Set<Integer> unmeasured = new HashSet<>();
   private Iterator<Integer> sweep = Collections.emptyIterator();
@@ -155,15 +155,18 @@ final class Accounting {
       List<TableRecord> active = state.tablesOfCompute(node.id()).stream()
           .filter(table -> table.asServerless().phase() == Serverless.Phase.ACTIVE).toList();
       for (int i = 0; i < active.size(); i++) {
-        computeMs.merge(identity(active.get(i)), (elapsedMs + i) / active.size(), Long::sum);
+        TableRecord table = active.get(i);
+        compute.merge(identity(table), UsageSums.newBuilder().setComputeMs((elapsedMs + i) / active.size())
+            .setCapacityUnitMs(elapsedMs * table.asServerless().scaling().desired().halfUnits() / 2).build(),
+            Periods::add);
       }
     }
   }
 
   private void flush(long nowMs) {
-    inUpdates(computeMs.entrySet(), (update, used) -> add(update, used.getKey(),
-        UsageSums.newBuilder().setComputeMs(used.getValue()), Math.min(flushedMs, nowMs)));
-    computeMs.clear();
+    inUpdates(compute.entrySet(), (update, used) -> add(update, used.getKey(),
+        used.getValue().toBuilder(), Math.min(flushedMs, nowMs)));
+    compute.clear();
     inUpdates(unmeasured, this::measure);
     unmeasured.forEach(this::checkTable);
     unmeasured.clear();

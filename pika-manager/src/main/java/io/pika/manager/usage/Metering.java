@@ -143,6 +143,11 @@ public final class Metering implements AutoCloseable {
     return reply.build();
   }
 
+  /** The client connections of an active serverless table, on all nodes. */
+  public int connections(int table) {
+    return shares.connections(table);
+  }
+
   public static boolean fitsOneTransaction(UsageBatch batch) {
     return batch.getTrafficCount() + batch.getStoredBytesCount() <= Ledger.MAX_TABLES_PER_UPDATE;
   }

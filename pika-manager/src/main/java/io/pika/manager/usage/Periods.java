@@ -39,6 +39,7 @@ final class Periods {
     return UsageSums.newBuilder().setRequestUnits(left.getRequestUnits() + right.getRequestUnits())
         .setEgressBytes(left.getEgressBytes() + right.getEgressBytes())
         .setComputeMs(left.getComputeMs() + right.getComputeMs())
+        .setCapacityUnitMs(left.getCapacityUnitMs() + right.getCapacityUnitMs())
         .setFreeCost(left.getFreeCost() + right.getFreeCost())
         .setGrowthBytes(left.getGrowthBytes() + right.getGrowthBytes())
         .setUnheldByteSeconds(left.getUnheldByteSeconds() + right.getUnheldByteSeconds()).build();

@@ -83,6 +83,10 @@ public final class QuotaShares {
     return reply;
   }
 
+  synchronized int connections(int table) {
+    return connections.values().stream().mapToInt(node -> node.value.getTablesOrDefault(table, 0)).sum();
+  }
+
   /** Forgets what is no longer reported. */
   public synchronized void expire(long nowNanos) {
     connections.values().removeIf(counts -> counts.isStale(nowNanos));

@@ -1,0 +1,5 @@
+/** The autoscaler's decisions: table sizes, moves off full hosts and the pool size (docs/autoscaling.md). */
+@NullMarked
+package io.pika.manager.plan.scaling;
+
+import org.jspecify.annotations.NullMarked;
