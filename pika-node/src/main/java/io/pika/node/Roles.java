@@ -153,6 +153,7 @@ final class Roles implements AutoCloseable {
     metrics.add(node.server().gatewayMetrics());
     metrics.add(node.server().accessMetrics());
     metrics.add(node.server().observerMetrics());
+    metrics.add(node.server().replicaReadMetrics());
     metrics.add(node.server().exportMetrics());
     metrics.add(refusals);
     if (isCompute() || profile.servicePort() != 0) {

@@ -86,6 +86,7 @@ import io.pika.node.server.local.SlotJobs;
 import io.pika.node.server.local.TableLibraries;
 import io.pika.node.server.local.ThreadPools;
 import io.pika.node.server.peer.PeerRequests;
+import io.pika.node.server.replica.ReplicaServer;
 import io.pika.node.server.session.ClientPauses;
 import io.pika.node.server.session.Session;
 import io.pika.node.server.spi.ReplicaFreshness;
@@ -159,6 +160,7 @@ public final class NodeServer implements AutoCloseable {
   private final ScriptCache scriptCache = new ScriptCache();
   private final ScriptingCommands scripting;
   private final FollowerReads copyReads;
+  private final ReplicaServer replicas;
   private final ServerContext context;
   private final ClientServer clients;
   private final LoadMeter load;
@@ -199,13 +201,14 @@ public final class NodeServer implements AutoCloseable {
         .create(new Limits(() -> ServerLimits.longestValue(settings), RouterOptions.DEFAULTS.maxReplyBytes()),
             parts.random(), scripts, longReplies)
         .around(keyEvents::observed));
-    this.copyReads = new FollowerReads(parts.self(), parts.engine(), jobs, statistics);
     this.sync = new SyncCommands(parts, users, this::router);
     this.ranges = sync
         .around(parts.engine().executor().map(this::rangeCommands).orElse(RangeRunner.REFUSING));
     this.activator = new Activator(parts.topology(), parts.waker(), parts.upstream(), parts.timer(),
         parts.wakeTimeout());
     this.activity = new TableActivity(parts.topology(), parts.engine());
+    this.replicas = new ReplicaServer(parts, jobs, activity);
+    this.copyReads = new FollowerReads(parts.self(), parts.engine(), jobs, statistics, replicas);
     this.observers = new Observers(parts, connections, activity, session -> commands().admits(session));
     this.clientCommands = new ClientCommands(connections, pauses, admission.tables::loginName,
         parts.nanoTime(),
@@ -291,7 +294,8 @@ public final class NodeServer implements AutoCloseable {
         scripting::inTransaction);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics,
         new DatabaseCommands(access, router, this::route),
-        transactions, new BlockingDispatcher(waits()), pubSub::isBusy, eventSettings::isOn, observers);
+        transactions, new BlockingDispatcher(waits()), pubSub::isBusy, eventSettings::isOn, observers,
+        replicas.router());
     dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
         .on(Command.WATCH, transactions::watch).on(Command.UNWATCH, transactions::unwatch)
         .on(Command.EXEC,
@@ -321,7 +325,7 @@ public final class NodeServer implements AutoCloseable {
 
   /** From now on clients that want to may read what this node has of other nodes' slots. */
   public void readCopies(ReplicaFreshness known) {
-    copyReads.follow(known);
+    replicas.add(known);
   }
 
   private void describeCluster(ClientConnection connection, Request request, PendingReply reply) {
@@ -426,8 +430,9 @@ public final class NodeServer implements AutoCloseable {
 
   /** What other nodes ask for. */
   public PeerService peerService(PeerLeaseGrants backing) {
-    return new PeerRequests(parts.engine(), jobs, ranges, parts.leadership(), pubSub, scripting, backing,
-        streaks::get, eventSettings::isOn, parts.random().nextLong(), activity, observers);
+    return replicas
+        .around(new PeerRequests(parts.engine(), jobs, ranges, parts.leadership(), pubSub, scripting, backing,
+            streaks::get, eventSettings::isOn, parts.random().nextLong(), activity, observers));
   }
 
   /** Starts listening for clients. @throws IOException the address cannot be listened on */
@@ -501,6 +506,10 @@ public final class NodeServer implements AutoCloseable {
   /** See {@link TableActivity#idleWaits}. */
   public byte[] idleWaits(int table) {
     return activity.idleWaits(table);
+  }
+
+  public MeterBinder replicaReadMetrics() {
+    return replicas;
   }
 
   /** Of CLIENT TRACKING and MONITOR. */

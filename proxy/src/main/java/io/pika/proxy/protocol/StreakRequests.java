@@ -103,9 +103,19 @@ public final class StreakRequests {
 
   /** Whether what is at the reader index begins as one of these requests does. */
   public static boolean mayBegin(ByteBuf in) {
+    return firstForm(in) != NONE;
+  }
+
+  /** Whether the request at the reader index is a GET or MGET. */
+  public static boolean beginsWithRead(ByteBuf in) {
+    int form = firstForm(in);
+    return form != NONE && FORMS[form].command.access() == Access.READ;
+  }
+
+  private static int firstForm(ByteBuf in) {
     int words = ShortLines.number(word(in, 0), '*');
     int at = ShortLines.bytes(words);
-    return words != ShortLines.NONE && form(words, word(in, at), word(in, at + ShortLines.bytes(1))) != NONE;
+    return words == ShortLines.NONE ? NONE : form(words, word(in, at), word(in, at + ShortLines.bytes(1)));
   }
 
   /** So far behind the reader index; 0: it is not all there. None of these requests is that short. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -37,6 +38,12 @@ public final class HistoryLoad implements AutoCloseable {
 
   /** @param entries the nodes that clients connect to */
   public HistoryLoad(TestCluster cluster, List<Member> entries, String table, Random random) {
+    this(cluster, entries, table, random, null);
+  }
+
+  /** The clients of the shared keys choose this level with PKCONSISTENCY, unless it is null. */
+  public HistoryLoad(TestCluster cluster, List<Member> entries, String table, Random random,
+      @Nullable String consistency) {
     this.cluster = cluster;
     this.entries = List.copyOf(entries);
     this.table = table;
@@ -45,7 +52,7 @@ public final class HistoryLoad implements AutoCloseable {
     }
     for (Member node : entries) {
       for (int i = 0; i < CLIENTS_OF_A_NODE; i++) {
-        clients.add(new SharedKeysClient(shared, node, table, new Random(random.nextLong())));
+        clients.add(new SharedKeysClient(shared, node, table, new Random(random.nextLong()), consistency));
       }
     }
     writers.forEach(each -> threads.add(Thread.ofPlatform().start(each)));

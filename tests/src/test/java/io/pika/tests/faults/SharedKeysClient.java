@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** A client that stays with its node whatever becomes of that: so somebody asks a leader that the others have given up. */
 final class SharedKeysClient implements Runnable {
@@ -19,9 +20,11 @@ final class SharedKeysClient implements Runnable {
   private final Member node;
   private final String table;
   private final Random random;
+  private final @Nullable String consistency;
   private volatile boolean stopped;
 
-  SharedKeysClient(SharedKeys keys, Member node, String table, Random random) {
+  SharedKeysClient(SharedKeys keys, Member node, String table, Random random, @Nullable String consistency) {
+    this.consistency = consistency;
     this.keys = keys;
     this.node = node;
     this.table = table;
@@ -32,7 +35,8 @@ final class SharedKeysClient implements Runnable {
   public void run() {
     while (!stopped) {
       try (RespConnection client = RespConnection.open("127.0.0.1", node.clientPort(), PATIENCE)) {
-        if (!client.call("SELECT", table).equals(RespValue.OK)) {
+        if (!client.call("SELECT", table).equals(RespValue.OK)
+            || (consistency != null && client.call("PKCONSISTENCY", consistency).isError())) {
           throw new IOException("not yet");
         }
         while (!stopped) {

@@ -37,7 +37,7 @@ class NodeLayersTest {
       command
       server.spi server.stats server.session
       server.auth server.local
-      server.connection
+      server.connection server.replica
       server.handler
       server.peer
       server
@@ -70,7 +70,7 @@ class NodeLayersTest {
   void engineIsUsedThroughItsApi() {
     assertApi("engine", "engine.Engine", "engine.spi", "engine.task", "engine.scan", "engine.fastpath",
         "engine.background", "engine.executor.SlotExecutor", "engine.executor.Workers",
-        "engine.executor.DiskReaders", "engine.executor.HotKeys");
+        "engine.executor.DiskReaders", "engine.executor.HotKeys", "engine.executor.ReplicaBatch");
   }
 
   @Test

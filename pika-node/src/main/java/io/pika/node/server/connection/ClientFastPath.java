@@ -92,7 +92,7 @@ final class ClientFastPath implements FastPathBatch.Waiter {
   void add(EventLoopFastPath loop) {
     Session session = connection.session();
     Table table = isDue && !isAway && connection.hasOutputRoom() && connection.batch().waiting().hasRoom()
-        ? server.dispatcher().tableOfStreaks(session)
+        ? server.dispatcher().tableOfStreaks(session, input.unread())
         : null;
     if (table == null || !meter().beginBatch(input.unread().readableBytes())) {
       return;

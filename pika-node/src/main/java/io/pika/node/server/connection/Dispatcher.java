@@ -1,8 +1,11 @@
 package io.pika.node.server.connection;
 
+import io.netty.buffer.ByteBuf;
 import io.pika.core.model.Table;
 import io.pika.node.engine.task.Block;
 import io.pika.node.quota.ConnectionMeter;
+import io.pika.node.readrouting.ReadOrder;
+import io.pika.node.readrouting.ReplicaRouter;
 import io.pika.node.server.auth.CommandChecks;
 import io.pika.node.server.session.ClientPauses;
 import io.pika.node.server.session.Session;
@@ -14,6 +17,7 @@ import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.Scope;
+import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.protocol.Support;
 import io.pika.proxy.routing.Router;
 import java.util.EnumMap;
@@ -76,12 +80,14 @@ public final class Dispatcher {
   private final BooleanSupplier messagesBusy;
   private final IntPredicate keyEventsOn;
   private final Observers observers;
+  private final ReadSplitter splitter;
   private final Map<Command, SessionHandler> handlers = new EnumMap<>(Command.class);
 
   /** @param messagesBusy whether a publisher should wait for the answers to what it has published before */
   public Dispatcher(CommandChecks checks, ClientPauses pauses, Statistics statistics, KeyCommands keys,
       Transactions transactions, BlockingDispatcher waiting, BooleanSupplier messagesBusy,
-      IntPredicate keyEventsOn, Observers observers) {
+      IntPredicate keyEventsOn, Observers observers, ReplicaRouter replicas) {
+    this.splitter = new ReadSplitter(replicas, this::runNow);
     this.observers = observers;
     this.keyEventsOn = keyEventsOn;
     this.checks = checks;
@@ -91,6 +97,7 @@ public final class Dispatcher {
     this.messagesBusy = messagesBusy;
     this.transactions = transactions;
     this.waiting = waiting;
+    handlers.put(Command.PKCONSISTENCY, ReadSplitter::configure);
     handlers.put(Command.PKCOST,
         (connection, _, reply) -> reply.complete(Reply.of(connection.replies().meter().lastCost())));
   }
@@ -123,11 +130,14 @@ public final class Dispatcher {
 
   /** The session's table, if its commands may run as streaks, past everything here; else null. */
   @Nullable
-  Table tableOfStreaks(Session session) {
-    return session.sendsReplies() && !keyEventsOn.test(session.table()) && !observers.watch(session)
+  Table tableOfStreaks(Session session, ByteBuf input) {
+    Table table = session.sendsReplies() && !keyEventsOn.test(session.table()) && !observers.watch(session)
         && !pauses.holds(session.table(), true)
             ? checks.tableIfUnchecked(session)
             : null;
+    return table != null && ReadSplitter.usesReplicas(session, table) && StreakRequests.beginsWithRead(input)
+        ? null
+        : table;
   }
 
   /**
@@ -147,8 +157,12 @@ public final class Dispatcher {
         || meter.admit(command, request.rawLength()) != ConnectionMeter.Verdict.RUN) {
       return false;
     }
+    ReadOrder.Target target = splitter.target(connection, request);
+    if (target == ReadOrder.Target.WAIT) {
+      return false;
+    }
     connection.ran(command, null);
-    runNow(connection, request, connection.expectReply(request).prepaid(meter.takePrepaid()));
+    splitter.run(target, connection, request, connection.expectReply(request).prepaid(meter.takePrepaid()));
     return true;
   }
 
@@ -205,6 +219,10 @@ public final class Dispatcher {
         || hasOtherSlots(connection)) {
       return Next.WHEN_ALL_ANSWERED;
     }
+    ReadOrder.Target target = splitter.target(connection, request);
+    if (target == ReadOrder.Target.WAIT) {
+      return Next.WHEN_ALL_ANSWERED;
+    }
     boolean waits = alone || Transactions.isAlone(session, command);
     connection.ran(command, request.subCommand());
     Request taken = BlockingDispatcher.mayWait(request) ? detach(request) : request;
@@ -213,7 +231,7 @@ public final class Dispatcher {
     if (observed) {
       observers.observe(connection, taken);
     }
-    runNow(connection, taken, reply);
+    splitter.run(target, connection, taken, reply);
     if (command == Command.QUIT) {
       return Next.CLOSE;
     }

@@ -20,17 +20,15 @@ public final class FollowerReads {
   private final Engine engine;
   private final SlotJobs jobs;
   private final Statistics statistics;
-  private volatile ReplicaFreshness freshness = (table, slot, range) -> false;
+  private final ReplicaFreshness freshness;
 
-  public FollowerReads(int self, Engine engine, SlotJobs jobs, Statistics statistics) {
+  public FollowerReads(int self, Engine engine, SlotJobs jobs, Statistics statistics,
+      ReplicaFreshness freshness) {
     this.self = self;
     this.engine = engine;
     this.jobs = jobs;
     this.statistics = statistics;
-  }
-
-  public void follow(ReplicaFreshness known) {
-    freshness = known;
+    this.freshness = freshness;
   }
 
   /** Null: it is for the leader. The request stays the caller's. */

@@ -1,6 +1,7 @@
 package io.pika.node.server.session;
 
 import io.pika.core.model.AttachmentSet;
+import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
 import io.pika.core.net.Cidr;
@@ -8,6 +9,7 @@ import io.pika.node.acl.User;
 import io.pika.node.pubsub.OwnChannels;
 import io.pika.node.pubsub.Subscriber;
 import io.pika.node.pubsub.Subscriptions;
+import io.pika.node.readrouting.ReadOrder;
 import io.pika.node.region.RelayedClient;
 import java.net.InetSocketAddress;
 import java.util.function.Supplier;
@@ -64,6 +66,10 @@ public final class Session {
   private boolean unproven;
   private Replies replies = Replies.ON;
   private boolean readsCopies;
+  /** Set by PKCONSISTENCY; null: the table decides. */
+  private @Nullable ReadConsistency readConsistency;
+  /** Null until the first read that a replica could run. */
+  private @Nullable ReadOrder readOrder;
   /** The table that SELECT 0 means: the serverless table that the login named, or else the first table. */
   private int databaseZero = FIRST_TABLE;
   /** The partition version by which the requests under way were routed. */
@@ -103,6 +109,7 @@ public final class Session {
     unproven = false;
     replies = Replies.ON;
     readsCopies = false;
+    readConsistency = null;
     noTouch = false;
     stopTracking();
     endTransaction();
@@ -152,11 +159,27 @@ public final class Session {
   /** Whether it is content with what there was a moment ago (READONLY). */
   public boolean readsCopies() {
     // A follower may still have the old value after its invalidation was sent.
-    return readsCopies && tracking == null;
+    return readsCopies && tracking == null && readConsistency == null;
   }
 
   public void readsCopies(boolean content) {
     readsCopies = content;
+  }
+
+  public @Nullable ReadConsistency readConsistency() {
+    return readConsistency;
+  }
+
+  public void readConsistency(@Nullable ReadConsistency level) {
+    readConsistency = level;
+  }
+
+  public @Nullable ReadOrder readOrder() {
+    return readOrder;
+  }
+
+  public void readOrder(ReadOrder order) {
+    readOrder = order;
   }
 
   public int databaseZero() {

@@ -16,6 +16,8 @@ import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memory.Slabs;
 import io.pika.node.store.memtable.Memtable;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
@@ -26,6 +28,7 @@ public final class SlotState {
   public static final long NEVER = Long.MAX_VALUE;
   /** More than the entry of a collection has. */
   private static final int SHORT_ENTRY_BYTES = 256;
+  private static final int MAX_RECORD_WAITERS = 16_384;
 
   private final int table;
   private final int slot;
@@ -90,6 +93,8 @@ public final class SlotState {
   private @Nullable KeyListener listener;
   /** Null until a command misses. Members are removed without the lock. */
   private @Nullable Set<FetchedRows> fetchedRows;
+  /** Null unless a replica read waits for the next record. */
+  private @Nullable List<Runnable> recordWaiters;
 
   /** @param stored what RocksDB has of the slot; null: nothing */
   SlotState(int table, int slot, byte[] prefix, long life, SlotRowCache reads, SlotRangeCache ranges,
@@ -221,6 +226,18 @@ public final class SlotState {
   public void recordApplied(long recordEpoch, int checksum, long keyCount) {
     advance(recordEpoch, checksum);
     keys = keyCount;
+    if (recordWaiters != null) {
+      recordWaiters.forEach(Runnable::run);
+      recordWaiters = null;
+    }
+  }
+
+  /** Runs the action once, within the next {@link #recordApplied}; it must not block or throw. False if too many are waiting. */
+  public boolean whenRecordApplied(Runnable action) {
+    if (recordWaiters == null) {
+      recordWaiters = new ArrayList<>();
+    }
+    return recordWaiters.size() < MAX_RECORD_WAITERS && recordWaiters.add(action);
   }
 
   /** The log has a record of this slot in the frame that ends here. */
