@@ -80,7 +80,7 @@ wal-groups: 2
 wal-mode: raft
 # Silence after which an active table fails over to an idle compute node.
 compute-timeout: 1500ms
-# Who starts compute nodes: none (you or a service manager) or local (the leading manager, on its own machine).
+# Who starts compute nodes: none (you or a service manager), local (the leading manager, on its own machine) or kubernetes.
 provisioner: none
 # Idle compute nodes that the provisioner keeps running, and its limit for idle and assigned ones together.
 pool-size: 2
@@ -88,6 +88,18 @@ max-compute-nodes: 16
 # For local: the directory for data, logs and pid files, and a file with the node's command, one argument per line.
 provisioner-dir: data/pool
 provisioner-command-file: ""
+# For kubernetes; the Helm chart sets these (docs/kubernetes.md).
+kubernetes-url: ""
+kubernetes-token-file: ""
+kubernetes-ca-file: ""
+kubernetes-namespace: default
+kubernetes-release: pika
+# The number of gateway pods, the load per pod above which it grows, and how long a low load must last before it shrinks.
+min-gateways: 2
+max-gateways: 8
+gateway-target-connections: 5000
+gateway-target-commands: 50000
+gateway-scale-down-delay: 10m
 
 # Metering (docs/usage.md). Prices are in one currency of your choice; spend limits are in its cents.
 usage-interval: 10s

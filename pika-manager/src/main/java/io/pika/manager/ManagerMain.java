@@ -17,6 +17,7 @@ import io.pika.manager.control.ServerlessControl;
 import io.pika.manager.control.Term;
 import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.history.Recorder;
+import io.pika.manager.kubernetes.KubernetesProvisioner;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.provision.ProvisionerSettings;
@@ -157,6 +158,9 @@ public final class ManagerMain {
               channels, random, System::currentTimeMillis)) {
         rest.export(rpc.metrics());
         recorder.start();
+        if (provisioner instanceof KubernetesProvisioner kubernetes) {
+          kubernetes.start(leader::term, rest);
+        }
         log.info("pika-manager {} serves people on {}:{} and nodes on port {}", version(),
             address.getHostAddress(), rest.port(), rpc.port());
         end.await();
@@ -214,8 +218,9 @@ public final class ManagerMain {
 
   private static Provisioner provisioner(Settings settings) throws UnsafeSettings {
     try {
+      String secret = Exposure.secret(settings);
       return ProvisionerSettings.open(settings, settings.get(ManagerSettings.POOL_SIZE),
-          Exposure.secret(settings));
+          secret, () -> new KubernetesProvisioner(settings, secret));
     } catch (IllegalArgumentException incomplete) {
       throw new UnsafeSettings(String.valueOf(incomplete.getMessage()));
     }

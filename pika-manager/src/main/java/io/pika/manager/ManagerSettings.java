@@ -2,6 +2,7 @@ package io.pika.manager;
 
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.SettingsSpec;
+import io.pika.manager.kubernetes.KubernetesSettings;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.ProvisionerSettings;
 import io.pika.manager.usage.UsageSettings;
@@ -138,7 +139,11 @@ public final class ManagerSettings {
       UsageSettings.RETENTION, UsageSettings.BASELINE, UsageSettings.REQUEST_PRICE,
       UsageSettings.COMPUTE_PRICE, UsageSettings.STORAGE_PRICE, UsageSettings.EGRESS_PRICE,
       ProvisionerSettings.PROVISIONER,
-      ProvisionerSettings.DIR, ProvisionerSettings.COMMAND_FILE);
+      ProvisionerSettings.DIR, ProvisionerSettings.COMMAND_FILE,
+      KubernetesSettings.URL, KubernetesSettings.TOKEN_FILE, KubernetesSettings.CA_FILE,
+      KubernetesSettings.NAMESPACE, KubernetesSettings.RELEASE, KubernetesSettings.MIN_GATEWAYS,
+      KubernetesSettings.MAX_GATEWAYS, KubernetesSettings.GATEWAY_CONNECTIONS,
+      KubernetesSettings.GATEWAY_COMMANDS, KubernetesSettings.SCALE_DOWN_DELAY);
 
   private ManagerSettings() {}
 }

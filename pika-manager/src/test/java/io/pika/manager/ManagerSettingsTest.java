@@ -49,6 +49,11 @@ final class ManagerSettingsTest {
         Map.entry("baseline-request-units", "100"), Map.entry("price-million-request-units", "0.20"),
         Map.entry("price-compute-hour", "0.10"), Map.entry("price-stored-gb-month", "0.25"),
         Map.entry("price-egress-gb", "0.05"),
+        Map.entry("kubernetes-url", ""), Map.entry("kubernetes-token-file", ""),
+        Map.entry("kubernetes-ca-file", ""), Map.entry("kubernetes-namespace", "default"),
+        Map.entry("kubernetes-release", "pika"), Map.entry("min-gateways", "2"),
+        Map.entry("max-gateways", "8"), Map.entry("gateway-target-connections", "5000"),
+        Map.entry("gateway-target-commands", "50000"), Map.entry("gateway-scale-down-delay", "10m"),
         Map.entry("provisioner", "none"), Map.entry("provisioner-dir", "data/pool"),
         Map.entry("provisioner-command-file", ""))));
   }

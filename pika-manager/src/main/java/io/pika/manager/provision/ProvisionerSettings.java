@@ -5,11 +5,13 @@ import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
 /** The manager's settings that select and configure the provisioner. */
 public final class ProvisionerSettings {
   public static final Setting<Kind> PROVISIONER = Setting.choice("provisioner", Kind.NONE,
-      "Who starts compute nodes. None: you or a service manager. Local: the leading manager, as processes on its own machine.");
+      "Who starts compute nodes. None: you or a service manager. Local: the leading manager, as processes on its own machine."
+          + " Kubernetes: the leading manager, as pods.");
   public static final Setting<Path> DIR = Setting.path("provisioner-dir", "data/pool",
       "Where the local provisioner keeps each process's data (compute-N/), log (logs/) and pid file (run/). One for each manager.");
   public static final Setting<Path> COMMAND_FILE = Setting.path("provisioner-command-file", "",
@@ -18,7 +20,7 @@ public final class ProvisionerSettings {
 
   /** The available provisioners. */
   public enum Kind {
-    NONE, LOCAL
+    NONE, LOCAL, KUBERNETES
   }
 
   private ProvisionerSettings() {}
@@ -30,9 +32,11 @@ public final class ProvisionerSettings {
    * @param clusterSecret signs the tickets of the processes; empty if the cluster has none
    * @throws IllegalArgumentException if the settings are incomplete; the message is for the operator
    */
-  public static Provisioner open(Settings settings, int poolSize, String clusterSecret) {
+  public static Provisioner open(Settings settings, int poolSize, String clusterSecret,
+      Supplier<Provisioner> kubernetes) {
     return switch (settings.get(PROVISIONER)) {
       case NONE -> new Provisioner.None();
+      case KUBERNETES -> kubernetes.get();
       case LOCAL -> {
         Path command = settings.get(COMMAND_FILE);
         if (!Files.isRegularFile(command)) {

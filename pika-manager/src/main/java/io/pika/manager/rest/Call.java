@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -25,12 +26,16 @@ final class Call {
   private static final int MAX_BODY_BYTES = 64 << 10;
   private static final int MAX_WAIT_SECONDS = 60;
 
-  private final Context context;
+  private final Exchange exchange;
   private final Term term;
   private final Caller caller;
 
   Call(Context context, Term term, Caller caller) {
-    this.context = context;
+    this(new Exchange.Http(context), term, caller);
+  }
+
+  Call(Exchange exchange, Term term, Caller caller) {
+    this.exchange = exchange;
     this.term = term;
     this.caller = caller;
   }
@@ -48,18 +53,18 @@ final class Call {
   }
 
   String path(String name) {
-    return context.pathParam(name);
+    return exchange.path(name);
   }
 
   String header(String name) {
-    String value = context.header(name);
+    String value = exchange.header(name);
     return value == null ? "" : value;
   }
 
   /** A parameter that is not in the list is refused: a misspelt filter would show too much. */
   void allowQuery(String... names) {
     Set<String> allowed = Set.of(names);
-    for (String given : context.queryParamMap().keySet()) {
+    for (String given : exchange.query().keySet()) {
       if (!allowed.contains(given)) {
         throw ApiError.badRequest("unknown_parameter", "there is no query parameter " + printable(given),
             names.length == 0 ? "this route takes none" : "known here: " + String.join(", ", names));
@@ -69,11 +74,12 @@ final class Call {
 
   @Nullable
   String query(String name) {
-    return context.queryParam(name);
+    List<String> values = exchange.query().getOrDefault(name, List.of());
+    return values.isEmpty() ? null : values.getFirst();
   }
 
   int query(String name, int otherwise, int least, int most) {
-    String text = context.queryParam(name);
+    String text = query(name);
     if (text == null) {
       return otherwise;
     }
@@ -90,7 +96,7 @@ final class Call {
   }
 
   boolean flag(String name) {
-    String text = context.queryParam(name);
+    String text = query(name);
     if (text == null || text.equals("false")) {
       return false;
     }
@@ -112,7 +118,7 @@ final class Call {
 
   private byte[] bytes() {
     byte[] bytes;
-    try (InputStream in = context.bodyInputStream()) {
+    try (InputStream in = exchange.body()) {
       bytes = in.readNBytes(MAX_BODY_BYTES + 1);
     } catch (IOException brokenOff) {
       throw ApiError.badRequest("incomplete_body", "the body broke off", "");
@@ -178,7 +184,7 @@ final class Call {
 
   /** What {@link #expected} takes. */
   void answerVersion(long version) {
-    context.header("ETag", etag(version));
+    exchange.answerHeader("ETag", etag(version));
   }
 
   /** Things in lists have it as a field. */
@@ -187,34 +193,35 @@ final class Call {
   }
 
   void checkOwnPages() {
-    OwnPages.check(context);
+    OwnPages.check(exchange.context());
   }
 
   @Nullable
   String loginSecret() {
-    return LoginCookie.read(context, term);
+    return LoginCookie.read(exchange.context(), term);
   }
 
   void rememberLogin(String secret) {
-    LoginCookie.write(context, term, secret);
+    LoginCookie.write(exchange.context(), term, secret);
   }
 
   void forgetLogin() {
-    LoginCookie.remove(context, term);
+    LoginCookie.remove(exchange.context(), term);
   }
 
   void answer(int status, JsonNode body) {
-    write(context, status, body);
+    exchange.answer(status, body);
   }
 
   void answerCsv(String fileName, String text) {
-    context.status(200).contentType("text/csv; charset=utf-8").header("Cache-Control", "no-store")
+    exchange.context().status(200).contentType("text/csv; charset=utf-8").header("Cache-Control", "no-store")
         .header("Content-Disposition", "attachment; filename=\"" + fileName + "\"")
         .result(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Answers with server-sent events, which are written until the handler returns. */
   OutputStream events() throws IOException {
+    Context context = exchange.context();
     context.disableCompression();
     HttpServletResponse response = context.res();
     response.setStatus(200);
@@ -227,7 +234,7 @@ final class Call {
   }
 
   void answerHeader(String name, String value) {
-    context.header(name, value);
+    exchange.answerHeader(name, value);
   }
 
   static void write(Context context, int status, JsonNode body) {

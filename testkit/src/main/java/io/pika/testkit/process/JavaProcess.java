@@ -52,6 +52,15 @@ public final class JavaProcess implements AutoCloseable {
     return start(name, log, new Program(classPath(), mainClass, Map.of()), jvm, arguments);
   }
 
+  /** Starts a manager or node outside a {@link TestCluster}, with the same JVM options and start caches. */
+  public static JavaProcess startTuned(String name, Path log, String mainClass, List<String> jvm,
+      List<String> arguments) throws IOException {
+    List<String> options = new ArrayList<>(jvm);
+    options.addAll(TestJvm.arguments(Files.createDirectories(log.resolveSibling(""))));
+    options.addAll(StartCaches.shared().arguments(mainClass));
+    return start(name, log, mainClass, options, arguments);
+  }
+
   /** @param environment variables added to those of this process */
   record Program(String classPath, String mainClass, Map<String, String> environment) {}
 

@@ -1,0 +1,136 @@
+package io.pika.manager.kubernetes;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.pika.core.settings.Settings;
+import io.pika.manager.control.Term;
+import io.pika.manager.provision.Provisioner;
+import io.pika.manager.rest.InProcessApi;
+import io.pika.manager.rest.RestServer;
+import io.pika.manager.task.Workers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the Kubernetes control loops while this manager leads. Each has its own thread, so a failing one does not stop the others. */
+public final class KubernetesProvisioner implements Provisioner {
+  private static final Logger LOG = LoggerFactory.getLogger(KubernetesProvisioner.class);
+  private static final Duration RESTART_DELAY = Duration.ofSeconds(3);
+  private static final long POOL_INTERVAL_MS = 500;
+
+  private enum Loop {
+    POOL, GATEWAYS, TENANTS, TABLES
+  }
+
+  private final Settings settings;
+  private final Release release;
+  private final ComputePods pods;
+  private final Semaphore changes = new Semaphore(0);
+  /** Names of removed nodes whose pods are not deleted yet. */
+  private final Set<String> removed = ConcurrentHashMap.newKeySet();
+  private volatile List<Pool> pools = List.of();
+  private volatile String error = "";
+  private @Nullable Workers<Loop> workers;
+
+  /** Throws IllegalArgumentException, with a message for the operator, if the settings are incomplete. */
+  public KubernetesProvisioner(Settings settings, String clusterSecret) {
+    KubernetesSettings.check(settings, clusterSecret);
+    this.settings = settings;
+    this.release = Release.of(settings);
+    this.pods = new ComputePods(release, clusterSecret);
+  }
+
+  /** Call once, on the thread that closes this provisioner. */
+  public void start(Supplier<@Nullable Term> terms, RestServer rest) {
+    workers = new Workers<>("kubernetes", terms, new Workers.Work<Loop>() {
+      @Override
+      public Set<Loop> due(Term term) {
+        return Set.of(Loop.values());
+      }
+
+      @Override
+      public void attempt(Term term, Loop loop) throws InterruptedException {
+        run(loop, term, new InProcessApi(rest, term, "kubernetes"));
+      }
+    });
+    workers.start();
+  }
+
+  private void run(Loop loop, Term term, InProcessApi api) throws InterruptedException {
+    try {
+      switch (loop) {
+        case POOL -> runPool(term);
+        case GATEWAYS -> new GatewayScaler(release, new GatewaySizer(settings), term, api).run();
+        case TENANTS -> new ResourceController(release.client(), ResourceKind.TENANT, api).run(term);
+        case TABLES -> new ResourceController(release.client(), ResourceKind.TABLE, api).run(term);
+      }
+    } catch (KubernetesClientException failure) {
+      if (loop == Loop.POOL) {
+        error = "cannot watch compute pods: " + Release.describe(failure);
+      }
+      Thread.sleep(RESTART_DELAY);
+      LOG.warn("restarting the Kubernetes loop {}: {}", loop, Release.describe(failure));
+    }
+  }
+
+  private void runPool(Term term) throws InterruptedException {
+    var pool = new PodPool(pods);
+    try (var cache = new WatchCache<Pod>(release.client().pods().withLabels(release.labelsOf("compute")),
+        (_, _) -> changes.release())) {
+      cache.start();
+      while (!term.controller().isStopped()) {
+        List<Pool> wanted = pools;
+        if (!cache.isCurrent()) {
+          error = "reconnecting to the Kubernetes API server";
+        } else if (!wanted.isEmpty()) {
+          Set<String> registered = term.state().nodes().stream().map(node -> node.info().profile().name())
+              .collect(Collectors.toSet());
+          List<Pod> current = cache.list();
+          removed.retainAll(current.stream().map(PodStates::name).collect(Collectors.toSet()));
+          pool.reconcile(wanted, current, new PodPool.Nodes(registered, removed),
+              TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+          error = pool.error();
+        }
+        if (changes.tryAcquire(POOL_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+          changes.drainPermits();
+        }
+      }
+    }
+  }
+
+  @Override
+  public void scaleTo(List<Pool> wanted) {
+    if (!pools.equals(wanted)) {
+      pools = List.copyOf(wanted);
+      changes.release();
+    }
+  }
+
+  /** Pod names are not reused, so the start time is not needed. */
+  @Override
+  public void replace(String name, long startedAtMs) {
+    removed.add(name);
+    changes.release();
+  }
+
+  @Override
+  public String error() {
+    return error;
+  }
+
+  @Override
+  public void close() {
+    if (workers != null) {
+      workers.close();
+    }
+    release.client().close();
+  }
+}
