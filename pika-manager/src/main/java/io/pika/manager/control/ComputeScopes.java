@@ -1,6 +1,5 @@
 package io.pika.manager.control;
 
-import io.pika.core.model.SlotRange;
 import io.pika.core.model.Tenant;
 import io.pika.manager.state.TableRecord;
 import java.util.List;
@@ -16,13 +15,11 @@ final class ComputeScopes {
 
   void replace(@Nullable TableRecord before, @Nullable TableRecord after) {
     if (before != null && before.isServerless()) {
-      byNode.remove(entry(before.computeNode(), before.id()));
+      before.computeNodes().forEach(node -> byNode.remove(entry(node, before.id())));
       byTenant.remove(entry(before.tenant(), before.id()));
     }
     if (after != null && after.isServerless()) {
-      if (after.computeNode() != SlotRange.NO_LEADER) {
-        byNode.add(entry(after.computeNode(), after.id()));
-      }
+      after.computeNodes().forEach(node -> byNode.add(entry(node, after.id())));
       if (after.tenant() != Tenant.DEFAULT_ID) {
         byTenant.add(entry(after.tenant(), after.id()));
       }

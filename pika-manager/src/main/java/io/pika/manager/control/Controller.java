@@ -266,7 +266,8 @@ public final class Controller {
     boolean changed = carryOut(batch);
     changed |= failOver();
     changed |= carryOut(
-        serverless.plan().stream().map(step -> new Submission(step, new CompletableFuture<>())).toList());
+        serverless.plan(nowMs.getAsLong()).stream()
+            .map(step -> new Submission(step, new CompletableFuture<>())).toList());
     serverless.provision();
     nodes.orders().goOn();
     NodeLifecycle lifecycle = lifecycle();

@@ -9,6 +9,7 @@ import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.TableRecord;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.LongSupplier;
 
 /** Tells the provisioner how many compute processes to run, and explains an empty pool. Thread-safe. */
@@ -53,6 +54,10 @@ final class PoolSizer {
         pool.unusable());
   }
 
+  synchronized int nodesForWakes() {
+    return waiting.nodesNeeded();
+  }
+
   synchronized void granted(TableRecord table) {
     waiting.assigned(table);
   }
@@ -63,14 +68,15 @@ final class PoolSizer {
   }
 
   /** When more tables wait than pool-size, their processes start together. None starts before there is a WAL to serve from. */
-  synchronized void reconcile(int idleNodes) {
+  synchronized void reconcile(int idleNodes, SortedMap<String, Integer> awaited) {
     long now = nowMs.getAsLong();
     while (!toKill.isEmpty() && now - toKill.getFirst().atMs() >= KILL_DELAY_MS) {
       NodeRecord node = toKill.remove().node();
       options.provisioner().replace(node.info().profile().name(), node.startedAtMs());
     }
     waiting.expire(now);
-    int wanted = assigned() + Math.max(options.poolSize(), waiting.nodesNeeded());
+    int wanted = assigned() + Math.max(options.poolSize(),
+        waiting.nodesNeeded() + awaited.values().stream().mapToInt(Integer::intValue).sum());
     int demand = state.config().walGroups().isEmpty() ? 0 : Math.min(options.maxComputeNodes(), wanted);
     boolean canWait = demand == target + 1 && idleNodes > 0;
     if (!canWait) {

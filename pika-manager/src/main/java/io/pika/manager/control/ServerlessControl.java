@@ -2,11 +2,8 @@ package io.pika.manager.control;
 
 import static java.util.Objects.requireNonNull;
 
-import io.pika.core.bytes.Bytes;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless;
-import io.pika.core.model.Serverless.Activation;
-import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.manager.plan.Observations;
@@ -14,6 +11,7 @@ import io.pika.manager.plan.Observed;
 import io.pika.manager.plan.TwinsSaid;
 import io.pika.manager.plan.TwinsWanted;
 import io.pika.manager.plan.serverless.ComputePlanner;
+import io.pika.manager.plan.serverless.LayoutPlanner;
 import io.pika.manager.plan.serverless.NodeStatus;
 import io.pika.manager.plan.serverless.StoragePlanner;
 import io.pika.manager.plan.serverless.WalMode;
@@ -21,6 +19,7 @@ import io.pika.manager.plan.serverless.WalPlanner;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Refusal;
 import io.pika.manager.state.Request;
@@ -31,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +46,8 @@ public final class ServerlessControl {
   private final WalPlanner wal;
   private final StoragePlanner storage;
   private final PoolSizer sizer;
+  private final ComputeReports computeReports;
+  private final LayoutControl layouts;
   /** By table: when it entered its phase or first failed to wake. A new term starts the times again. */
   private final Map<Integer, Long> phaseSinceMs = new HashMap<>();
 
@@ -77,6 +79,8 @@ public final class ServerlessControl {
     this.compute = new ComputePlanner(state, this::status);
     this.wal = new WalPlanner(state, this::status);
     this.storage = new StoragePlanner(state, this::status);
+    this.computeReports = new ComputeReports(state, compute::healthyPool, detector::nowMs);
+    this.layouts = new LayoutControl(state, this::status);
     this.sizer = new PoolSizer(state, options, detector::nowMs);
   }
 
@@ -105,28 +109,19 @@ public final class ServerlessControl {
     return sizer.expectsRefill() || !compute.unassigned().isEmpty();
   }
 
-  /** Empty if the node no longer has the table at that epoch, or the event is unknown. */
+  /** Empty if the report is stale or changes nothing durable. */
   public Optional<Request> requestFor(ComputeReport report) {
-    int id = report.getTable();
-    TableRecord table = state.table(id);
-    if (table == null || !table.isServerless() || table.computeNode() != report.getNodeId()
-        || table.epoch() != report.getEpoch()) {
-      return Optional.empty();
-    }
-    String error = report.getError().isEmpty() ? "see the log of its compute node" : report.getError();
-    return Optional.ofNullable(switch (report.getEvent()) {
-      case COMPUTE_SERVING ->
-        new Request.AdvanceActivation(id, table.epoch(), Activation.of(Phase.ACTIVE, 0));
-      case COMPUTE_WAKE_ERROR ->
-        new Request.AdvanceActivation(id, table.epoch(), new Activation(Phase.WAKING, error, 0, Bytes.EMPTY));
-      case COMPUTE_IDLE ->
-        new Request.AdvanceActivation(id, table.epoch(), Activation.of(Phase.SUSPENDING, 0));
-      case COMPUTE_RELEASED -> new Request.AdvanceActivation(id, table.epoch(),
-          new Activation(Phase.SUSPENDED, "", report.getKeys(),
-              Bytes.of(report.getIdleWaits().toByteArray())));
-      case COMPUTE_FAILED -> new Request.EndActivation(id, table.epoch(), compute.pool(), error);
-      case COMPUTE_PREPARED, COMPUTE_FOLLOWING, COMPUTE_UNSPECIFIED, UNRECOGNIZED -> null;
-    });
+    Optional<Request> request = computeReports.requestFor(report);
+    request.ifPresent(layouts::noteFailure);
+    return request;
+  }
+
+  public ComputeReports computeReports() {
+    return computeReports;
+  }
+
+  public LayoutControl layouts() {
+    return layouts;
   }
 
   public NodeStatus status(int node) {
@@ -151,15 +146,28 @@ public final class ServerlessControl {
         "start the group's members again first: " + group.members()));
   }
 
-  List<Request> plan() {
+  List<Request> plan(long wallClockMs) {
     detector.tick(state);
     long nowMs = detector.nowMs();
-    List<Request> steps = new ArrayList<>(compute.plan(detector.computeTimeoutMs(),
+    List<Request> steps = new ArrayList<>(compute.plan(detector.computeTimeoutMs(), wallClockMs,
         table -> nowMs - phaseSinceMs.computeIfAbsent(table, first -> nowMs)));
+    steps.addAll(layouts.plan(supply(), nowMs));
+    steps.forEach(layouts::noteFailure);
     steps.forEach(this::log);
+    computeReports.forgetEndedAssignments();
     wal.plan(options.walGroups(), options.walMode()).ifPresent(steps::add);
     steps.addAll(storage.plan());
     return steps;
+  }
+
+  /** Clients wait for wakes, so those get the first spares. */
+  private LayoutPlanner.Supply supply() {
+    ComputePool pool = compute.healthyPool();
+    return new LayoutPlanner.Supply(
+        new ComputePool(pool.spares().stream().skip(sizer.nodesForWakes()).toList(), pool.unusable()),
+        options.provisioner() instanceof Provisioner.None
+            ? OptionalInt.empty()
+            : OptionalInt.of(options.maxComputeNodes()));
   }
 
   private void log(Request step) {
@@ -167,7 +175,8 @@ public final class ServerlessControl {
       log("removing", remove.node());
     } else if (step instanceof Request.EndActivation end) {
       TableRecord table = requireNonNull(state.table(end.table()));
-      log("taking table " + table.name() + " from", table.computeNode());
+      table.ranges().stream().filter(range -> range.epoch() == end.epoch())
+          .forEach(range -> log("taking table " + table.name() + " from", range.leader()));
     }
   }
 
@@ -178,7 +187,7 @@ public final class ServerlessControl {
   }
 
   void provision() {
-    sizer.reconcile(compute.idle().size());
+    sizer.reconcile(compute.idle().size(), layouts.nodesWanted());
   }
 
   void endTerm() {
@@ -190,6 +199,7 @@ public final class ServerlessControl {
       TableRecord before = state.table(put.table().id());
       if (before != null) {
         tableChanged(before.asServerless(), put.table());
+        layouts.changed(before, put.table());
         if (before.epoch() != put.table().epoch() && put.table().computeNode() != SlotRange.NO_LEADER) {
           phaseSinceMs.remove(before.id());
           sizer.granted(put.table());

@@ -14,12 +14,15 @@ import io.pika.core.rpc.NodeEntry;
 import io.pika.core.rpc.TableEntry;
 import io.pika.core.rpc.TopologyUpdate;
 import io.pika.core.rpc.UserContent;
+import io.pika.core.topology.LayoutCodec;
+import io.pika.core.topology.TopologyCodec;
 import io.pika.manager.control.TopologyFeed;
 import io.pika.manager.control.TopologyFeed.Next;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -33,7 +36,8 @@ final class ComputeTopology implements TopologyWatcher.Source {
   private final ComputeKeys keys;
   private final Set<Integer> nodes = new TreeSet<>();
   private final Set<Integer> tables = new HashSet<>();
-  private final Set<Integer> assigned = new LinkedHashSet<>();
+  /** By table: its entry in the credential. */
+  private final Map<Integer, Integer> assigned = new LinkedHashMap<>();
   /** Also the default while the node is in the pool. That tenant's tables share no node, so it makes none visible. */
   private int tenant = Tenant.DEFAULT_ID;
   private boolean started;
@@ -72,7 +76,7 @@ final class ComputeTopology implements TopologyWatcher.Source {
   }
 
   private boolean isAssigned(TableEntry table) {
-    return table.hasServerless() && table.getRanges(0).getLeader() == self;
+    return table.hasServerless() && TopologyCodec.decode(table).hasCompute(self);
   }
 
   /** Sent as a change if it fits into one, because a snapshot makes the node rewrite its topology file during the wake. */
@@ -126,7 +130,7 @@ final class ComputeTopology implements TopologyWatcher.Source {
         .forEach(set -> visible.addAttachments(redact(set)));
     if (update.getComplete() && (update.getSnapshot() || visible.getTablesCount() > 0)) {
       visible.setComputeCredential(
-          keys.sign(new ComputeCredential(self, update.getVersion(), List.copyOf(assigned))));
+          keys.sign(new ComputeCredential(self, update.getVersion(), List.copyOf(assigned.values()))));
     }
     return visible.build();
   }
@@ -148,11 +152,12 @@ final class ComputeTopology implements TopologyWatcher.Source {
   private void copyTables(TopologyUpdate update, TopologyUpdate.Builder visible) {
     for (TableEntry table : update.getTablesList()) {
       if (isAssigned(table)) {
-        assigned.add(table.getId());
+        boolean follows = LayoutCodec.decode(table.getServerless().getLayout()).followers().contains(self);
+        assigned.put(table.getId(), follows ? ComputeCredential.readOnly(table.getId()) : table.getId());
       } else {
         assigned.remove(table.getId());
       }
-      if (isAssigned(table) || tables.contains(table.getId())
+      if (assigned.containsKey(table.getId()) || tables.contains(table.getId())
           || (table.hasServerless() && isOwn(table.getTenancy().getTenant()))) {
         tables.add(table.getId());
         visible.addTables(table.toBuilder().setPasswordHash(redact(table.getPasswordHash())));

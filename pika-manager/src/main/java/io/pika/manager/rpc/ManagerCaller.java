@@ -31,6 +31,6 @@ record ManagerCaller(Supplier<Term> terms, int node,
   @Override
   public boolean runs(int id) {
     TableRecord table = terms.get().state().table(id);
-    return table != null && table.isServerless() && is(table.computeNode());
+    return table != null && ticket == null && table.hasCompute(node);
   }
 }

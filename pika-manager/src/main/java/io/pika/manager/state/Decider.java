@@ -31,7 +31,7 @@ public final class Decider {
       case Request.Step step -> JobSteps.decide(state, step, nowMs);
       case Request.RegisterNode register -> Registration.decide(state, register, nowMs);
       case Request.OfServerless change -> ServerlessTables.change(state, change);
-      case Request.SetReadConsistency set -> ElasticSettings.setReadConsistency(state, set);
+      case Request.ChangeLayout change -> Layouts.decide(state, change);
       case Request.AssignStorage assign -> ServerlessTables.assignStorage(state, assign);
       case Request.AdvanceActivation advance -> Activations.advance(state, advance);
       case Request.EndActivation end -> Activations.end(state, end);

@@ -259,7 +259,7 @@ public final class Draft implements StateView {
 
   @Override
   public List<TableRecord> tablesOfCompute(int node) {
-    return withDrafted(base.tablesOfCompute(node), table -> table.computeNode() == node);
+    return withDrafted(base.tablesOfCompute(node), table -> table.hasCompute(node));
   }
 
   @Override

@@ -2,12 +2,10 @@ package io.pika.manager.state;
 
 import io.pika.core.model.ComputeLayout.Eviction;
 import io.pika.core.model.ComputeSize;
-import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Scaling;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
-import io.pika.core.model.TableState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,17 +17,9 @@ final class ElasticSettings {
 
   private ElasticSettings() {}
 
-  static Decision setReadConsistency(StateView state, Request.SetReadConsistency set) {
-    TableRecord table = state.table(set.table());
-    if (table == null || table.state() == TableState.DROPPING) {
-      return new Decision.Rejected(
-          Refusal.notFound("table_not_found", "there is no table with id " + set.table(), ""));
-    }
+  static Decision setReadConsistency(StateView state, TableRecord table, Request.SetReadConsistency set) {
     if (table.details().readConsistency() == set.consistency()) {
       return new Decision.Accepted(List.of(), table.id());
-    }
-    if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
-      return new Decision.Rejected(FeatureLevels.notFinalized("read consistency settings"));
     }
     TableRecord after = table.withRanges(table.ranges(), state.nextVersion())
         .with(table.details().with(set.consistency()));

@@ -134,7 +134,7 @@ public sealed interface Request {
    */
   record Relocate(int table, int fromNode, int toNode, String reason) implements OfServerless {}
 
-  record SetReadConsistency(int table, ReadConsistency consistency) implements Request {}
+  record SetReadConsistency(int table, ReadConsistency consistency) implements OfServerless {}
 
   /** The object store has the table's descriptor as of a topology version. */
   record DescriptorPublished(int table, long version) implements OfServerless {}
@@ -148,11 +148,13 @@ public sealed interface Request {
   record AdvanceActivation(int table, long epoch, Activation reached) implements Request {}
 
   /**
-   * Takes a table from its compute node. If the table is active it fails over, else it is suspended.
+   * Takes a range from the writer of an epoch. If the table is active it fails over, else it is suspended.
    *
    * @param error recorded if the table was still waking; may be empty
    */
   record EndActivation(int table, long epoch, ComputePool pool, String error) implements Request {}
+
+  record ChangeLayout(int table, LayoutStep step) implements Request {}
 
   /** Removes a compute node that has no table. One with tables is removed with its last activation. */
   record RemoveCompute(int node) implements Request {}

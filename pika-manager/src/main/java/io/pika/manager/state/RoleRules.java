@@ -58,9 +58,6 @@ final class RoleRules {
 
   /** A node is to be drained or replaced, so others have to take over its work. */
   static @Nullable Refusal ofDrain(StateView state, NodeRecord node) {
-    if (node.has(NodeRole.COMPUTE)) {
-      return managedByPool(node);
-    }
     for (WalGroup group : state.config().walGroups()) {
       if (group.members().contains(node.id()) && !hasSpare(state, NodeRole.WAL, group.members())) {
         return Refusal.conflict("too_few_nodes",
@@ -77,7 +74,7 @@ final class RoleRules {
 
   static Refusal managedByPool(NodeRecord node) {
     return Refusal.conflict("compute_node", "node " + node.id() + " is a compute node, which holds no data",
-        "suspend its table or stop its process; it is removed from the cluster automatically");
+        "drain it or stop its process; it is removed from the cluster automatically");
   }
 
   static boolean hasSpare(StateView state, NodeRole role, List<Integer> except) {

@@ -13,42 +13,40 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Serverless tables by compute node, storage server and WAL group, so that planning never scans all tables. One writer, many readers. */
 public final class ServerlessIndex {
-  private final Groups byCompute = new Groups(table -> table.computeNode() != SlotRange.NO_LEADER,
-      TableRecord::computeNode);
-  private final Groups byTenant = new Groups(ServerlessIndex::sharesCompute, TableRecord::tenant);
+  private final Groups byCompute = new Groups(TableRecord::computeNodes);
+  private final Groups byTenant = new Groups(
+      table -> sharesCompute(table) ? List.of(table.tenant()) : List.of());
+  private final Map<Integer, TableRecord> assigned = new ConcurrentSkipListMap<>();
   private final Map<Phase, Integer> countByPhase = new ConcurrentHashMap<>();
   private final Map<Integer, String> wakeErrors = new ConcurrentHashMap<>();
   private final Map<Integer, Set<Integer>> byStorage = new ConcurrentSkipListMap<>();
   private final Map<Integer, Integer> countByWalGroup = new ConcurrentHashMap<>();
   private final Set<Integer> needingDescriptor = new ConcurrentSkipListSet<>();
 
-  /** The tables that pass a filter, by a key and then by id. */
+  /** Tables by each of their keys, and then by id. */
   private static final class Groups {
     final Map<Integer, Map<Integer, TableRecord>> byKey = new ConcurrentHashMap<>();
-    private final Predicate<TableRecord> filter;
-    private final ToIntFunction<TableRecord> key;
+    private final Function<TableRecord, List<Integer>> keys;
 
-    Groups(Predicate<TableRecord> filter, ToIntFunction<TableRecord> key) {
-      this.filter = filter;
-      this.key = key;
+    Groups(Function<TableRecord, List<Integer>> keys) {
+      this.keys = keys;
     }
 
     void update(@Nullable TableRecord before, @Nullable TableRecord after) {
-      if (after != null && filter.test(after)) {
-        byKey.computeIfAbsent(key.applyAsInt(after), _ -> new ConcurrentSkipListMap<>()).put(after.id(),
-            after);
+      if (after != null) {
+        keys.apply(after).forEach(
+            key -> byKey.computeIfAbsent(key, _ -> new ConcurrentSkipListMap<>()).put(after.id(), after));
       }
       if (before != null && !before.equals(after)) {
-        byKey.computeIfPresent(key.applyAsInt(before), (_, tables) -> {
+        keys.apply(before).forEach(key -> byKey.computeIfPresent(key, (_, tables) -> {
           tables.remove(before.id(), before);
           return tables.isEmpty() ? null : tables;
-        });
+        }));
       }
     }
 
@@ -68,6 +66,11 @@ public final class ServerlessIndex {
     byCompute.update(before, after);
     byTenant.update(before, after);
     updateStatus(before, after);
+    if (after != null && after.computeNode() != SlotRange.NO_LEADER) {
+      assigned.put(after.id(), after);
+    } else if (before != null) {
+      assigned.remove(before.id());
+    }
     if (after != null && after.needsDescriptor()) {
       needingDescriptor.add(after.id());
     } else if (before != null) {
@@ -139,9 +142,9 @@ public final class ServerlessIndex {
     return new TreeMap<>(wakeErrors);
   }
 
-  /** The tables that have a compute node, in no particular order. */
+  /** The tables that have a compute node, by id. */
   public List<TableRecord> assigned() {
-    return byCompute.byKey.values().stream().flatMap(tables -> tables.values().stream()).toList();
+    return List.copyOf(assigned.values());
   }
 
   /** Ids of the storage servers that have tables, ascending; includes nodes that were removed. */

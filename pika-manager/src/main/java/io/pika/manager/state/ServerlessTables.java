@@ -114,13 +114,14 @@ public final class ServerlessTables {
     if (!table.isServerless()) {
       return new Decision.Rejected(
           Refusal.conflict("not_serverless", "table " + table.name() + " is not serverless",
-              "only tables created with --serverless suspend, wake and keep history"));
+              "only tables created with --serverless suspend, wake, scale and keep history"));
     }
     return switch (request) {
       case Request.WakeTable wake -> Activations.wake(state, table, wake);
       case Request.SuspendTable suspend -> Activations.suspend(state, table);
       case Request.SetSuspendAfter set -> setSuspendAfter(state, table, set.suspendAfterMs());
       case Request.SetRetention set -> setRetention(state, table, set.retentionMs());
+      case Request.SetReadConsistency set -> ElasticSettings.setReadConsistency(state, table, set);
       case Request.SetScaling set -> ElasticSettings.setBounds(state, table, set);
       case Request.Resize resize -> ElasticSettings.resize(state, table, resize);
       case Request.Relocate relocate -> ElasticSettings.relocate(state, table, relocate);

@@ -185,8 +185,6 @@ final class ActivationTest {
     }
     assertThat(sim.refused(new Request.RestartNode(compute, Origin.MANAGER)).code())
         .isEqualTo("compute_node");
-    assertThat(sim.refused(new Request.DrainNode(compute, List.of(), Origin.MANAGER)).code())
-        .isEqualTo("compute_node");
   }
 
   private Activation activation() {

@@ -7,6 +7,8 @@ import io.pika.core.meta.Compare;
 import io.pika.core.meta.EmbeddedMetadataStore;
 import io.pika.core.meta.Transaction;
 import io.pika.core.meta.Write;
+import io.pika.core.model.ComputeLayout;
+import io.pika.core.model.ComputeSize;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Limits;
@@ -14,6 +16,7 @@ import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless.Phase;
+import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenant;
 import io.pika.core.model.WalGroup;
@@ -61,6 +64,8 @@ final class ServerlessSim implements AutoCloseable {
   final Topology topology = new Topology();
   final EmbeddedMetadataStore store;
   boolean raftReconfigures = true;
+  /** Takes effect when the manager restarts. */
+  int maxComputeNodes = 3;
   private long nowMs = 1;
   private int processes;
   private Term term;
@@ -71,6 +76,7 @@ final class ServerlessSim implements AutoCloseable {
     long process;
     int level = FeatureLevel.MAX;
     boolean silent;
+    boolean stopping;
     boolean toldToEnd;
     StorageStatus storage = StorageStatus.getDefaultInstance();
 
@@ -139,7 +145,8 @@ final class ServerlessSim implements AutoCloseable {
     Controller controller = new Controller(state, states,
         new Controller.Nodes(feed, reports, orders, new Overrides(this::nanos)),
         new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
-        new ServerlessControl.Options(2, 3, 1, WalMode.RAFT, Duration.ofMillis(1500), Duration.ofMillis(500),
+        new ServerlessControl.Options(2, maxComputeNodes, 1, WalMode.RAFT, Duration.ofMillis(1500),
+            Duration.ofMillis(500),
             provisioner),
         () -> nowMs);
     CompletableFuture<?> founded = controller.submit(new Request.FoundCluster("sim"));
@@ -272,6 +279,55 @@ final class ServerlessSim implements AutoCloseable {
         .setEvent(event);
   }
 
+  /** The report of a node in any role. */
+  ComputeReport.Builder report(int table, int node, ComputeEvent event) {
+    long epoch = table(table).rangeOf(node).or(() -> table(table).layout().departing(node))
+        .map(SlotRange::epoch).orElse(0L);
+    return report(table, event).setNodeId(node).setEpoch(epoch);
+  }
+
+  /** The reports that a table's running nodes owe the manager. */
+  List<ComputeReport.Builder> dueReports(int table) {
+    ComputeLayout layout = table(table).layout();
+    Map<Integer, ComputeEvent> due = new TreeMap<>();
+    layout.pending().forEach(node -> due.put(node,
+        phase(table) == Phase.SUSPENDING ? ComputeEvent.COMPUTE_RELEASED : ComputeEvent.COMPUTE_SERVING));
+    layout.departing().forEach(range -> due.put(range.leader(), ComputeEvent.COMPUTE_RELEASED));
+    layout.readers().stream().filter(reader -> !reader.ready())
+        .forEach(reader -> due.put(reader.node(), ComputeEvent.COMPUTE_FOLLOWING));
+    if (layout.handover() != null) {
+      layout.handover().awaited().forEach(node -> due.put(node, ComputeEvent.COMPUTE_PREPARED));
+    }
+    return due.entrySet().stream().filter(each -> !node(each.getKey()).silent)
+        .map(each -> report(table, each.getKey(), each.getValue()).setReady(true)).toList();
+  }
+
+  /** Sends the due reports until none is left. */
+  void settle(int table) throws Exception {
+    for (int sent = 0; !dueReports(table).isEmpty(); sent++) {
+      assertThat(sent).as("the layout converges").isLessThan(200);
+      send(dueReports(table).getFirst());
+      term.controller().pass();
+    }
+  }
+
+  int startCompute(String revision, String host) throws Exception {
+    String name = "compute-" + ++processes;
+    return start(new Node(new NodeInfo(0, name, processes, 0, 2, 3, "",
+        new NodeProfile(name, Set.of(NodeRole.COMPUTE), 0, 0, revision, host))));
+  }
+
+  void fillPool(int idle) throws Exception {
+    while (term.serverless().pool().idle().size() < idle) {
+      start(NodeRole.COMPUTE);
+    }
+  }
+
+  void fixSize(int table, int readers, int writers) throws Exception {
+    ComputeSize size = new ComputeSize(0, readers, writers);
+    accepted(new Request.SetScaling(table, size, size));
+  }
+
   void send(ComputeReport.Builder report) throws Exception {
     Optional<Request> request = term.serverless().requestFor(report.build());
     if (request.isPresent()) {
@@ -319,6 +375,7 @@ final class ServerlessSim implements AutoCloseable {
 
   private void heartbeat(int id, Node node) {
     HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder().setNodeId(id).setServes(true)
+        .setStopping(node.stopping)
         .setStartedAtMs(node.process).setMaxFeatureLevel(node.level).setAppliedVersion(topology.version());
     if (node.info.has(NodeRole.STORAGE)) {
       heartbeat.setStorage(node.storage);

@@ -5,6 +5,7 @@ import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.Tenant;
 import io.pika.manager.state.ComputePool;
+import io.pika.manager.state.LayoutStep;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
@@ -57,52 +58,73 @@ public final class ComputePlanner {
     }).toList());
   }
 
+  /** For failovers and moves, which must not choose a node that may have failed too. */
+  public ComputePool healthyPool() {
+    return new ComputePool(idle(), nodes().map(NodeRecord::id).filter(id -> {
+      NodeStatus status = statuses.apply(id);
+      return status.heartbeat().getStopping() || status.contact() != NodeStatus.Contact.CURRENT;
+    }).toList());
+  }
+
   /**
    * Plans the removal of compute nodes that are leaving, lost or stuck in a suspend, and the end of wakes that keep failing. A leaving node
-   * suspends its tables first.
+   * first suspends the tables that it writes.
    *
-   * @param phaseAgeMs by table: how long it has been in its phase; for a failing wake, since the first error
+   * @param phaseAgeMs by table: how long it has had its phase and writers; for a failing wake, since the first error
    */
-  public List<Request> plan(long timeoutMs, IntToLongFunction phaseAgeMs) {
-    ComputePool pool = pool();
+  public List<Request> plan(long timeoutMs, long wallClockMs, IntToLongFunction phaseAgeMs) {
+    ComputePool pool = healthyPool();
+    Evacuations evacuations = new Evacuations(state, statuses);
     List<Request> steps = new ArrayList<>();
-    nodes().forEach(node -> {
-      List<TableRecord> tables = state.tablesOfCompute(node.id());
+    for (NodeRecord node : nodes().toList()) {
+      int id = node.id();
+      NodeStatus status = statuses.apply(id);
+      List<TableRecord> tables = state.tablesOfCompute(id);
       List<TableRecord> stuck = tables.stream()
-          .filter(table -> isStuck(table.asServerless().activation(), phaseAgeMs.applyAsLong(table.id())))
-          .toList();
-      boolean remove = (node.leaving() && tables.stream().allMatch(ComputePlanner::isWaking))
-          || isLost(statuses.apply(node.id()), timeoutMs * timeouts(tables, pool))
-          || !stuck.stream().allMatch(ComputePlanner::isWaking);
-      if (remove && tables.isEmpty()) {
-        steps.add(new Request.RemoveCompute(node.id()));
-      } else if (!remove && node.leaving()) {
-        tables.stream().filter(table -> table.asServerless().phase() == Phase.ACTIVE).forEach(table -> steps
-            .add(new Request.AdvanceActivation(table.id(), table.epoch(),
-                Activation.of(Phase.SUSPENDING, 0))));
+          .filter(table -> isStuck(table, id, phaseAgeMs.applyAsLong(table.id()))).toList();
+      boolean leaving = evacuations.isForced(node, wallClockMs);
+      boolean remove = (leaving && tables.stream().allMatch(ComputePlanner::isWaking))
+          || isLost(status, timeoutMs * timeouts(id, tables, pool))
+          || stuck.stream().anyMatch(table -> table.asServerless().phase() == Phase.SUSPENDING);
+      if (tables.isEmpty() && (remove || node.draining())) {
+        steps.add(new Request.RemoveCompute(id));
       }
-      (remove ? tables : stuck).forEach(
-          table -> steps.add(new Request.EndActivation(table.id(), table.epoch(), pool, error(table))));
-    });
+      for (TableRecord table : tables) {
+        if (remove || stuck.contains(table)) {
+          steps.add(failure(table, id, pool, error(table, id)));
+        } else if (leaving || (status.heartbeat().getStopping() && table.layout().followers().contains(id))) {
+          steps.add(table.rangeOf(id).isPresent()
+              ? new Request.AdvanceActivation(table.id(), table.epoch(), Activation.of(Phase.SUSPENDING, 0))
+              : new Request.ChangeLayout(table.id(), new LayoutStep.Unassign(id, "")));
+        }
+      }
+    }
     return steps;
   }
 
+  private static Request failure(TableRecord table, int node, ComputePool pool, String error) {
+    return table.rangeOf(node)
+        .<Request>map(range -> new Request.EndActivation(table.id(), range.epoch(), pool, error))
+        .orElseGet(() -> new Request.ChangeLayout(table.id(), new LayoutStep.Unassign(node, error)));
+  }
+
   /** Tenants do not see node ids, from which they could count the wakes of others. */
-  private static String error(TableRecord table) {
+  private static String error(TableRecord table, int id) {
     String error = table.asServerless().activation().error();
     String node = table.tenant() == Tenant.DEFAULT_ID
-        ? "compute node " + table.computeNode()
+        ? "compute node " + id
         : "its compute node";
     return error.isEmpty() ? node + " was lost" : error;
   }
 
-  private static int timeouts(List<TableRecord> tables, ComputePool pool) {
+  private static int timeouts(int node, List<TableRecord> tables, ComputePool pool) {
     if (tables.isEmpty()) {
       return TIMEOUTS_WHEN_IDLE;
     }
-    return pool.spares().isEmpty() || tables.stream().allMatch(ComputePlanner::isWaking)
-        ? TIMEOUTS_WITHOUT_FAILOVER
-        : 1;
+    boolean canFailOver = tables.stream()
+        .anyMatch(table -> table.rangeOf(node).isPresent() && !isWaking(table)
+            && !(pool.spares().isEmpty() && table.layout().followers().isEmpty()));
+    return canFailOver ? 1 : TIMEOUTS_WITHOUT_FAILOVER;
   }
 
   private static boolean isWaking(TableRecord table) {
@@ -117,11 +139,16 @@ public final class ComputePlanner {
     };
   }
 
-  private static boolean isStuck(Activation activation, long ageMs) {
-    return switch (activation.phase()) {
+  private static boolean isStuck(TableRecord table, int node, long ageMs) {
+    Activation activation = table.asServerless().activation();
+    List<Integer> pending = table.layout().pending();
+    // Older records name no pending writers.
+    boolean isAwaited = pending.isEmpty() ? activation.phase() != Phase.ACTIVE : pending.contains(node);
+    return isAwaited && switch (activation.phase()) {
       case WAKING -> !activation.error().isEmpty() && ageMs > WAKE_ERROR_TIMEOUT_MS;
       case SUSPENDING -> ageMs > SUSPEND_TIMEOUT_MS;
-      case ACTIVE, SUSPENDED -> false;
+      case ACTIVE -> ageMs > WAKE_ERROR_TIMEOUT_MS;
+      case SUSPENDED -> false;
     };
   }
 }
