@@ -113,7 +113,6 @@ public final class ReplicaServer implements LocalReplica, ReplicaFreshness, Mete
       }
       reads.add(new ReplicaBatch.Read(read.slot(), read.minimum(), read.request(), handler));
     }
-    activity.touch(table);
     Call call = new Call(table, batch.partitionVersion(), protocol, loop, callback);
     parts.engine().executor().ifPresentOrElse(
         executor -> call.run(new ReplicaBatch(executor, table, reads, call)),
@@ -218,6 +217,7 @@ public final class ReplicaServer implements LocalReplica, ReplicaFreshness, Mete
     @Override
     public void answered(Position position, Reply reply) {
       served.increment();
+      activity.touch(table);
       ReadFrames.writeResult(position, reply, protocol, answer);
     }
   }
