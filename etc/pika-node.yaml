@@ -18,6 +18,9 @@
 #wal-table-limit: 256mb                          # wal: a table's log that may wait for upload
 #storage-cache: 2gb                              # storage: local disk for hot data and temporary files
 #compute-cache: 1gb                              # compute: cache of the data read from storage servers
+#unit-millicores: 250                            # compute: CPU time of one capacity unit
+#unit-cache: 64mb                                # compute: page cache of one capacity unit
+#host-units: 0                                   # compute: capacity units of the machine; 0: by its CPUs
 #object-store: ""                                # storage: a directory or s3://bucket/prefix
 #s3-endpoint: ""                                 # storage: an S3-compatible server; empty: Amazon S3
 #s3-region: ""                                   # storage: empty: AWS_REGION or the AWS profile

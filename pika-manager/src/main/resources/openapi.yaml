@@ -130,7 +130,7 @@ paths:
       description: The resolution is 10 s for an hour, 1 minute for a day and 15 minutes for two weeks. Covers the first 100 nodes and the 100 busiest tables.
       x-role: viewer
       parameters:
-        - {name: series, in: query, description: "Comma-separated: operations, p50, p99, memory, disk, connections, keys. Default: all", schema: {type: string}}
+        - {name: series, in: query, description: "Comma-separated: operations, p50, p99, memory, disk, connections, keys; for a serverless table also capacity, load, readers, writers. Default: all", schema: {type: string}}
         - {name: node, in: query, description: Node id. Omit node and table for the whole cluster, schema: {type: integer}}
         - {name: table, in: query, description: Name or id, schema: {type: string}}
         - {name: from, in: query, description: "ISO 8601 time or Unix seconds. Default: one hour before `to`", schema: {type: string}}
@@ -147,7 +147,7 @@ paths:
         - {name: by, in: query, schema: {type: string, enum: [tenant, table], default: tenant}}
         - {name: from, in: query, description: "ISO 8601 time or UTC date. Default: 24 hours before `to`", schema: {type: string}}
         - {name: to, in: query, description: "Exclusive. Default: the end of the current hour", schema: {type: string}}
-      responses: {"200": {description: "{from, to, items: [{hour, tenant, table, requestUnits, computeSeconds, storedByteHours, egressBytes, cost}], total}; oldest first, at most 200,000 items"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{from, to, items: [{hour, tenant, table, requestUnits, computeSeconds, capacityUnitSeconds, storedByteHours, egressBytes, cost}], total}; oldest first, at most 200,000 items"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/usage.csv:
     get:
       summary: Export hourly usage as CSV
@@ -366,6 +366,23 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [retention], properties: {retention: {$ref: "#/components/schemas/Retention"}}}}}}
       responses:
         "200": {description: The table, content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/tables/{table}/scaling:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    get:
+      summary: A serverless table's scaling bounds, size and load
+      x-role: viewer
+      responses:
+        "200": {description: The bounds and the size, content: {application/json: {schema: {$ref: "#/components/schemas/Scaling"}}}}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      summary: Set the bounds within which a serverless table scales
+      description: Omitted fields stay unchanged. Equal bounds fix the size.
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/match"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {min: {$ref: "#/components/schemas/ComputeSize"}, max: {$ref: "#/components/schemas/ComputeSize"}}}}}}
+      responses:
+        "200": {description: The bounds and the size, content: {application/json: {schema: {$ref: "#/components/schemas/Scaling"}}}}
         default: {$ref: "#/components/responses/Error"}
   /api/v1/tables/{table}/branches:
     parameters: [{$ref: "#/components/parameters/table"}]
@@ -1009,6 +1026,30 @@ components:
         archivedUntil: {type: string, format: date-time, readOnly: true}
         error: {type: string, readOnly: true}
     SuspendAfter: {type: string, default: 5m, description: "Idle time before a serverless table is suspended: a duration such as 30s, 5m or 2h, or never"}
+    ComputeSize:
+      type: object
+      additionalProperties: false
+      properties:
+        units: {type: number, multipleOf: 0.5, minimum: 0, maximum: 256, description: "Capacity units per node. 0: unlimited"}
+        readers: {type: integer, minimum: 0, maximum: 15}
+        writers: {type: integer, minimum: 1, maximum: 16}
+    Scaling:
+      type: object
+      properties:
+        table: {type: string}
+        min: {$ref: "#/components/schemas/ComputeSize"}
+        max: {$ref: "#/components/schemas/ComputeSize"}
+        desired: {$ref: "#/components/schemas/ComputeSize"}
+        reason: {type: string, description: Why the desired size last changed}
+        load:
+          type: object
+          description: Over all nodes, in about the last second
+          properties:
+            usedUnits: {type: number}
+            demandUnits: {type: number, description: Includes what throttling held back}
+            readShare: {type: number}
+            cacheBytes: {type: integer}
+            connections: {type: integer}
     Retention: {type: string, default: 24h, description: "How far back a serverless table can be branched: 0 to 365d"}
     Branch:
       type: object

@@ -274,7 +274,8 @@ public final class NodeMain implements AutoCloseable {
     PeerService peerService = server.peerService(control.backing());
     PeerServer peerServer = closing(
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
-            peerService, data == null ? RefusedStream::new : data.replication));
+            node.roles.throttled(peerService, topology, engine, control, timer),
+            data == null ? RefusedStream::new : data.replication));
     peerServer.serveCompute(new ComputePeers(peerService, topology, timer, node.roles.refusals()));
     // Closed after the server, so that its last report has every command.
     node.roles.usageReporter(server, control).map(this::closing).ifPresent(UsageReporter::start);

@@ -9,6 +9,10 @@ import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.node.backup.BackupService;
+import io.pika.node.capacity.CapacityUnit;
+import io.pika.node.capacity.NodeCapacity;
+import io.pika.node.capacity.ThreadCpu;
+import io.pika.node.capacity.Throttle;
 import io.pika.node.compute.Admission;
 import io.pika.node.compute.CommitQueues;
 import io.pika.node.compute.ComputeNode;
@@ -45,7 +49,9 @@ import io.pika.node.store.format.StoreDirectory;
 import io.pika.node.wal.client.WalClient;
 import io.pika.node.wal.server.WalServer;
 import io.pika.proxy.peer.PeerPool;
+import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerStats;
+import io.pika.proxy.peer.PeerTimer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -161,6 +167,26 @@ final class Roles implements AutoCloseable {
     }
     node.control()
         .serveBackups(objects == null ? BackupOrders.NO_OBJECT_STORE : startBackups(node, objects)::poll);
+  }
+
+  /** On a compute node, measures the load of the tables and holds them to their capacity units. */
+  PeerService throttled(PeerService service, Topology topology, Engine engine, ControlPlane control,
+      PeerTimer timer) {
+    if (!isCompute()) {
+      return service;
+    }
+    SlotExecutor executor = engine.executor().orElseThrow();
+    CapacityUnit unit = new CapacityUnit(settings.get(NodeSettings.UNIT_MILLICORES) / 1000.0,
+        settings.get(NodeSettings.UNIT_CACHE));
+    NodeCapacity capacity = new NodeCapacity(
+        new NodeCapacity.Options(unit, Runtime.getRuntime().availableProcessors(),
+            settings.get(NodeSettings.HOST_UNITS)),
+        executor.store().pageCaches(), new ThreadCpu(), System::nanoTime);
+    capacity.follow(topology);
+    executor.workers().reportTimings(capacity::countLongCommand);
+    control.reporting(heartbeat -> heartbeat.setCapacity(capacity.report()));
+    metrics.add(capacity);
+    return new Throttle(service, capacity, timer);
   }
 
   /** Empty if the node has neither clients nor stored tables. */

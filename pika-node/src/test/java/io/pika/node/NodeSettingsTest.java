@@ -79,6 +79,9 @@ class NodeSettingsTest {
       wake-timeout: 30s
       metering: yes
       throttle-max-delay: 1s
+      unit-millicores: 250
+      unit-cache: 64mb
+      host-units: 0
       shutdown-timeout: 20s
       memory: 1536mb
       notify-keyspace-events:

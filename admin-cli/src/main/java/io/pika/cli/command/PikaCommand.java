@@ -7,6 +7,7 @@ import io.pika.core.text.SecretText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -61,6 +62,7 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new SlotCommands(surroundings));
     root.addSubcommand(new KeyRangeCommands(surroundings));
     root.addSubcommand(new BalancingCommand(surroundings));
+    Objects.requireNonNull(root.getSubcommands().get("table")).addSubcommand(new ScaleCommand(surroundings));
     root.addSubcommand(new RebalanceCommand(surroundings));
     root.addSubcommand(new JobCommands(surroundings));
     root.addSubcommand(new BackupCommands(surroundings));

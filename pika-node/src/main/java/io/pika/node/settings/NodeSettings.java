@@ -180,6 +180,14 @@ public final class NodeSettings {
   public static final Setting<Long> COMPUTE_CACHE = Setting.bytes("compute-cache", "1gb",
       "Role compute: memory for the read caches, at most what the memory setting leaves for them.")
       .between("64kb", "1024gb");
+  public static final Setting<Integer> UNIT_MILLICORES = Setting.integer("unit-millicores", 250,
+      "Role compute: CPU time of one capacity unit, in thousandths of a core.").between("1", "64000");
+  public static final Setting<Long> UNIT_CACHE = Setting.bytes("unit-cache", "64mb",
+      "Role compute: page cache of one capacity unit.").between("64kb", "64gb");
+  public static final Setting<Integer> HOST_UNITS = Setting.integer("host-units", 0,
+      "Role compute: capacity units of the whole machine. Beyond them, tables move to other hosts. 0: those of the CPUs that"
+          + " this process can use.")
+      .between("0", "1000000");
   public static final Setting<Long> WAL_TABLE_LIMIT = Setting.bytes("wal-table-limit", "256mb",
       "Role wal: how much of a table's log may wait for upload. Beyond it, writes to the table get WALFULL.")
       .between("64kb", "64gb");
@@ -236,7 +244,7 @@ public final class NodeSettings {
       CLIENT_OUTPUT_BUFFER_LIMIT, MAXMEMORY_CLIENTS, LONG_REPLY_BYTES, LONG_REPLY_TIMEOUT, REQUEST_TIMEOUT,
       FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE, OBJECT_STORE,
       S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, STORAGE_CACHE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
-      METERING, THROTTLE_MAX_DELAY,
+      METERING, THROTTLE_MAX_DELAY, UNIT_MILLICORES, UNIT_CACHE, HOST_UNITS,
       SHUTDOWN_TIMEOUT, MEMORY,
       NOTIFY_KEYSPACE_EVENTS,
       LUA_TIME_LIMIT, LUA_MEMORY_LIMIT, SLOWLOG_LOG_SLOWER_THAN,

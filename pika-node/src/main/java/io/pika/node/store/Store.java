@@ -11,6 +11,7 @@ import io.pika.node.log.SpareBuffers;
 import io.pika.node.log.disk.Disk;
 import io.pika.node.log.disk.RealDisk;
 import io.pika.node.store.api.ChangeListener;
+import io.pika.node.store.api.PageCaches;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreException.Kind;
 import io.pika.node.store.api.StoreIdentity;
@@ -309,6 +310,11 @@ public final class Store implements AutoCloseable {
 
   WatchLogs watchLogs() {
     return watchLogs;
+  }
+
+  /** Only for a store from {@link #openRemote}. */
+  public PageCaches pageCaches() {
+    return (RemoteEngine) engine();
   }
 
   public StorageEngine engine() {

@@ -5,7 +5,7 @@ import io.pika.core.model.Scaling;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
 
-/** Chooses a table's size from its recent demand. It adds units first, and nodes when the largest allowed node is too small. */
+/** Chooses a table's size from its recent demand. It adds units before nodes, and removes nodes before units. */
 public final class Autoscaler {
   /** A table should use at most half of its capacity on average, and three quarters at its peak. */
   private static final double AVERAGE_FACTOR = 2;
@@ -38,11 +38,13 @@ public final class Autoscaler {
   }
 
   public Outcome decide(Cooldown cooldown, long nowMs) {
-    ComputeSize grown = fit(current);
+    ComputeSize grown = fit(need, current, max);
     if (!grown.equals(current)) {
       return new Outcome(grown, reason(grown), cooldown.after(Cooldown.Change.GROWTH, nowMs));
     }
-    ComputeSize shrunk = fit(min);
+    // The smaller size must still do if the recent peak becomes the average.
+    ComputeSize shrunk = fit(need.combine(window.peak().timesCpu(AVERAGE_FACTOR / TARGET_MARGIN), Math::max),
+        min, current);
     if (shrunk.equals(current)) {
       return new Outcome(current, "", cooldown.needed(nowMs));
     }
@@ -51,18 +53,23 @@ public final class Autoscaler {
         : new Outcome(current, "", cooldown);
   }
 
-  private ComputeSize fit(ComputeSize floor) {
-    int readers = Math.clamp(settle(current.readers(), this::readers), floor.readers(), max.readers());
-    int writers = Math.clamp(settle(current.writers(), demand -> nodes(writerCpu(demand, readers))),
-        floor.writers(), max.writers());
-    int halfUnits = settle(current.halfUnits(),
+  private ComputeSize fit(Demand wanted, ComputeSize floor, ComputeSize ceiling) {
+    int readers = Math.clamp(settle(current.readers(), wanted, this::readers), floor.readers(),
+        ceiling.readers());
+    int writers = Math.clamp(settle(current.writers(), wanted, demand -> nodes(writerCpu(demand, readers))),
+        floor.writers(), ceiling.writers());
+    int halfUnits = settle(current.halfUnits(), wanted,
         demand -> (int) Math.ceil(2 * units(demand, readers, writers)));
-    return new ComputeSize(Math.clamp(halfUnits, floor.halfUnits(), max.halfUnits()), readers, writers);
+    boolean hasExtraNodes = readers > min.readers() || writers > min.writers();
+    return new ComputeSize(
+        Math.clamp(halfUnits, (hasExtraNodes ? current : floor).halfUnits(), ceiling.halfUnits()), readers,
+        writers);
   }
 
-  private int settle(int size, ToIntFunction<Demand> required) {
-    boolean fits = required.applyAsInt(need) <= size && size <= required.applyAsInt(need.times(MAX_MARGIN));
-    return fits ? size : required.applyAsInt(need.times(TARGET_MARGIN));
+  private static int settle(int size, Demand wanted, ToIntFunction<Demand> required) {
+    boolean fits = required.applyAsInt(wanted) <= size
+        && size <= required.applyAsInt(wanted.times(MAX_MARGIN));
+    return fits ? size : required.applyAsInt(wanted.times(TARGET_MARGIN));
   }
 
   /** Once a table has a reader, its writers serve no reads. */
