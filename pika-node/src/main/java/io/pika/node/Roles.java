@@ -32,6 +32,7 @@ import io.pika.node.engine.spi.Leadership;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.ObjectStores;
 import io.pika.node.quota.UsageReporter;
+import io.pika.node.reader.ReaderRole;
 import io.pika.node.server.NodeServer;
 import io.pika.node.service.Credentials;
 import io.pika.node.service.Role;
@@ -262,7 +263,9 @@ final class Roles implements AutoCloseable {
     try (PeerPool peers = node.newPeerPool().get()) {
       WarmUp.run(parts, storage, peers);
     }
-    ComputeNode compute = new ComputeNode(parts, List.of(), () -> node.end().accept(ExitCode.RESTART));
+    node.server().readCopies((table, slot, _) -> standbys.isFresh(table, slot));
+    ComputeNode compute = new ComputeNode(parts, List.of(ReaderRole.source(parts)),
+        () -> node.end().accept(ExitCode.RESTART));
     compute.start();
     closers.add(compute::close);
     metrics.add(compute);
