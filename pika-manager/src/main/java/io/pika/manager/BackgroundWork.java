@@ -1,11 +1,13 @@
 package io.pika.manager;
 
+import io.pika.core.settings.Settings;
 import io.pika.manager.backup.BackupJobs;
 import io.pika.manager.backup.BackupScheduler;
 import io.pika.manager.balance.Balancer;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
 import io.pika.manager.control.Term;
+import io.pika.manager.scaling.ScalingLoop;
 import io.pika.manager.state.JobKind;
 import io.pika.manager.task.NodeChannels;
 import io.pika.manager.task.Task;
@@ -13,7 +15,6 @@ import io.pika.manager.task.TaskRunner;
 import io.pika.manager.task.Workers;
 import io.pika.manager.tenant.KeyMaintenance;
 import io.pika.manager.tenant.TenantMaintenance;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +25,12 @@ import org.jspecify.annotations.Nullable;
 final class BackgroundWork implements AutoCloseable {
   private final List<Workers<?>> workers;
 
-  BackgroundWork(Supplier<@Nullable Term> terms, Duration balanceInterval, NodeChannels channels) {
+  BackgroundWork(Supplier<@Nullable Term> terms, Settings settings, NodeChannels channels) {
     Map<JobKind, Task> tasks = new EnumMap<>(new BranchTasks(channels).byKind());
     tasks.putAll(BackupJobs.tasks());
     workers = List.of(new Workers<>("tasks", terms, new TaskRunner(channels, tasks)),
-        new Workers<>("balancer", terms, new Balancer(balanceInterval)),
+        new Workers<>("balancer", terms, new Balancer(settings.get(ManagerSettings.BALANCE_INTERVAL))),
+        new Workers<>("autoscaler", terms, new ScalingLoop(settings.get(ManagerSettings.AUTOSCALE_WINDOW))),
         new Workers<>("backups", terms, new BackupScheduler(System::currentTimeMillis)),
         new Workers<>("tenants", terms, new TenantMaintenance()),
         new Workers<>("keys", terms, new KeyMaintenance()),

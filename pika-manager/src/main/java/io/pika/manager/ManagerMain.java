@@ -148,7 +148,7 @@ public final class ManagerMain {
           leader::term, leader::rival);
           Recorder recorder = new Recorder(disk, leader::term, System::currentTimeMillis);
           NodeChannels channels = new NodeChannels(secret, cluster == null ? null : cluster.rpcClient(null));
-          BackgroundWork _ = new BackgroundWork(leader::term, settings.get(ManagerSettings.BALANCE_INTERVAL),
+          BackgroundWork _ = new BackgroundWork(leader::term, settings,
               channels);
           RestServer rest = new RestServer(options(settings, entrance, () -> {
             exitCode.set(RESTART);

@@ -104,6 +104,9 @@ public final class ManagerSettings {
       "Maximum number of compute nodes that the provisioner runs, idle and assigned together. Each active serverless"
           + " table needs one.")
       .between("1", "1000");
+  public static final Setting<Duration> AUTOSCALE_WINDOW = Setting.duration("autoscale-window", "5m",
+      "Period over which the autoscaler takes the average and the peak of the load. Nothing shrinks sooner after it has grown.")
+      .between("2s", "1h");
   public static final Setting<Integer> WAL_GROUPS = Setting.integer("wal-groups", 2,
       "Raft groups of the WAL service. Raising it adds groups for new tables; lowering it removes none.")
       .between("1", "64");
@@ -135,7 +138,8 @@ public final class ManagerSettings {
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,
       ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, LOG_FORMAT, GRAFANA_URL,
-      POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, COMPUTE_TIMEOUT, UsageSettings.INTERVAL,
+      POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, COMPUTE_TIMEOUT, AUTOSCALE_WINDOW,
+      UsageSettings.INTERVAL,
       UsageSettings.RETENTION, UsageSettings.BASELINE, UsageSettings.REQUEST_PRICE,
       UsageSettings.COMPUTE_PRICE, UsageSettings.STORAGE_PRICE, UsageSettings.EGRESS_PRICE,
       ProvisionerSettings.PROVISIONER,
