@@ -114,6 +114,15 @@ paths:
       responses:
         "200": {description: The status as of the last heartbeats, content: {application/json: {schema: {$ref: "#/components/schemas/ServerlessStatus"}}}}
         default: {$ref: "#/components/responses/Error"}
+  /api/v1/raft/groups:
+    get:
+      summary: List the groups of raft tables
+      x-role: viewer
+      responses:
+        "200":
+          description: The groups as of the last heartbeats
+          content: {application/json: {schema: {type: object, properties: {groups: {type: array, items: {$ref: "#/components/schemas/RaftGroup"}}}}}}
+        default: {$ref: "#/components/responses/Error"}
   /api/v1/events:
     get:
       summary: Stream cluster changes as server-sent events
@@ -247,6 +256,7 @@ paths:
                 retention: {$ref: "#/components/schemas/Retention"}
                 suspendAfter: {$ref: "#/components/schemas/SuspendAfter"}
                 password: {type: string, minLength: 1, maxLength: 512, description: "Without a password, only loopback clients can use the table"}
+                log: {type: string, enum: [binlog, raft], default: binlog, description: "raft takes 3 (its default) or 5 replicas and acks majority, and excludes serverless and partition range"}
                 partition: {type: string, enum: [hash, range], default: hash, description: "range excludes slots, serverless and crossSlot serve"}
                 splitAt: {type: array, items: {type: string}, description: 'The keys at which ranges start; \xNN stands for a byte'}
                 crossSlot: {type: string, enum: [refuse, serve], default: refuse, description: Policy for commands whose keys span slots}
@@ -1254,7 +1264,32 @@ components:
         leader: {type: integer, description: Node id; 0 while a serverless table is suspended}
         replicas: {type: array, items: {type: integer}, description: "Node ids, including the leader"}
         learners: {type: array, items: {type: integer}, description: Non-voting replicas}
+        group: {type: integer, description: Raft tables only}
+        term: {type: integer, description: Raft tables only}
         inStep: {type: array, items: {type: integer}, description: "In-sync followers: at the leader's last heartbeat, they had all records from before the previous one. Absent until the leader reports"}
+    RaftGroup:
+      type: object
+      properties:
+        id: {type: integer}
+        state: {type: string, enum: [healthy, degraded, unavailable]}
+        leader: {type: integer, description: Node id; 0 without a leader}
+        term: {type: integer}
+        commitIndex: {type: integer}
+        slots: {type: integer}
+        tableCount: {type: integer}
+        tables: {type: array, items: {type: string}, description: The first 20 names}
+        members:
+          type: array
+          items:
+            type: object
+            properties:
+              node: {type: integer}
+              role: {type: string, enum: [leader, follower, unreachable]}
+              inSync: {type: boolean}
+              error: {type: string}
+              term: {type: integer}
+              appliedIndex: {type: integer}
+              lag: {type: integer, description: Committed entries that it has not applied; absent if it is unreachable}
     Table:
       type: object
       properties:
@@ -1263,6 +1298,7 @@ components:
         slots: {type: integer}
         state: {type: string, enum: [creating, ready, dropping]}
         blocked: {type: boolean}
+        log: {type: string, enum: [binlog, raft, wal]}
         partition: {type: string, enum: [hash, range]}
         keyRanges: {type: integer, description: The number of ranges of a range table}
         rangeChange: {type: string, enum: [none, split-copy, split-commit, merge-prepare, merge-copy, merge-retire, merge-roll-back]}

@@ -13,13 +13,16 @@ import org.slf4j.LoggerFactory;
  *
  * @param forwarded the requests of other nodes
  * @param streamingReplies how many long replies are being fetched
+ * @param transferRaftGroups begins to transfer the groups of raft tables that this node leads; false if none is left
  */
 record GracefulShutdown(Lifecycle lifecycle, Roles roles, PeerStats forwarded, IntSupplier streamingReplies,
+    BooleanSupplier transferRaftGroups,
     Duration timeout) {
   private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
   private static final Duration POLL = Duration.ofMillis(10);
   /** Short, because requests for slots without another replica never stop coming. */
   private static final Duration FORWARDED_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration STREAMING_TIMEOUT = Duration.ofSeconds(3);
 
   void run() throws InterruptedException {
@@ -28,6 +31,7 @@ record GracefulShutdown(Lifecycle lifecycle, Roles roles, PeerStats forwarded, I
     lifecycle.blocker()
         .ifPresent(what -> LOG.warn("shutdown-timeout has passed; stopping without waiting for {}", what));
     roles.transferWalLeadership();
+    await(() -> !transferRaftGroups.getAsBoolean(), TRANSFER_TIMEOUT);
     await(() -> streamingReplies.getAsInt() == 0, STREAMING_TIMEOUT);
     // Gateways disconnect from a compute node once they know that it has released its table.
     await(() -> (roles.isCompute() ? forwarded.connections() : forwarded.inFlight()).sum() == 0,

@@ -33,6 +33,9 @@ import io.pika.node.engine.spi.Leadership;
 import io.pika.node.isolation.WorkerShares;
 import io.pika.node.log.LogOptions;
 import io.pika.node.quota.UsageReporter;
+import io.pika.node.raft.RaftNode;
+import io.pika.node.raft.net.Announcements;
+import io.pika.node.raft.net.PeerNetwork;
 import io.pika.node.replica.Replication;
 import io.pika.node.server.NodeServer;
 import io.pika.node.server.admin.DataMetrics;
@@ -234,7 +237,7 @@ public final class NodeMain implements AutoCloseable {
   }
 
   /** What runs on top of a store. */
-  private record DataPlane(SlotExecutor executor, Replication replication) {}
+  private record DataPlane(SlotExecutor executor, Replication replication, RaftNode raft) {}
 
   /** What exists once the node has an id and a topology. */
   private record Joined(Settings settings, Listeners listeners, Roles roles, Secrets secrets,
@@ -257,10 +260,12 @@ public final class NodeMain implements AutoCloseable {
     ClusterSecret secret = node.roles.isCompute()
         ? new ClusterSecret(control.computePeerKey())
         : node.secrets.forPeers(identity.clusterId());
+    PeerStreams streams = new PeerStreams(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random);
+    PeerNetwork raftNetwork = closing(new PeerNetwork(topology, streams, node.listeners.peers()));
+    Announcements.listen(raftNetwork, topology);
     DataPlane data = store == null
         ? null
-        : openDataPlane(node, store, leadership,
-            new PeerStreams(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random), timer);
+        : openDataPlane(node, store, leadership, streams, raftNetwork, timer);
     Engine engine = data == null ? Engine.empty() : Engine.of(data.executor);
     Leadership served = data == null ? leadership : data.executor.leadership();
     Supplier<PeerPool> newPeerPool = () -> new PeerPool(self, topology, secret, PeerOptions.DEFAULTS,
@@ -275,7 +280,7 @@ public final class NodeMain implements AutoCloseable {
     PeerServer peerServer = closing(
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
             node.roles.throttled(peerService, topology, engine, control, timer),
-            data == null ? RefusedStream::new : data.replication));
+            raftNetwork.acceptor(data == null ? RefusedStream::new : data.replication)));
     peerServer.serveCompute(new ComputePeers(peerService, topology, timer, node.roles.refusals()));
     // Closed after the server, so that its last report has every command.
     node.roles.usageReporter(server, control).map(this::closing).ifPresent(UsageReporter::start);
@@ -296,9 +301,7 @@ public final class NodeMain implements AutoCloseable {
             clock, end));
     node.facts.replicating(data == null ? List::of : data.replication::report);
     if (data != null) {
-      control.serving(connectingFirst(data.replication.handOver(), peers),
-          data.replication.twins(control::durableVersion), data.replication::compare);
-      control.reportLoads(new SlotLoads(identity.nodeId(), topology, data.executor.store())::answer);
+      takeOrders(node, data, peers);
     }
     control.answering(server.questions());
     node.admin.serve(
@@ -310,22 +313,29 @@ public final class NodeMain implements AutoCloseable {
         node.listeners.peers(), node.listeners.admin());
     return new GracefulShutdown(control.lifecycle(), node.roles, peerServer.stats(),
         () -> store == null ? 0 : store.snapshots().count(),
+        () -> data != null && data.raft.transferLeaderships(),
         settings.get(NodeSettings.SHUTDOWN_TIMEOUT));
   }
 
   private DataPlane openDataPlane(Joined node, Store store, TopologyLeadership leadership,
-      PeerStreams streams, SystemTimer timer) throws IOException {
+      PeerStreams streams, PeerNetwork raftNetwork, SystemTimer timer) throws IOException {
     Settings settings = node.settings;
     Replication replication = closing(new Replication(store.identity().nodeId(), node.topology, leadership,
         store, streams, timer, node.directory, () -> settings.get(NodeSettings.ACKS_TIMEOUT)));
     follow(settings, replication);
+    RaftNode raft = closing(
+        new RaftNode(new RaftNode.Options(store.identity().nodeId(), node.directory, node.topology, store,
+            raftNetwork, replication.copyRate(), () -> settings.get(NodeSettings.REPL_LOG_SIZE),
+            node.control::durableVersion, node.control::heartbeatNow)));
+    leadership.useRaft(raft);
     SlotExecutor executor = new SlotExecutor(store, node.roles.leadership(leadership),
-        node.roles.followers(replication.acknowledgements()), closing(workers(settings)),
+        node.roles.followers(raft.followers(replication.acknowledgements(), timer)),
+        closing(workers(settings)),
         closing(new DiskReaders()));
     WorkerShares shares = new WorkerShares(node.topology);
     executor.workers().shareBy(shares::shareOf);
     executor.limitTime(table -> shares.isConfined(table) ? settings.get(NodeSettings.LUA_TIME_LIMIT) : 0);
-    return new DataPlane(executor, replication);
+    return new DataPlane(executor, replication, raft);
   }
 
   private void startDataPlane(Joined node, DataPlane data, NodeServer server, PeerPool peers, Clock clock) {
@@ -334,6 +344,19 @@ public final class NodeMain implements AutoCloseable {
     data.replication.start(server::requestTimes);
     closing(new PeerLeaseRenewer(server.self(), node.topology, node.lease, peers, System::nanoTime)).start();
     server.readCopies(data.replication::isFresh);
+    if (!node.roles.isCompute()) {
+      data.raft.start();
+      server.readCopies((_, _, range) -> data.raft.isFresh(range));
+      node.control.reporting(data.raft::report);
+      node.roles.metrics().add(data.raft);
+    }
+  }
+
+  private static void takeOrders(Joined node, DataPlane data, PeerPool peers) {
+    Store store = data.executor.store();
+    node.control.serving(connectingFirst(data.raft.handOver(data.replication.handOver()), peers),
+        data.replication.twins(node.control::durableVersion), data.replication::compare);
+    node.control.reportLoads(new SlotLoads(store.identity().nodeId(), node.topology, store)::answer);
   }
 
   private static NodeAddress address(Settings settings, Listeners listeners, Roles roles)

@@ -56,6 +56,7 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new RegionCommands(surroundings));
     root.addSubcommand(new NodeCommands(surroundings));
     root.addSubcommand(new ServerlessCommand(surroundings));
+    root.addSubcommand(new RaftCommand(surroundings));
     root.addSubcommand(new RecoverCommand(surroundings));
     root.addSubcommand(new UpgradeCommands(surroundings));
     root.addSubcommand(new FailoverCommands(surroundings));

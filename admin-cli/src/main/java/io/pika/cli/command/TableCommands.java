@@ -75,6 +75,7 @@ final class TableCommands implements Runnable {
   @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a table.", footer = {"",
       "Examples:", "  ./pika table create shop --slots 64 --password-prompt",
       "  ./pika table create shop --replicas 3 --acks majority",
+      "  ./pika table create shop --log raft --replicas 3",
       "  ./pika table create shop --serverless --suspend-after 30s --password-prompt",
       "  ./pika table create acme/shop --serverless",
       "  printf %%s \"$SECRET\" | ./pika table create shop --password-stdin", "",
@@ -91,6 +92,7 @@ final class TableCommands implements Runnable {
       @Option(names = "--retention", paramLabel = "DURATION", description = RETENTION_HELP
           + " Default: 24h.") String retention,
       @Option(names = "--cross-slot", paramLabel = "WHAT", description = CROSS_SLOT_HELP) CrossSlotChoice crossSlot,
+      @Option(names = "--log", paramLabel = "KIND", description = "How replicas agree: binlog, or raft, which fails over without the manager and has 3 (its default) or 5 replicas. Default: binlog.") String log,
       @Option(names = "--replicas", paramLabel = "N", description = "Replicas per slot, including the leader, each on a different node. Default: 1.") Integer replicas,
       @Option(names = "--acks", paramLabel = "N", description = ACKS_HELP) String acks,
       @Option(names = "--dry-run", description = "Show the slot placement without creating the table.") boolean dryRun)
@@ -119,6 +121,7 @@ final class TableCommands implements Runnable {
     if (crossSlot != null) {
       body.put("crossSlot", crossSlot.name());
     }
+    Optional.ofNullable(log).ifPresent(given -> body.put("log", given));
     Optional.ofNullable(replicas).ifPresent(given -> body.put("replicas", given));
     Optional.ofNullable(acks).ifPresent(given -> body.put("acks", given));
     Optional<String> secret = password.read(surroundings);
@@ -205,6 +208,9 @@ final class TableCommands implements Runnable {
       fields.addAll(ServerlessOutput.tableFields());
       table.asObject().set("restoreWindow", new ServerlessTable(api, name).restoreWindow());
       fields.add(HistoryOutput.WINDOW);
+    }
+    if (table.path("log").asString("").equals("raft")) {
+      fields.add(Column.of("log", "log"));
     }
     if (table.has("keyRanges")) {
       fields.add(Column.of("key ranges", "keyRanges"));

@@ -1,7 +1,9 @@
 package io.pika.core.model;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Neighbouring slots of one table that have the same epoch, leader and replicas.
@@ -14,16 +16,22 @@ import java.util.Optional;
  * @param replicas node ids, with the leader
  * @param learners those of the replicas that do not count yet, or no more
  * @param since version of the topology when this epoch was decided; 0 where there is one replica
+ * @param raft null unless it belongs to a raft table. Then the epoch is a {@link RaftEpoch}, and {@code since} does not change with the term
  */
 public record SlotRange(int from, int to, long epoch, int leader, List<Integer> replicas,
-    List<Integer> learners,
-    long since) {
+    List<Integer> learners, long since, @Nullable RaftPlacement raft) {
   /** The leader and only replica of a suspended serverless table. No node has this id. */
   public static final int NO_LEADER = 0;
 
   /** A range without learners of which nobody asks when its epoch was decided. */
   public SlotRange(int from, int to, long epoch, int leader, List<Integer> replicas) {
     this(from, to, epoch, leader, replicas, List.of(), 0);
+  }
+
+  /** Not of a raft table. */
+  public SlotRange(int from, int to, long epoch, int leader, List<Integer> replicas, List<Integer> learners,
+      long since) {
+    this(from, to, epoch, leader, replicas, learners, since, null);
   }
 
   public SlotRange {
@@ -44,12 +52,12 @@ public record SlotRange(int from, int to, long epoch, int leader, List<Integer> 
 
   /** The same for a part of the slots. */
   public SlotRange part(int first, int last) {
-    return new SlotRange(first, last, epoch, leader, replicas, learners, since);
+    return new SlotRange(first, last, epoch, leader, replicas, learners, since, raft);
   }
 
   /** The same, decided at another version of the topology. */
   public SlotRange decidedAt(long version) {
-    return new SlotRange(from, to, epoch, leader, replicas, learners, version);
+    return new SlotRange(from, to, epoch, leader, replicas, learners, version, raft);
   }
 
   public boolean isReplicated() { return replicas.size() > 1; }
@@ -75,5 +83,29 @@ public record SlotRange(int from, int to, long epoch, int leader, List<Integer> 
 
   public static long maxEpoch(List<SlotRange> ranges) {
     return ranges.stream().mapToLong(SlotRange::epoch).max().orElse(0);
+  }
+
+  public boolean isRaft() { return raft != null; }
+
+  public RaftPlacement asRaft() {
+    return Objects.requireNonNull(raft, "not a range of a raft table");
+  }
+
+  public SlotRange with(RaftPlacement placement) {
+    return inRaft(epoch, leader, replicas, placement);
+  }
+
+  /** After an election in its raft group. Unchanged unless the term is newer. */
+  public SlotRange ledInTerm(long term, int node) {
+    return term <= RaftEpoch.term(epoch)
+        ? this
+        : inRaft(RaftEpoch.of(RaftEpoch.generation(epoch), term), node, replicas, asRaft());
+  }
+
+  /** The same slots. Pending and former members are its learners. */
+  public SlotRange inRaft(long newEpoch, int newLeader, List<Integer> nodes, RaftPlacement placement) {
+    return new SlotRange(from, to, newEpoch, newLeader, nodes,
+        nodes.stream().filter(node -> node != newLeader && !placement.isHeldBy(node)).toList(), since,
+        placement);
   }
 }

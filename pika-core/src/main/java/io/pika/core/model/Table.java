@@ -160,6 +160,13 @@ public record Table(int id, String name, int slots, TableState state, boolean bl
     return TenantNames.localOf(name);
   }
 
+  public boolean isRaft() { return ranges.getFirst().isRaft(); }
+
+  public Table withRanges(List<SlotRange> changed) {
+    return new Table(id, name, slots, state, blocked, passwordHash, crossSlot, acks, changed, coming,
+        serverless, tenancy, keyRanges, readConsistency);
+  }
+
   public Table with(Tenancy changed) {
     return new Table(id, name, slots, state, blocked, passwordHash, crossSlot, acks, ranges, coming,
         serverless, changed, keyRanges, readConsistency);

@@ -5,6 +5,7 @@ import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.AttachmentSet;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.NodeInfo;
+import io.pika.core.model.RaftGroup;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
 import java.util.Collection;
@@ -42,6 +43,7 @@ public final class Topology {
   /** Ids of replicated tables whose replies wait for followers. For the thread that applies. */
   private final Set<Integer> withAcks = new HashSet<>();
   private final TenantIndex tenants = new TenantIndex();
+  private final RaftLeaders raftLeaders = new RaftLeaders();
   private volatile boolean hasAcks;
   private volatile long version;
   private volatile ClusterConfig config = ClusterConfig.CLASSIC;
@@ -156,10 +158,30 @@ public final class Topology {
     if (!change.snapshot()) {
       change.attachments().forEach(this::attach);
     }
-    change.tables().forEach(this::put);
+    change.tables().forEach(table -> put(raftLeaders.applyTo(table)));
     hasAcks = !withAcks.isEmpty();
     version = change.version();
     listeners.forEach(listener -> listener.topologyChanged(change));
+  }
+
+  /** Takes a raft leader's own word. The listeners get the changed tables, at the current version. Any thread. */
+  public synchronized void learnRaftLeader(RaftGroup group, long term, int node) {
+    List<Table> changed = raftLeaders.learn(group, term, node, replicated.values());
+    if (!changed.isEmpty()) {
+      changed.forEach(this::put);
+      TopologyChange change = new TopologyChange(version, false, List.of(), changed, List.of(), List.of());
+      listeners.forEach(listener -> listener.topologyChanged(change));
+    }
+  }
+
+  /** Unlike {@link #version}, waits for a change in progress, so it covers every table that the caller has seen. */
+  public synchronized long completeVersion() {
+    return version;
+  }
+
+  /** Runs a short action between two changes. */
+  public synchronized void whileUnchanged(Runnable action) {
+    action.run();
   }
 
   private void attach(AttachmentsChange change) {

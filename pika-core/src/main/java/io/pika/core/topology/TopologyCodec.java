@@ -127,14 +127,17 @@ public final class TopologyCodec {
   }
 
   private static SlotRangeEntry encode(SlotRange range) {
-    return SlotRangeEntry.newBuilder().setFrom(range.from()).setTo(range.to()).setEpoch(range.epoch())
+    SlotRangeEntry.Builder entry = SlotRangeEntry.newBuilder().setFrom(range.from()).setTo(range.to())
+        .setEpoch(range.epoch())
         .setLeader(range.leader()).addAllReplicas(range.replicas()).addAllLearners(range.learners())
-        .setSince(range.since()).build();
+        .setSince(range.since());
+    return (range.isRaft() ? entry.setRaft(RaftCodec.encode(range.asRaft())) : entry).build();
   }
 
   private static SlotRange decode(SlotRangeEntry entry) {
     return new SlotRange(entry.getFrom(), entry.getTo(), entry.getEpoch(), entry.getLeader(),
-        entry.getReplicasList(), entry.getLearnersList(), entry.getSince());
+        entry.getReplicasList(), entry.getLearnersList(), entry.getSince(),
+        entry.hasRaft() ? RaftCodec.decode(entry.getRaft()) : null);
   }
 
   private static io.pika.core.rpc.TableState encode(TableState state) {

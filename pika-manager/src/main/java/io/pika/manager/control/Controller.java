@@ -7,6 +7,7 @@ import io.pika.manager.plan.Failover;
 import io.pika.manager.plan.NodeLifecycle;
 import io.pika.manager.plan.Plan;
 import io.pika.manager.plan.Planner;
+import io.pika.manager.plan.RaftReports;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Decider;
@@ -15,6 +16,7 @@ import io.pika.manager.state.Draft;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Refusal;
+import io.pika.manager.state.Replication;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.TableRecord;
 import io.pika.manager.store.StateStore;
@@ -148,6 +150,10 @@ public final class Controller {
     return new NodeLifecycle(state, state.replicatedTables(), serverless.with(nodes.reports().now()));
   }
 
+  public RaftReports raftReports() {
+    return new RaftReports(serverless.with(nodes.reports().now()));
+  }
+
   Upgrade upgrade() {
     return new Upgrade(state, nodes.reports(), store);
   }
@@ -163,8 +169,8 @@ public final class Controller {
   }
 
   /** Where the slots of a new table would go now; nowhere when too few nodes are alive. */
-  public List<SlotRange> placement(int slots, int replicas) {
-    return Planner.preview(state, nodes.reports().now(), rules, slots, replicas);
+  public List<SlotRange> placement(int slots, Replication replication) {
+    return Planner.preview(state, nodes.reports().now(), rules, slots, replication);
   }
 
   /** What would be done first for a table that is to have another number of copies. */

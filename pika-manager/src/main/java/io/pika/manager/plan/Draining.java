@@ -20,11 +20,13 @@ public final class Draining {
   private final List<Candidate> candidates;
   private final int node;
   private final int successor;
+  private final RaftSets raftSets;
   private final Map<Integer, String> zones = new HashMap<>();
   private final Map<Integer, Long> held = new HashMap<>();
   private final List<Move> moves = new ArrayList<>();
 
-  private Draining(List<Candidate> candidates, int node, int successor) {
+  private Draining(List<Candidate> candidates, int node, int successor, RaftSets raftSets) {
+    this.raftSets = raftSets;
     this.candidates = candidates.stream().filter(candidate -> candidate.node() != node).toList();
     this.node = node;
     this.successor = successor;
@@ -42,7 +44,7 @@ public final class Draining {
    */
   public static List<Move> plan(Iterable<TableRecord> tables, List<Candidate> candidates, int node,
       int successor) {
-    Draining draining = new Draining(candidates, node, successor);
+    Draining draining = new Draining(candidates, node, successor, new RaftSets(tables));
     for (TableRecord table : tables) {
       if (table.state() == TableState.READY) {
         table.dataRanges().stream().filter(range -> range.replicas().contains(node))
@@ -81,6 +83,10 @@ public final class Draining {
       moves.add(new Move(table, range.from(), range.to(), node, successor, Move.Part.REPLICA));
       return;
     }
+    if (range.isRaft()) {
+      addRaft(table, range);
+      return;
+    }
     List<String> taken = range.replicas().stream().filter(replica -> replica != node)
         .map(replica -> zones.getOrDefault(replica, "")).toList();
     int pieces = Math.min(free.size(), Math.ceilDiv(range.slots(), SLOTS_A_PIECE));
@@ -92,5 +98,14 @@ public final class Draining {
       moves.add(new Move(table, from, from + slots - 1, node, target, Move.Part.REPLICA));
       from += slots;
     }
+  }
+
+  /** Keeps the slots of a group together. A former member has nothing to move. */
+  private void addRaft(int table, SlotRange range) {
+    List<Integer> members = range.asRaft().group().members();
+    raftSets.complete(members.stream().filter(member -> member != node).toList(), members.size(), candidates)
+        .stream().filter(target -> !members.contains(target))
+        .forEach(
+            target -> moves.add(new Move(table, range.from(), range.to(), node, target, Move.Part.REPLICA)));
   }
 }

@@ -1,6 +1,5 @@
 package io.pika.manager.plan;
 
-import java.util.Comparator;
 import io.pika.core.model.Acks;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Ballot.Answer;
@@ -12,6 +11,7 @@ import io.pika.manager.state.StateView;
 import io.pika.manager.state.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -88,8 +88,10 @@ public final class Failover {
     this.overrides = overrides;
   }
 
-  public static Outcome plan(StateView state, Collection<TableRecord> tables, Observations observations,
+  public static Outcome plan(StateView state, Collection<TableRecord> replicated, Observations observations,
       Ballot ballot, Overrides overrides) {
+    // Raft groups elect their own leaders.
+    List<TableRecord> tables = replicated.stream().filter(table -> !table.replication().isRaft()).toList();
     if (tables.isEmpty()) {
       return Outcome.NOTHING;
     }

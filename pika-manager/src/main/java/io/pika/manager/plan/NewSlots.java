@@ -9,8 +9,10 @@ import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.TableRecord;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -30,6 +32,8 @@ final class NewSlots {
   private final TableRecord table;
   private final Set<TwinsWanted> wanted = new LinkedHashSet<>();
   private final TreeSet<String> waits = new TreeSet<>();
+  /** The replicas that have the new slots, by their parents. */
+  private final Map<SlotRange, Set<Integer>> holders = new HashMap<>();
 
   /**
    * What to do for a job.
@@ -71,12 +75,18 @@ final class NewSlots {
     Request step = null;
     if (ready) {
       List<Request.Cut> origins = ranges.stream()
-          .map(range -> new Request.Cut(range, process(range.leader()))).toList();
+          .map(range -> new Request.Cut(range, process(range.leader()), lacking(range))).toList();
       step = table.coming() == 0
           ? new Request.CloseSlots(job.id(), origins)
           : new Request.AddSlots(job.id(), origins);
     }
     return new Outcome(step, List.copyOf(wanted), step != null || waits.isEmpty() ? null : waiting(ranges));
+  }
+
+  /** A binlog follower finds out by itself that it lacks a slot; a raft member must be told. */
+  private List<Integer> lacking(SlotRange range) {
+    return range.replicas().stream()
+        .filter(node -> range.isRaft() && !holders.getOrDefault(range, Set.of()).contains(node)).toList();
   }
 
   private String waiting(List<SlotRange> origins) {
@@ -115,6 +125,10 @@ final class NewSlots {
       waits.add("a leader of " + Settlement.slots(range));
       return false;
     }
+    if (range.isRaft() && !isClosed() && RaftMoves.progress(range).isPresent()) {
+      RaftMoves.progress(range).ifPresent(waits::add);
+      return false;
+    }
     boolean ready = true;
     boolean allHave = true;
     int followers = 0;
@@ -132,7 +146,9 @@ final class NewSlots {
       ready &= has || mayLack;
       allHave &= has;
       followers += has && !leads ? 1 : 0;
-      if (!has) {
+      if (has) {
+        holders.computeIfAbsent(range, _ -> new TreeSet<>()).add(node);
+      } else {
         waits.add("node " + node + " to make " + Settlement.slots(order.from(), order.to())
             + (said == null || said.why().isEmpty() ? "" : ", which " + said.why()));
       }

@@ -2,6 +2,7 @@ package io.pika.manager.plan;
 
 import io.pika.core.model.KeyRanges;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.RaftEpoch;
 import io.pika.core.model.RangeChange;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
@@ -13,6 +14,7 @@ import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.JobStatus;
 import io.pika.manager.state.Move;
 import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.Replication;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.TableRecord;
@@ -81,6 +83,7 @@ public final class Planner {
     Planner planner = new Planner(state, observations, rules);
     planner.planDefaultTable();
     runningJobs.forEach(job -> planner.planJob(job, runningJobs, tables));
+    planner.steps.addAll(new RaftPlanner(state, observations).plan());
     return new Plan(List.copyOf(planner.steps), List.copyOf(planner.handOvers),
         List.copyOf(planner.restarts), List.copyOf(planner.twins), planner.waiting);
   }
@@ -126,11 +129,18 @@ public final class Planner {
 
   /** Where a table would be placed that is not there yet; nowhere while too few nodes are alive. */
   public static List<SlotRange> preview(StateView state, Observations observations, Rules rules, int slots,
-      int replicas) {
+      Replication replication) {
     List<Candidate> candidates = new Planner(state, observations, rules).candidates();
-    return candidates.size() < Math.max(replicas, rules.minNodes())
+    return candidates.size() < Math.max(replication.replicas(), rules.minNodes())
         ? List.of()
-        : Placement.place(slots, replicas, candidates);
+        : placement(state, slots, replication, candidates);
+  }
+
+  private static List<SlotRange> placement(StateView state, int slots, Replication replication,
+      List<Candidate> candidates) {
+    return replication.isRaft()
+        ? new RaftSets(state.replicatedTables()).place(slots, replication.replicas(), candidates)
+        : Placement.place(slots, replication.replicas(), candidates);
   }
 
   /** What would be done first for a table that is to have another number of copies. */
@@ -148,7 +158,7 @@ public final class Planner {
       waiting.put(job.id(),
           "waiting for nodes: " + candidates.size() + " of at least " + needed + " are alive");
     } else if (table != null) {
-      List<SlotRange> ranges = Placement.place(table.slots(), replicas, candidates);
+      List<SlotRange> ranges = placement(state, table.slots(), table.replication(), candidates);
       ranges.forEach(range -> {
         plannedSlots.merge(range.leader(), (long) range.slots(), Long::sum);
         if (range.isReplicated()) {
@@ -163,6 +173,10 @@ public final class Planner {
   private void confirm(JobRecord job) {
     TableRecord table = state.table(job.subject());
     if (table == null) {
+      return;
+    }
+    if (table.ranges().stream().anyMatch(range -> range.isRaft() && RaftEpoch.term(range.epoch()) == 0)) {
+      waiting.put(job.id(), "waiting for its raft groups to elect leaders");
       return;
     }
     TreeSet<Integer> leaders = new TreeSet<>();

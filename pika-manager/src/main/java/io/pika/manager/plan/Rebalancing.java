@@ -148,7 +148,9 @@ public final class Rebalancing {
 
       @Override
       public boolean mayGo(Piece piece, int source, int target) {
-        return piece.arrived.isEmpty() && piece.leader == source && piece.replicas.contains(target);
+        // The slots of a raft group have one leader.
+        return !piece.table.replication().isRaft() && piece.arrived.isEmpty() && piece.leader == source
+            && piece.replicas.contains(target);
       }
 
       @Override

@@ -1,5 +1,6 @@
 package io.pika.manager.plan;
 
+import io.pika.core.model.RaftGroup;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import io.pika.manager.state.Elections;
@@ -42,6 +43,7 @@ final class Relocation {
   private final TreeSet<String> waits = new TreeSet<>();
   private final TreeSet<String> leftOver = new TreeSet<>();
   private int underWay;
+  private @Nullable RaftSets raftSets;
 
   /**
    * What to do for a job.
@@ -86,7 +88,8 @@ final class Relocation {
     byTable.forEach((id, moves) -> {
       TableRecord table = state.table(id);
       if (table != null && table.state() == TableState.READY) {
-        moves.forEach(move -> move.pieces(table).stream().filter(move::isUnderWay)
+        moves.forEach(move -> move.pieces(table).stream()
+            .filter(piece -> move.isUnderWay(piece) || (piece.isRaft() && piece.asRaft().next() != null))
             .forEach(piece -> underWay += piece.slots()));
       }
     });
@@ -165,7 +168,42 @@ final class Relocation {
           .anyMatch(change -> change.before().from() <= piece.to() && piece.from() <= change.before().to());
     }
 
+    /** Begins a move to the group that has the target in place of the source. */
+    private boolean changeGroup(SlotRange range, Move move) {
+      List<Integer> members = range.asRaft().group().members();
+      boolean isSwitched = !members.contains(move.source());
+      if (range.asRaft().next() != null || (isSwitched && !isLost(move.target()))) {
+        RaftMoves.progress(range).ifPresent(waits::add);
+        return true;
+      }
+      if (job.status() != JobStatus.RUNNING) {
+        return job.status() == JobStatus.PAUSED;
+      }
+      if (isLost(move.target()) || members.contains(move.target())) {
+        leftOver
+            .add("node " + move.target() + " cannot take " + Settlement.slots(range) + " of " + table.name());
+        return false;
+      }
+      List<Integer> set = RaftGroup.of(with(without(members, move.source()), move.target())).members();
+      raftSets = raftSets == null ? new RaftSets(state.replicatedTables()) : raftSets;
+      if (!raftSets.admit(set) && !job.kind().emptiesANode()) {
+        leftOver.add(
+            "one of the nodes " + set + " is in " + RaftSets.MAX_GROUPS_PER_NODE + " raft groups already");
+        return false;
+      }
+      if (underWay < SLOTS_UNDER_WAY) {
+        SlotRange part = range.part(range.from(),
+            Math.min(range.to(), range.from() + SLOTS_UNDER_WAY - underWay - 1));
+        underWay += part.slots();
+        changes.add(RaftMoves.begin(part, set));
+      }
+      return true;
+    }
+
     private boolean next(SlotRange range, Move move) {
+      if (range.isRaft() && move.part() == Move.Part.REPLICA) {
+        return changeGroup(range, move);
+      }
       if (Elections.isContested(state, range)) {
         waits.add("a leader of " + Settlement.slots(range));
         return true;

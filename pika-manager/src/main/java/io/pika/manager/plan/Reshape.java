@@ -1,10 +1,10 @@
 package io.pika.manager.plan;
 
-import io.pika.manager.state.JobKind;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Placement.Candidate;
 import io.pika.manager.state.Earlier;
 import io.pika.manager.state.Elections;
+import io.pika.manager.state.JobKind;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Request;
@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +56,27 @@ final class Reshape {
   static List<Request.Reshaped> preview(StateView state, Observations observations,
       List<Candidate> candidates, TableRecord table) {
     Reshape reshape = new Reshape(state, observations, candidates, table);
+    if (table.replication().isRaft()) {
+      return RaftMoves.reshape(state, observations, candidates, table, reshape.waits).stream()
+          .map(Reshape::asPreview).toList();
+    }
     return reshape.changes();
   }
 
+  /** In the form of a binlog table's first step, where the replicas that come or go are learners. */
+  private static Request.Reshaped asPreview(Request.Reshaped move) {
+    SlotRange range = move.before();
+    List<Integer> members = move.after().asRaft().groups().getLast().members();
+    List<Integer> replicas = Stream.concat(range.replicas().stream(), members.stream()).distinct().toList();
+    List<Integer> staying = members.stream().filter(range.replicas()::contains).toList();
+    return new Request.Reshaped(range, new SlotRange(range.from(), range.to(), range.epoch(),
+        staying.getFirst(), replicas, without(replicas, staying), range.since()));
+  }
+
   private Outcome plan(long job) {
+    if (table.replication().isRaft()) {
+      return outcome(job, RaftMoves.reshape(state, observations, candidates, table, waits));
+    }
     boolean isKnown = table.ranges().stream().allMatch(settlement::isKnown);
     if (isKnown && table.earlier().isEmpty()) {
       return outcome(job, changes());

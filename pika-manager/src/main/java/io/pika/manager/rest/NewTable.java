@@ -5,6 +5,7 @@ import io.pika.core.model.KeyRanges;
 import io.pika.core.model.Serverless;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.JobRecord.Origin;
+import io.pika.manager.state.RaftTables;
 import io.pika.manager.state.Replication;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.TableRecord;
@@ -35,8 +36,11 @@ record NewTable(String name, int slots, @Nullable String password, CrossSlot cro
         : body.integer("slots", serverless ? 1 : DEFAULT_CLASSIC_SLOTS);
     String password = body.optionalText("password");
     CrossSlot crossSlot = TablesApi.crossSlot(body.optionalText("crossSlot"));
-    Replication replication = new Replication(body.integer("replicas", 1),
-        TablesApi.acks(body.optionalText("acks")));
+    Replication replication = RaftApi.replication(body);
+    if (replication.isRaft() && (serverless || keyRanges != null)) {
+      throw ApiError
+          .of(RaftTables.unsupported(serverless ? "serverless operation" : "range partitioning", "omit log"));
+    }
     String suspendAfter = body.optionalText("suspendAfter");
     String retention = body.optionalText("retention");
     body.end();
@@ -86,6 +90,7 @@ record NewTable(String name, int slots, @Nullable String password, CrossSlot cro
         + (replication.equals(Replication.NONE)
             ? ""
             : " replicas " + replication.replicas() + " acks " + Views.acks(replication.acks()))
+        + (replication.isRaft() ? " raft" : "")
         + (keyRanges == null ? "" : " range " + Arrays.hashCode(keyRanges.encode()))
         + (suspendAfterMs == null ? "" : " serverless " + suspendAfterMs + " " + retentionMs);
   }

@@ -120,6 +120,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new JobsApi().routes());
     all.addAll(new MovesApi().routes());
     all.addAll(new RangesApi().routes());
+    all.addAll(new RaftApi().routes());
     all.addAll(new ScalingApi().routes());
     all.addAll(new RestartApi(options.self()).routes());
     all.addAll(new TokensApi(random, nowMs).routes());

@@ -28,7 +28,7 @@ final class TablePreview {
     boolean serverless = order instanceof Request.CreateServerlessTable;
     List<SlotRange> ranges = serverless
         ? List.of()
-        : term.controller().placement(create.slots(), create.replication().replicas());
+        : term.controller().placement(create.slots(), create.replication());
     ObjectNode json = Call.object().put("table", create.name()).put("slots", create.slots());
     ArrayNode list = json.putArray("ranges");
     Map<Integer, Integer> led = new TreeMap<>();

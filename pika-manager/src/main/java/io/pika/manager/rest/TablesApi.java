@@ -282,7 +282,7 @@ final class TablesApi {
     int replicas = body.integer("replicas", now.replicas());
     String word = body.optionalText("acks");
     body.end();
-    Replication wanted = new Replication(replicas, word == null ? now.acks() : acks(word));
+    Replication wanted = new Replication(replicas, word == null ? now.acks() : acks(word), now.log());
     if (call.flag("dry-run")) {
       call.answer(200, TablePreview.of(call.term(),
           new Request.SetReplication(find(call).id(), wanted, Origin.MANAGER)));

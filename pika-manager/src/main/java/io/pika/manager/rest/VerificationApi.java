@@ -6,6 +6,7 @@ import io.pika.core.rpc.ComparisonResult;
 import io.pika.core.rpc.TableReplicas;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
+import io.pika.manager.state.RaftTables;
 import io.pika.manager.state.Role;
 import io.pika.manager.state.TableRecord;
 import java.util.EnumMap;
@@ -37,6 +38,9 @@ final class VerificationApi {
     call.allowQuery();
     call.refuseFields();
     TableRecord table = TablesApi.requireClassic(TablesApi.find(call));
+    if (table.replication().isRaft()) {
+      throw ApiError.of(RaftTables.unsupported("replica verification", ""));
+    }
     if (table.ranges().stream().noneMatch(SlotRange::isReplicated)) {
       throw new ApiError(409, "one_replica", "table " + table.name() + " has one copy of each slot",
           "there is nothing to compare; PUT .../replication makes more copies");

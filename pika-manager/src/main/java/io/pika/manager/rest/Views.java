@@ -3,6 +3,7 @@ package io.pika.manager.rest;
 import io.pika.core.model.Acks;
 import io.pika.core.model.NodeProfile;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.RaftEpoch;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TenantNames;
@@ -44,6 +45,7 @@ final class Views {
         .put("version", table.changedVersion()).put("etag", Call.etag(table.settingsVersion()));
     json.put("tenant", TenantNames.tenantOf(table.name())).put("database", table.database());
     table.limits().tableLimitsByName().forEach(json.putObject("limits")::put);
+    json.put("log", table.isServerless() ? "wal" : word(table.replication().log()));
     RangesApi.describe(json, table);
     Map<Integer, Integer> led = new TreeMap<>();
     table.ranges().forEach(range -> led.merge(range.leader(), range.slots(), Integer::sum));
@@ -102,6 +104,9 @@ final class Views {
           .put("epoch", range.epoch()).put("leader", range.leader());
       range.replicas().stream().filter(node -> node != SlotRange.NO_LEADER)
           .forEach(json.putArray("replicas")::add);
+      if (range.isRaft()) {
+        json.put("group", range.asRaft().group().id()).put("term", RaftEpoch.term(range.epoch()));
+      }
       if (!range.learners().isEmpty()) {
         range.learners().forEach(json.putArray("learners")::add);
       }

@@ -45,6 +45,7 @@ public final class Decider {
       case Request.Elect elect -> Elections.elect(state, elect);
       case Request.HandOver handOver -> HandOvers.decide(state, handOver);
       case Request.Vacate vacate -> HandOvers.vacate(state, vacate);
+      case Request.ChangeRaftRanges change -> RaftTables.change(state, change);
       case Request.HoldJob hold -> Moving.hold(state, hold, nowMs);
       case Request.UndrainNode undrain -> Moving.undrain(state, undrain);
       case Request.FoundCluster found -> found(state, found, nowMs);
@@ -139,6 +140,10 @@ public final class Decider {
   }
 
   static @Nullable Refusal refusal(StateView state, Replication wanted) {
+    Refusal ofRaft = wanted.isRaft() ? RaftTables.refusal(state, wanted) : null;
+    if (ofRaft != null) {
+      return ofRaft;
+    }
     int replicas = wanted.replicas();
     if (replicas < 1 || replicas > Replication.MAX_REPLICAS) {
       return Refusal.invalid("invalid_replicas", replicas + " replicas are not possible",
@@ -298,6 +303,10 @@ public final class Decider {
     if (node.leaving()) {
       return rejected(Refusal.conflict("node_leaving", "node " + node.id() + " is being removed already",
           "see its job"));
+    }
+    Refusal ofRaft = RaftTables.removalRefusal(state, node.id());
+    if (ofRaft != null) {
+      return rejected(ofRaft);
     }
     long slots = state.slotsLed(node.id());
     if (slots > 0 && remove.loss() == Request.Loss.REFUSED) {

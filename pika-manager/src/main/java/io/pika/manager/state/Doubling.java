@@ -77,8 +77,8 @@ final class Doubling {
       SlotRange before = origin.range();
       SlotRange after = Ranges.atNextEpoch(before, version);
       Ranges.replace(ranges, before, after);
-      twins.add(new SlotRange(before.from() + shift, before.to() + shift, after.epoch(), after.leader(),
-          after.replicas(), after.learners(), after.since()));
+      SlotRange child = after.part(before.from() + shift, before.to() + shift);
+      twins.add(child.isRaft() ? child.with(child.asRaft().withPending(origin.lacking())) : child);
     }
     ranges.addAll(twins);
     TableRecord grown = table.withMoreSlots(coming, Ranges.joined(ranges), version);

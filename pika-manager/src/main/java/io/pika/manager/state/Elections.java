@@ -1,10 +1,10 @@
 package io.pika.manager.state;
 
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import io.pika.core.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who leads slots with several replicas; see docs/internals/replication.md. That a node's leadership
@@ -18,7 +18,8 @@ public final class Elections {
   /** Whether a leader has to be elected: nobody leads these slots, or only somebody whose leadership is over. */
   public static boolean isContested(StateView state, SlotRange range) {
     NodeRecord leader = state.node(range.leader());
-    return range.isReplicated() && (leader == null || range.since() <= leader.leadsAfter());
+    return range.isReplicated() && !range.isRaft()
+        && (leader == null || range.since() <= leader.leadsAfter());
   }
 
   /** Whether the process that is the node now would lead these slots if it had a lease: it may not know yet. */

@@ -4,6 +4,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Takes jobs from step to step. A step whose job has gone on in the meantime (the plan was made on an older state)
@@ -62,6 +63,10 @@ final class JobSteps {
     JobRecord after = job.step() == JobStep.PLACE
         ? job.next(JobStep.CONFIRM, version, nowMs)
         : job.waitingFor(version, -1);
+    if (table.replication().isRaft()) {
+      return new Decision.Accepted(Stream.concat(RaftTables.store(state, table, place.ranges()).stream(),
+          Stream.of(new Change.JobPut(after))).toList(), job.id());
+    }
     return new Decision.Accepted(
         List.of(new Change.TablePut(table.withRanges(decided(place.ranges(), version), version)),
             new Change.JobPut(after)),

@@ -64,6 +64,9 @@ public final class RangeTables {
     if (table.isServerless()) {
       return new Decision.Rejected(ServerlessTables.classicOnly(table));
     }
+    if (table.replication().isRaft() && set.policy().moves()) {
+      return new Decision.Rejected(RaftTables.unsupported("automatic balancing", "use ./pika rebalance"));
+    }
     if (table.keyRanges() == null && set.policy().splits()) {
       return new Decision.Rejected(notRangeTable(table));
     }

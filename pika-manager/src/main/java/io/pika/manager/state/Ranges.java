@@ -1,5 +1,6 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.RaftEpoch;
 import io.pika.core.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,11 @@ final class Ranges {
   }
 
   static SlotRange atNextEpoch(SlotRange range, long version) {
+    if (range.isRaft()) {
+      return range
+          .inRaft(range.epoch() + RaftEpoch.of(1, 0), range.leader(), range.replicas(), range.asRaft())
+          .decidedAt(version);
+    }
     return new SlotRange(range.from(), range.to(), range.epoch() + 1, range.leader(), range.replicas(),
         range.learners(), range.isReplicated() ? version : 0);
   }

@@ -328,6 +328,9 @@ public sealed interface Request {
     }
   }
 
+  /** The next step for ranges of a raft table: a new leader, or progress in a move. */
+  record ChangeRaftRanges(int table, List<Reshaped> changes) implements Request {}
+
   record FoundCluster(String clusterId) implements Request {}
 
   record CreateDefaultTable() implements Request {}
@@ -501,8 +504,9 @@ public sealed interface Request {
    *
    * @param range as the planner found it
    * @param process of its leader
+   * @param lacking members of a raft group that have not made the new slots
    */
-  record Cut(SlotRange range, long process) {}
+  record Cut(SlotRange range, long process, List<Integer> lacking) {}
 
   /** All replicas of these slots have their twins but for the last moments: nobody is served there until those are added. */
   record CloseSlots(long job, List<Cut> origins) implements Step {

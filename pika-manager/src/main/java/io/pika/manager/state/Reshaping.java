@@ -50,6 +50,9 @@ final class Reshaping {
     if (table == null || !isAbout(job, table) || table.coming() > 0) {
       return NOTHING;
     }
+    if (table.replication().isRaft()) {
+      return RaftTables.change(state, new Request.ChangeRaftRanges(table.id(), reshape.changes()));
+    }
     long version = state.nextVersion();
     List<SlotRange> ranges = new ArrayList<>(table.ranges());
     List<Earlier> earlier = new ArrayList<>(table.earlier());

@@ -125,6 +125,9 @@ final class Records {
     ObjectNode json = JSON.createObjectNode().put("version", counters.topologyVersion())
         .put("table", counters.nextTable()).put("node", counters.nextNode()).put("job", counters.nextJob())
         .put("token", counters.nextToken()).put("audit", counters.nextAudit());
+    if (counters.nextRaftGroup() > 1) {
+      json.put("raftGroup", counters.nextRaftGroup());
+    }
     return bytes(counters.nextTenant() == 1 ? json : json.put("tenant", counters.nextTenant()));
   }
 
@@ -132,7 +135,7 @@ final class Records {
     JsonNode json = read(value);
     return new Counters(json.path("version").asLong(), json.path("table").asInt(), json.path("node").asInt(),
         json.path("job").asLong(), json.path("token").asInt(), json.path("audit").asLong(1),
-        json.path("tenant").asInt(1));
+        json.path("tenant").asInt(1), json.path("raftGroup").asInt(1));
   }
 
   static Bytes write(TableRecord table) {
@@ -145,6 +148,9 @@ final class Records {
     Replication replication = table.replication();
     if (!replication.equals(Replication.NONE)) {
       json.put("rs", replication.replicas()).put("acks", number(replication.acks()));
+    }
+    if (replication.isRaft()) {
+      json.put("log", replication.log().name());
     }
     if (table.coming() > 0) {
       json.put("c", table.coming());
@@ -235,6 +241,9 @@ final class Records {
       range.learners().forEach(json.addArray()::add);
       json.add(range.since());
     }
+    if (range.isRaft()) {
+      RaftRecords.write(range.asRaft(), json.addObject());
+    }
   }
 
   private static SlotRange range(JsonNode json) {
@@ -245,15 +254,16 @@ final class Records {
     return json.size() == 4
         ? new SlotRange(from, to, epoch, leader, List.of(leader))
         : new SlotRange(from, to, epoch, leader, numbers(json.get(4)), numbers(json.get(5)),
-            json.get(6).asLong());
+            json.get(6).asLong(), json.has(7) ? RaftRecords.placement(json.get(7)) : null);
   }
 
-  private static List<Integer> numbers(JsonNode json) {
+  static List<Integer> numbers(JsonNode json) {
     return json.valueStream().map(JsonNode::asInt).toList();
   }
 
   private static Replication replication(JsonNode json) {
-    return new Replication(json.path("rs").asInt(1), acks(json.path("acks").asInt()));
+    return new Replication(json.path("rs").asInt(1), acks(json.path("acks").asInt()),
+        Replication.Log.valueOf(json.path("log").asString(Replication.Log.BINLOG.name())));
   }
 
   private static int number(Acks acks) {

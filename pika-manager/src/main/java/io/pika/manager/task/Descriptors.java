@@ -45,7 +45,8 @@ public final class Descriptors {
         .setClusterId(clusterId).setTable(table.id()).setName(table.name()).setSlots(table.slots())
         .setPasswordHash(table.passwordHash()).setServesCrossSlot(table.crossSlot() == CrossSlot.SERVE)
         .setBlocked(table.blocked()).setReplicas(table.replication().replicas())
-        .setAckFollowers(acks.followers()).setAckMajority(acks.majority());
+        .setAckFollowers(acks.followers()).setAckMajority(acks.majority())
+        .setRaft(table.replication().isRaft());
     if (table.isServerless()) {
       descriptor.setServerless(true).setSuspendAfterMs(table.asServerless().suspendAfterMs())
           .setRetentionMs(table.asServerless().retentionMs());
@@ -89,7 +90,9 @@ public final class Descriptors {
     Acks acks = table.getAckMajority() ? Acks.MAJORITY : Acks.of(table.getAckFollowers());
     return new Request.CreateTable(table.getName(), table.getSlots(), table.getPasswordHash(),
         crossSlot(table),
-        new Replication(table.getReplicas(), acks), Origin.MANAGER);
+        new Replication(table.getReplicas(), acks,
+            table.getRaft() ? Replication.Log.RAFT : Replication.Log.BINLOG),
+        Origin.MANAGER);
   }
 
   /** Like {@link #classic}. The descriptor of a classic table gives the default serverless settings. */

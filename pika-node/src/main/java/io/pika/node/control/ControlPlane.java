@@ -203,6 +203,11 @@ public final class ControlPlane implements AutoCloseable {
     membership.reporting(status);
   }
 
+  /** Does not wait for it. */
+  public void heartbeatNow() {
+    membership.heartbeatNow();
+  }
+
   public ActivationCalls activation() {
     return new ActivationCalls(manager, identity, membership::seen);
   }

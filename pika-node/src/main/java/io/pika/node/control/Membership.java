@@ -137,7 +137,7 @@ public final class Membership implements AutoCloseable {
   private boolean isClassic() { return address.profile().roles().equals(NodeProfile.CLASSIC.roles()); }
 
   void reporting(Consumer<HeartbeatRequest.Builder> status) {
-    roleStatus = status;
+    roleStatus = roleStatus.andThen(status);
   }
 
   /** Goes with every call to the manager. */

@@ -50,6 +50,8 @@ public record Chunk(byte[] bytes, int checksum) {
     return (int) crc.getValue();
   }
 
+  public boolean isIntact() { return bytes.length > 0 && checksum(bytes) == checksum; }
+
   /** Whether no other comes behind it. */
   public boolean last() {
     return bytes[0] != 0;
@@ -57,7 +59,7 @@ public record Chunk(byte[] bytes, int checksum) {
 
   /** @throws CopyException it was changed on the way */
   List<SlotEntry> entries() throws CopyException {
-    if (bytes.length == 0 || checksum(bytes) != checksum) {
+    if (!isIntact()) {
       throw new CopyException("a piece was changed on the way");
     }
     List<SlotEntry> entries = new ArrayList<>();

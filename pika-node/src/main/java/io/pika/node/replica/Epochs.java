@@ -49,7 +49,7 @@ final class Epochs implements ReplicaApplier.Fence {
     };
   }
 
-  /** Tables with several replicas that are not being dropped. */
+  /** Binlog tables with several replicas that are not being dropped. */
   List<Table> kept() {
     return topology.replicatedTables().stream().filter(Epochs::isKept).toList();
   }
@@ -82,7 +82,7 @@ final class Epochs implements ReplicaApplier.Fence {
   }
 
   private static boolean isKept(Table table) {
-    return table.state() != TableState.DROPPING;
+    return table.state() != TableState.DROPPING && !table.isRaft();
   }
 
   private boolean isFollowed(SlotRange range) {
@@ -114,7 +114,8 @@ final class Epochs implements ReplicaApplier.Fence {
     for (Table table : topology.replicatedTables()) {
       for (SlotRange range : table.ranges()) {
         // While a table is created, a restore may be filling each replica on its own.
-        if (table.state() == TableState.READY && range.leader() == leader && isFollowed(range)) {
+        if (isKept(table) && table.state() == TableState.READY && range.leader() == leader
+            && isFollowed(range)) {
           for (int slot = range.from(); slot <= range.to(); slot++) {
             slots.put(new Slot(table.id(), slot), range.epoch());
           }

@@ -147,6 +147,11 @@ public final class Replication implements PeerStream.Acceptor, Topology.Listener
     copySpeed.mostGiven(bytesPerSecond);
   }
 
+  /** Shared by all copies that this node sends. */
+  public CopyRate copyRate() {
+    return copySpeed.given();
+  }
+
   /** How much longer 99 of 100 requests may take because of copies; zero: as long as they like. */
   public void copiesMayCost(Duration time) {
     copySpeed.mayCost(time);

@@ -260,7 +260,7 @@ final class Twins implements AutoCloseable {
             follow(log);
           }
         }
-        while (!twins().values().stream().allMatch(SplitChild::isClosed)) {
+        while (!twins().values().stream().allMatch(twin -> twin.isClosed() && twin.isCommitted())) {
           copied = true;
           checkWanted();
           for (SplitChild twin : twins().values()) {

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.core.model.RaftEpoch;
 import io.pika.node.log.DamagedLogException;
 import io.pika.node.log.LogException;
 import io.pika.node.log.LogRecord;
@@ -100,7 +101,8 @@ public final class Replay implements RecordConsumer {
       store.forgetTable(record.table());
       store.drops().erase(record.table(), frameEnd);
       dropped.put(record.table(), frameEnd);
-    } else {
+    } else if (!RaftEpoch.isRaft(record.epoch())) {
+      // A raft table's record may be uncommitted. Its group replays the committed ones from the raft log.
       apply(record);
     }
   }

@@ -1,6 +1,7 @@
 package io.pika.node.store;
 
 import io.pika.node.log.LogException;
+import io.pika.node.store.api.SlotSummary;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.slot.SlotState;
@@ -44,6 +45,23 @@ public final class SlotImages {
     }
   }
 
+  /** What the engine has of a slot, without its memtables. Throws {@link TableGoneException} as {@link #take} does. */
+  public SlotImage takeStored(int table, int slot) {
+    int stripe = store.locks().stripe(table, slot);
+    // A round may write the slot's frozen memtable without its lock.
+    store.flusher().lockRounds();
+    store.locks().lock(stripe);
+    try {
+      SlotState state = store.slots().state(table, slot);
+      byte[] header = store.engine().get(Layout.key(state.prefix(), Layout.HEADER_KEY));
+      return open(store.slots().overlay(state),
+          (header == null ? Layout.SlotHeader.NONE : Layout.header(header)).summary());
+    } finally {
+      store.locks().unlock(stripe);
+      store.flusher().unlockRounds();
+    }
+  }
+
   /** Brings down what is in memory, of all slots. */
   public void flush() {
     try {
@@ -73,9 +91,12 @@ public final class SlotImages {
   }
 
   /** Under the slot's lock. */
-  private synchronized SlotImage take(SlotState state) {
-    SlotImage image = new SlotImage(this, state.part(Layout.DATA_FROM, Layout.DATA_TO),
-        state.header().summary(), store.engine().snapshot(state.prefix()));
+  private SlotImage take(SlotState state) {
+    return open(state.part(Layout.DATA_FROM, Layout.DATA_TO), state.header().summary());
+  }
+
+  private synchronized SlotImage open(SlotState inMemory, SlotSummary summary) {
+    SlotImage image = new SlotImage(this, inMemory, summary, store.engine().snapshot(inMemory.prefix()));
     open.add(image);
     return image;
   }

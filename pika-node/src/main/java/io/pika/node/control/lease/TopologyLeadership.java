@@ -18,6 +18,7 @@ public final class TopologyLeadership implements Leadership {
   private final EpochFences promises;
   private final PausedSlots holds = new PausedSlots();
   private final int self;
+  private volatile @Nullable RaftTerms raft;
 
   /** @param self this node's id */
   public TopologyLeadership(Topology topology, Lease lease, EpochFences promises, int self) {
@@ -26,6 +27,11 @@ public final class TopologyLeadership implements Leadership {
     this.promises = promises;
     topology.listen(change -> change.removedTables().forEach(promises::forget));
     this.self = self;
+  }
+
+  /** Until this is called, no raft table is served. */
+  public void useRaft(RaftTerms terms) {
+    raft = terms;
   }
 
   @Override
@@ -70,7 +76,7 @@ public final class TopologyLeadership implements Leadership {
   @Override
   public boolean needsLease(int table, int slot) {
     SlotRange range = range(table, slot);
-    return range != null && range.isReplicated();
+    return range != null && range.isReplicated() && !range.isRaft();
   }
 
   /**
@@ -79,7 +85,8 @@ public final class TopologyLeadership implements Leadership {
    */
   public boolean leads(int table, int slot, long epoch) {
     SlotRange range = range(table, slot);
-    return range != null && range.epoch() == epoch && range.leader() == self && isMine(table, slot, range);
+    return range != null && range.epoch() == epoch && range.leader() == self
+        && (range.isRaft() ? raft != null && raft.hasFenced(range) : isMine(table, slot, range));
   }
 
   /** Under the slot's lock: whether nothing greater than that epoch was promised to anybody. */
@@ -110,6 +117,9 @@ public final class TopologyLeadership implements Leadership {
 
   /** @param range of this table, not of an older one: its slots may have been split since */
   private boolean mayServe(Table table, SlotRange range, int slot) {
+    if (range.isRaft()) {
+      return raft != null && !table.isClosed(slot) && raft.serves(range);
+    }
     // In this order: a hold ends when the promise has been made.
     return range.leader() == self && !table.isClosed(slot) && (!range.isReplicated()
         || lease.isHeld() && !holds.has(table.id(), slot) && isMine(table.id(), slot, range));

@@ -39,11 +39,14 @@ public final class DelayedReplies {
     final List<SlotTask> tasks = new ArrayList<>();
     final List<Reply> replies = new ArrayList<>();
 
+    long epoch;
+
     Share(long position) {
       this.position = position;
     }
 
     void add(SlotTask task, Reply reply) {
+      epoch = Math.max(epoch, task.epoch());
       tasks.add(task);
       replies.add(reply);
     }
@@ -144,7 +147,8 @@ public final class DelayedReplies {
         waiter -> shares.getOrDefault(Slot.of(waiter.task), rest).add(waiter.task,
             BlockedClients.reply(waiter)));
     settle(rest, executed.lease(), null);
-    shares.forEach((slot, share) -> followers.whenKept(slot.table(), slot.slot(), slot.slot(), share.position,
+    shares.forEach((slot, share) -> followers.whenKept(slot.table(), slot.slot(), slot.slot(), share.epoch,
+        share.position,
         unknown -> settle(share, executed.lease(), unknown)));
   }
 
@@ -205,7 +209,7 @@ public final class DelayedReplies {
       if (failure != null) {
         task.reply().done(SlotExecutor.misconf(failure));
       } else if (followers.areAsked()) {
-        followers.whenKept(task.table(), task.from(), task.to(), position,
+        followers.whenKept(task.table(), task.from(), task.to(), task.epoch(), position,
             unknown -> task.reply().done(unknown == null ? underLease(task, reply, lease) : unknown));
       } else {
         task.reply().done(underLease(task, reply, lease));

@@ -75,6 +75,11 @@ public interface Followers {
    */
   void whenKept(int table, int from, int to, long position, Kept then);
 
+  /** The same for what ran at that epoch; 0: the current one. A raft leader may have rolled it back since, and lead again. */
+  default void whenKept(int table, int from, int to, long epoch, long position, Kept then) {
+    whenKept(table, from, to, position, then);
+  }
+
   /**
    * Calls back with the number of followers that count and have all records of some slots, of the slot that has the fewest: when it is
    * so many, or all there are, or the time is up. {@link #NOT_LED_HERE}: another node leads one of them by now.

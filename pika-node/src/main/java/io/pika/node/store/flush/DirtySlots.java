@@ -3,6 +3,8 @@ package io.pika.node.store.flush;
 import io.pika.node.store.slot.SlotState;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,13 @@ final class DirtySlots {
         return;
       }
     }
+  }
+
+  /** Moves those of the slots that are queued to the front. */
+  synchronized void hurry(Set<SlotState> chosen) {
+    List<Queued> found = slots.stream().filter(queued -> chosen.contains(queued.slot())).toList();
+    slots.removeIf(queued -> chosen.contains(queued.slot()));
+    found.forEach(this::putFirst);
   }
 
   private void refresh() {

@@ -17,6 +17,7 @@ import io.pika.node.store.slot.StripedLocks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -62,6 +63,7 @@ public final class Flusher {
   private final StripedLocks locks;
   private final StoreOptions options;
   private final DirtySlots dirty = new DirtySlots();
+  private final CommitGate gate = new CommitGate();
   private final WriteStallController room;
   private final Prerequisite prerequisite;
 
@@ -287,8 +289,18 @@ public final class Flusher {
 
   /** One round with all slots, on this thread; before it the one that failed, if there is one. */
   public void flush(NodeLog log) throws LogException {
+    flushNow(log, FOR_EVER, FOR_EVER);
+  }
+
+  /** One round that starts with these slots and takes about their size. It skips a slot that is busy or not committed. */
+  public void flush(NodeLog log, Set<SlotState> slots, long bytes) throws LogException {
+    dirty.hurry(slots);
+    flushNow(log, Math.max(1, bytes), PATIENCE_NANOS);
+  }
+
+  private void flushNow(NodeLog log, long most, long patienceNanos) throws LogException {
     try {
-      flush(log, FOR_EVER, FOR_EVER, () -> false);
+      flush(log, most, patienceNanos, () -> false);
     } catch (RuntimeException e) {
       // Its effects keep their room until it is tried again.
       note(e);
@@ -389,8 +401,9 @@ public final class Flusher {
       }
     }
     leaveDirty(left, end);
-    inRoundBytes = bytes;
-    FlushRound round = new FlushRound(parts, Math.max(written, dirty.position(end)), bytes);
+    List<FlushRound.Part> committed = gate.pass(parts);
+    inRoundBytes = committed.stream().mapToLong(part -> part.layer().toldBytes()).sum();
+    FlushRound round = new FlushRound(committed, Math.max(written, dirty.position(end)), inRoundBytes);
     pending = round;
     return round;
   }

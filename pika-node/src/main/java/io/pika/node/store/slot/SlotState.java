@@ -1,5 +1,6 @@
 package io.pika.node.store.slot;
 
+import io.pika.core.model.RaftEpoch;
 import io.pika.node.history.Digest;
 import io.pika.node.history.History;
 import io.pika.node.store.api.KeyListener;
@@ -76,6 +77,8 @@ public final class SlotState {
   private int rotations;
   /** Index of the newest record that RocksDB has effects of, as far as they are not in memory too. */
   private long storedIndex;
+  /** In a raft table, of the newest record that is known to be committed. Used without the lock. */
+  private volatile long committedIndex;
   /** It is in the flusher's queue, or about to be rotated. */
   private boolean dirty;
   /** The flusher has been told that the slot alone has much. */
@@ -112,6 +115,7 @@ public final class SlotState {
     this.epoch = header.epoch();
     this.index = header.index();
     this.storedIndex = header.index();
+    this.committedIndex = header.index();
     this.keys = header.keys();
     this.digest = header.digest();
     this.history = header.history();
@@ -243,6 +247,23 @@ public final class SlotState {
   /** The log has a record of this slot in the frame that ends here. */
   public void appendedAt(long frameEnd) {
     position = frameEnd;
+  }
+
+  public void commit(long recordIndex) {
+    committedIndex = recordIndex;
+  }
+
+  public long committedIndex() {
+    return committedIndex;
+  }
+
+  /** False for a record that a raft leader may still have to roll back. */
+  public boolean isCommitted(long recordEpoch, long recordIndex) {
+    return !RaftEpoch.isRaft(recordEpoch) || recordIndex <= committedIndex;
+  }
+
+  public boolean hasUncommitted() {
+    return !isCommitted(epoch, index);
   }
 
   public void keyAdded() {

@@ -258,6 +258,12 @@ public final class SplitChild implements AutoCloseable {
     }
   }
 
+  /** False while a raft leader could still roll back a record that the child has. */
+  public boolean isCommitted() {
+    Position newest = progress.summary.newest();
+    return originState.isCommitted(newest.epoch(), newest.index());
+  }
+
   /** Whether it has the last record that it shares with its origin. */
   public boolean isClosed() {
     return progress.closed;

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Listing and syncing. */
-final class Directories {
+public final class Directories {
   private Directories() {}
 
   /** The entries whose whole name matches; none if the directory does not exist. */
-  static List<Path> list(Path directory, String regex) throws IOException {
+  public static List<Path> list(Path directory, String regex) throws IOException {
     if (Files.notExists(directory)) {
       return List.of();
     }
@@ -21,7 +21,7 @@ final class Directories {
     }
   }
 
-  static void sync(Path path) throws IOException {
+  public static void sync(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path)) {
       channel.force(true);
     }

@@ -4,26 +4,30 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** Decides when a member takes a snapshot, which lets Ratis purge its log. An idle member takes none. One thread. */
-final class Compaction {
+public final class Compaction {
   private static final long LOG_BYTES = 64L << 20;
   /** Ratis keeps an index of all unpurged entries on the heap. */
   private static final long LOG_ENTRIES = 20_000;
   /** A new snapshot restarts a transfer of the old one, so the log may grow this many times larger during a transfer. */
   private static final int TRANSFER_FACTOR = 16;
 
-  private final RaftMember member;
+  private final RatisHost<?> member;
   private final Duration interval;
   private long draftedNanos = System.nanoTime();
   private long draftedBytes;
   private long cleanedBelow = -1;
 
-  Compaction(RaftMember member, Duration interval) {
+  public Compaction(RatisHost<?> member, Duration interval) {
     this.member = member;
     this.interval = interval;
   }
 
-  /** Publishes a tick after drafting, so that a follower that is slightly behind still finds its entries in the log. */
   void tick() throws IOException {
+    tick(LOG_BYTES, LOG_ENTRIES);
+  }
+
+  /** Publishes a tick after drafting, so that a follower that is slightly behind still finds its entries in the log. */
+  public void tick(long maxBytes, long maxEntries) throws IOException {
     if (member.isJoining() || !member.voters().contains(member.id())) {
       // Ratis closes a member that is being removed, and deadlocks if a snapshot request arrives meanwhile.
       return;
@@ -34,16 +38,16 @@ final class Compaction {
     }
     if (member.machine().hasDraft()) {
       member.requestSnapshot();
-    } else if (isDue()) {
+    } else if (isDue(maxBytes, maxEntries)) {
       draftedNanos = System.nanoTime();
       draftedBytes = member.machine().appliedBytes();
       member.machine().draftSnapshot();
     }
   }
 
-  private boolean isDue() {
+  private boolean isDue(long maxBytes, long maxEntries) {
     long entries = member.info().getLastAppliedIndex() - Math.max(0, member.machine().snapshotIndex());
-    long fill = Math.max(entries / LOG_ENTRIES, (member.machine().appliedBytes() - draftedBytes) / LOG_BYTES);
+    long fill = Math.max(entries / maxEntries, (member.machine().appliedBytes() - draftedBytes) / maxBytes);
     if (member.rpc().isSendingSnapshot()) {
       return fill >= TRANSFER_FACTOR;
     }

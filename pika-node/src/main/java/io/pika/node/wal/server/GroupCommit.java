@@ -10,8 +10,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -24,17 +22,13 @@ final class GroupCommit implements AutoCloseable {
   static final int MAX_QUEUED_BYTES = 16 << 20;
   /** Charged per command, which also bounds their number. */
   private static final int OVERHEAD_BYTES = 1024;
-  private static final long MIN_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-  /** A commit is stalled after this many average commit times, so that a slow disk does not get fillers all the time. */
-  private static final int STALL_FACTOR = 4;
-  private static final long TIMEOUT_SECONDS = 30;
 
   private final Function<List<WalCommand>, CompletableFuture<List<WalReply>>> raft;
   private final WalMetrics metrics;
   private final FairQueue<Proposal> queue = new FairQueue<>(MAX_QUEUED_BYTES, Proposal::bytes);
   private final Thread thread;
   private volatile boolean closed;
-  private long averageNanos;
+  private final CommitWait commitWait = new CommitWait();
 
   private record Proposal(WalCommand command, int bytes, CompletableFuture<WalReply> reply) {}
 
@@ -93,10 +87,8 @@ final class GroupCommit implements AutoCloseable {
     long started = System.nanoTime();
     try {
       List<WalCommand> commands = batch.stream().map(Proposal::command).toList();
-      List<WalReply> replies = await(raft.apply(commands));
-      long nanos = System.nanoTime() - started;
-      averageNanos += (nanos - averageNanos) / 8;
-      metrics.committed(commands, nanos);
+      List<WalReply> replies = commitWait.await(raft.apply(commands), () -> raft.apply(List.of()));
+      metrics.committed(commands, System.nanoTime() - started);
       for (int i = 0; i < batch.size(); i++) {
         batch.get(i).reply().complete(replies.get(i));
       }
@@ -105,17 +97,6 @@ final class GroupCommit implements AutoCloseable {
     } catch (InterruptedException closing) {
       abandon(batch);
       throw closing;
-    }
-  }
-
-  private List<WalReply> await(Future<List<WalReply>> entry)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    try {
-      return entry.get(Math.max(MIN_STALL_NANOS, STALL_FACTOR * averageNanos), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException slow) {
-      // Ratis's apply thread can miss a wake-up and sleep for 100 ms. Committing an empty entry wakes it.
-      var _ = raft.apply(List.of());
-      return entry.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
   }
 

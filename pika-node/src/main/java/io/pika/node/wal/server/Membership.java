@@ -2,7 +2,7 @@ package io.pika.node.wal.server;
 
 import io.pika.core.model.WalGroup;
 import io.pika.node.wal.state.MemberId;
-import io.pika.node.wal.transport.RaftTransport;
+import io.pika.node.wal.transport.RaftNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The leader's job of moving the raft configuration towards the members that the topology names. One thread. */
-final class Membership {
+public final class Membership {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-  private final RaftMember member;
-  private final RaftTransport transport;
+  private final RatisHost<?> member;
+  private final RaftNetwork transport;
   private Future<?> change = CompletableFuture.completedFuture(null);
 
-  Membership(RaftMember member, RaftTransport transport) {
+  public Membership(RatisHost<?> member, RaftNetwork transport) {
     this.member = member;
     this.transport = transport;
   }
@@ -46,7 +46,7 @@ final class Membership {
   }
 
   /** Returns whether a change is in progress. */
-  boolean reconcile(WalGroup group) throws IOException {
+  public boolean reconcile(WalGroup group) throws IOException {
     List<MemberId> voters = member.voters();
     if (!change.isDone() || voters.isEmpty()) {
       return true;
@@ -71,7 +71,7 @@ final class Membership {
       change = member.transferLeadership(next.stream().filter(running::contains).findFirst().orElseThrow());
       return true;
     }
-    LOG.info("WAL group {}: changing the voters from {} to {}", group.id(), voters, next);
+    LOG.info("Raft group {}: changing the voters from {} to {}", group.id(), voters, next);
     change = member.reconfigure(next);
     return true;
   }

@@ -1,22 +1,28 @@
 package io.pika.node.wal.transport;
 
+import io.pika.node.wal.state.MemberId;
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
 
 /** Passes the requests of other members to one Ratis server. */
-final class RaftEndpoint implements RaftTransport.Handler {
+final class RaftEndpoint implements RaftNetwork.Handler {
   private final RaftServer server;
   private final RaftRpc.Local local;
   /** A retried request must not be acknowledged while the first attempt is still syncing the same entries. */
   private final ReentrantLock writing = new ReentrantLock();
   /** Id of the snapshot transfer in progress. */
   private String transfer = "";
+  private volatile RaftRpc.@Nullable Progress leaderCommit;
 
   RaftEndpoint(RaftServer server, RaftRpc.Local local) {
     this.server = server;
@@ -48,14 +54,25 @@ final class RaftEndpoint implements RaftTransport.Handler {
     };
   }
 
+  RaftRpc.@Nullable Progress leaderCommit() {
+    return leaderCommit;
+  }
+
+  void campaign(RequestVoteRequestProto request) throws IOException {
+    if (!local.mayCampaign()) {
+      throw new IOException("this member could not serve as the leader");
+    }
+    syncVote(request);
+  }
+
   /** Both the candidate and the voter call this before the vote leaves the node. */
-  void syncVote(RequestVoteRequestProto request) throws IOException {
+  private void syncVote(RequestVoteRequestProto request) throws IOException {
     if (!request.getPreVote()) {
       local.syncVote();
     }
   }
 
-  private byte[] exclusively(RaftTransport.Handler handler, Frame frame) throws IOException {
+  private byte[] exclusively(RaftNetwork.Handler handler, Frame frame) throws IOException {
     if (!writing.tryLock()) {
       throw new IOException("it is still writing an earlier request");
     }
@@ -69,12 +86,21 @@ final class RaftEndpoint implements RaftTransport.Handler {
   private byte[] appendEntries(Frame frame) throws IOException {
     var request = AppendEntriesRequestProto.parseFrom(frame.body);
     checkAddressee(request.getServerRequest());
-    return server.appendEntries(request).toByteArray();
+    AppendEntriesReplyProto reply = server.appendEntries(request);
+    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+      leaderCommit = new RaftRpc.Progress(request.getLeaderCommit(), System.nanoTime());
+    }
+    return reply.toByteArray();
   }
 
   private byte[] installSnapshot(Frame frame) throws IOException {
     var request = InstallSnapshotRequestProto.parseFrom(frame.body);
     checkAddressee(request.getServerRequest());
+    int leader = MemberId.parse(request.getServerRequest().getRequestorId().toStringUtf8()).node();
+    if (!local.isReadyForSnapshot(leader, request.getSnapshotChunk().getTermIndex().getIndex())) {
+      return InstallSnapshotReplyProto.newBuilder().setResult(InstallSnapshotResult.IN_PROGRESS).build()
+          .toByteArray();
+    }
     if (request.getSnapshotChunk().getRequestIndex() == 0) {
       transfer = request.getSnapshotChunk().getRequestId();
       local.beginSnapshotTransfer();

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
@@ -34,16 +35,17 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
-/** Plugs one Ratis server into the {@link RaftTransport}. No message passes in either direction before {@link #open}. */
+/** Plugs one Ratis server into the {@link RaftNetwork}. No message passes in either direction before {@link #open}. */
 public final class RaftRpc implements RaftServerRpc, ServerFactory {
   /** The follower syncs the whole snapshot before it answers the last chunk. */
   private static final Duration LAST_CHUNK_TIMEOUT = Duration.ofMinutes(1);
 
-  private final RaftTransport transport;
+  private final RaftNetwork transport;
   private final int group;
   private final Map<Integer, String> errors = new ConcurrentHashMap<>();
+  private final Map<Integer, Progress> followers = new ConcurrentHashMap<>();
   private volatile @Nullable RaftEndpoint endpoint;
-  private volatile long snapshotChunkNanos = System.nanoTime() - RaftTransport.TIMEOUT.toNanos();
+  private volatile long snapshotChunkNanos = System.nanoTime() - RaftNetwork.TIMEOUT.toNanos();
 
   /** The member on this node. Called on connection threads. */
   public interface Local {
@@ -52,7 +54,19 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     void beginSnapshotTransfer() throws IOException;
 
     void syncVote() throws IOException;
+
+    /** A member whose state is not in the snapshot's files answers false until it has fetched that state from the leader. */
+    default boolean isReadyForSnapshot(int leader, long index) {
+      return true;
+    }
+
+    default boolean mayCampaign() {
+      return true;
+    }
   }
+
+  /** A log index that another member had at a reading of {@link System#nanoTime}. */
+  public record Progress(long index, long nanos) {}
 
   /** Ratis instantiates this by name. */
   public static final class Plugin implements RpcType {
@@ -67,7 +81,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     }
   }
 
-  public RaftRpc(RaftTransport transport, int group) {
+  public RaftRpc(RaftNetwork transport, int group) {
     this.transport = transport;
     this.group = group;
   }
@@ -96,36 +110,57 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     errors.clear();
   }
 
+  /** How far a follower's log matched at its last reply. */
+  public Optional<Progress> matched(int follower) {
+    return Optional.ofNullable(followers.get(follower));
+  }
+
+  /** The commit index in the leader's last request. */
+  public Optional<Progress> leaderCommit() {
+    return Optional.ofNullable(endpoint).map(RaftEndpoint::leaderCommit);
+  }
+
   public boolean isSendingSnapshot() {
-    return System.nanoTime() - snapshotChunkNanos < RaftTransport.TIMEOUT.toNanos();
+    return System.nanoTime() - snapshotChunkNanos < RaftNetwork.TIMEOUT.toNanos();
   }
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    requireOpen().syncVote(request);
+    requireOpen().campaign(request);
     return RequestVoteReplyProto.parseFrom(
-        call(request.getServerRequest(), Frame.REQUEST_VOTE, request.toByteArray(), RaftTransport.TIMEOUT));
+        call(request.getServerRequest(), Frame.REQUEST_VOTE, request.toByteArray(), RaftNetwork.TIMEOUT));
   }
 
   @Override
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
-    return AppendEntriesReplyProto.parseFrom(
-        call(request.getServerRequest(), Frame.APPEND_ENTRIES, request.toByteArray(), RaftTransport.TIMEOUT));
+    var reply = AppendEntriesReplyProto.parseFrom(
+        call(request.getServerRequest(), Frame.APPEND_ENTRIES, request.toByteArray(), RaftNetwork.TIMEOUT));
+    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+      long index = request.getEntriesCount() == 0
+          ? request.getPreviousLog().getIndex()
+          : request.getEntriesList().getLast().getIndex();
+      followers.put(addressee(request.getServerRequest()), new Progress(index, System.nanoTime()));
+    }
+    return reply;
   }
 
   @Override
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
     return StartLeaderElectionReplyProto.parseFrom(
-        call(request.getServerRequest(), Frame.START_ELECTION, request.toByteArray(), RaftTransport.TIMEOUT));
+        call(request.getServerRequest(), Frame.START_ELECTION, request.toByteArray(), RaftNetwork.TIMEOUT));
   }
 
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-    Duration timeout = request.getSnapshotChunk().getDone() ? LAST_CHUNK_TIMEOUT : RaftTransport.TIMEOUT;
+    Duration timeout = request.getSnapshotChunk().getDone() ? LAST_CHUNK_TIMEOUT : RaftNetwork.TIMEOUT;
     byte[] reply = call(request.getServerRequest(), Frame.INSTALL_SNAPSHOT, request.toByteArray(), timeout);
     snapshotChunkNanos = System.nanoTime();
     return InstallSnapshotReplyProto.parseFrom(reply);
+  }
+
+  private static int addressee(RaftRpcRequestProto header) {
+    return MemberId.parse(header.getReplyId().toStringUtf8()).node();
   }
 
   private RaftEndpoint requireOpen() throws IOException {
@@ -139,7 +174,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
   private byte[] call(RaftRpcRequestProto header, int type, byte[] body, Duration timeout)
       throws IOException {
     requireOpen();
-    int node = MemberId.parse(header.getReplyId().toStringUtf8()).node();
+    int node = addressee(header);
     try {
       byte[] reply = transport.call(node, new Frame(type, group, body), timeout);
       errors.remove(node);

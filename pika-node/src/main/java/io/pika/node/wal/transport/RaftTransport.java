@@ -1,21 +1,16 @@
 package io.pika.node.wal.transport;
 
 import io.pika.core.model.NodeInfo;
-import io.pika.core.rpc.WalMemberStatus;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.Credentials;
-import io.pika.node.wal.state.MemberId;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,8 +24,7 @@ import org.slf4j.LoggerFactory;
  * Blocking calls between WAL servers, one at a time per connection. Replaces Ratis's transports, which cannot present the cluster secret
  * and keep addresses in the raft log, where changing them needs a quorum. Here addresses come from the topology. Thread-safe.
  */
-public final class RaftTransport implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(3);
+public final class RaftTransport implements RaftNetwork, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
   private static final int TICK_MS = 500;
@@ -45,10 +39,6 @@ public final class RaftTransport implements AutoCloseable {
   private final Semaphore inbound = new Semaphore(MAX_INBOUND);
   private final Map<Integer, Queue<Connection>> idle = new ConcurrentHashMap<>();
   private final Map<Integer, Handler> handlers = new ConcurrentHashMap<>();
-
-  interface Handler {
-    byte[] handle(Frame request) throws IOException;
-  }
 
   private record Connection(Socket socket, Authenticator.Streams streams) {}
 
@@ -68,31 +58,23 @@ public final class RaftTransport implements AutoCloseable {
     acceptor.start();
   }
 
-  InetSocketAddress address() {
+  @Override
+  public InetSocketAddress address() {
     return (InetSocketAddress) listener.getLocalSocketAddress();
   }
 
-  /** Empty if the node does not answer, runs no member of the group, or has left its address to another node. */
-  public Optional<WalMemberStatus> status(int node, int group) {
-    try {
-      return Optional
-          .of(WalMemberStatus.parseFrom(call(node, new Frame(Frame.STATUS, group, new byte[0]), TIMEOUT)))
-          .filter(status -> MemberId.parse(status.getMember()).node() == node);
-    } catch (IOException unreachable) {
-      return Optional.empty();
-    }
-  }
-
-  void register(int group, Handler handler) {
+  @Override
+  public void register(int group, Handler handler) {
     handlers.put(group, handler);
   }
 
-  void unregister(int group, Handler handler) {
+  @Override
+  public void unregister(int group, Handler handler) {
     handlers.remove(group, handler);
   }
 
-  /** The request may be delivered twice. An interrupt ends the call. */
-  byte[] call(int node, Frame request, Duration timeout) throws IOException {
+  @Override
+  public byte[] call(int node, Frame request, Duration timeout) throws IOException {
     Queue<Connection> pool = idle.computeIfAbsent(node, _ -> new ArrayBlockingQueue<>(MAX_IDLE_PER_NODE));
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
@@ -110,10 +92,7 @@ public final class RaftTransport implements AutoCloseable {
         // The pooled connection may predate a restart of the peer.
         continue;
       }
-      if (reply.type != Frame.REPLY) {
-        throw new IOException(new String(reply.body, StandardCharsets.UTF_8));
-      }
-      return reply.body;
+      return reply.result();
     }
   }
 
@@ -176,7 +155,8 @@ public final class RaftTransport implements AutoCloseable {
       Authenticator.Streams streams = authenticator.asServer(socket);
       while (true) {
         deadlines.set(socket, IDLE_TIMEOUT);
-        answer(Frame.read(streams.in())).write(streams.out());
+        Frame request = Frame.read(streams.in());
+        request.answer(handlers.get(request.group)).write(streams.out());
       }
     } catch (IOException ended) {
       LOG.debug("raft connection from {} ended: {}", socket.getRemoteSocketAddress(), ended.toString());
@@ -184,21 +164,6 @@ public final class RaftTransport implements AutoCloseable {
       deadlines.close(socket);
       inbound.release();
     }
-  }
-
-  private Frame answer(Frame request) {
-    Handler handler = handlers.get(request.group);
-    try {
-      return handler == null
-          ? error(request, "it runs no member of the group")
-          : new Frame(Frame.REPLY, request.group, handler.handle(request));
-    } catch (IOException | RuntimeException failure) {
-      return error(request, Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
-    }
-  }
-
-  private static Frame error(Frame request, String message) {
-    return new Frame(Frame.ERROR, request.group, message.getBytes(StandardCharsets.UTF_8));
   }
 
   /** The port is free when this returns. */

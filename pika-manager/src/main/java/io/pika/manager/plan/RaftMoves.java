@@ -1,0 +1,61 @@
+package io.pika.manager.plan;
+
+import io.pika.core.model.RaftGroup;
+import io.pika.core.model.RaftPlacement;
+import io.pika.core.model.SlotRange;
+import io.pika.manager.plan.Placement.Candidate;
+import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.Request;
+import io.pika.manager.state.StateView;
+import io.pika.manager.state.TableRecord;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Begins the moves that give a raft table its number of replicas, on nodes that stay. {@link RaftPlanner} completes them. */
+final class RaftMoves {
+  private RaftMoves() {}
+
+  static Request.Reshaped begin(SlotRange range, List<Integer> members) {
+    return new Request.Reshaped(range, range.with(range.asRaft().movingTo(RaftGroup.of(members))));
+  }
+
+  /** What the range's move waits for; empty if there is none. */
+  static Optional<String> progress(SlotRange range) {
+    RaftPlacement raft = range.asRaft();
+    if (raft.next() != null) {
+      return Optional.of("a majority of raft groups " + raft.group().id() + " and " + raft.next().id()
+          + " to move " + Settlement.slots(range));
+    }
+    if (!raft.pending().isEmpty()) {
+      return Optional.of("node " + raft.pending().getFirst() + " to copy " + Settlement.slots(range));
+    }
+    return range.learners().stream().findFirst()
+        .map(node -> "node " + node + " to give up " + Settlement.slots(range));
+  }
+
+  static List<Request.Reshaped> reshape(StateView state, Observations observations,
+      List<Candidate> candidates, TableRecord table, Collection<String> waits) {
+    RaftSets sets = new RaftSets(state.replicatedTables());
+    int size = table.replication().replicas();
+    List<Request.Reshaped> changes = new ArrayList<>();
+    for (SlotRange range : table.ranges()) {
+      RaftPlacement raft = range.asRaft();
+      List<Integer> kept = raft.group().members().stream()
+          .filter(node -> state.node(node) instanceof NodeRecord known && !known.leaving())
+          .sorted(Comparator.comparing(node -> !(observations.of(node).isAlive() && raft.isHeldBy(node))))
+          .limit(size).toList();
+      if (raft.next() != null || (kept.size() == size && raft.group().members().size() == size)) {
+        progress(range).ifPresent(waits::add);
+      } else if (kept.size()
+          + candidates.stream().filter(each -> !kept.contains(each.node())).count() < size) {
+        waits.add("more nodes for the replicas of " + table.name());
+      } else {
+        changes.add(begin(range, sets.complete(kept, size, candidates)));
+      }
+    }
+    return changes;
+  }
+}

@@ -1,0 +1,122 @@
+package io.pika.manager.plan;
+
+import io.pika.core.model.RaftEpoch;
+import io.pika.core.model.RaftGroup;
+import io.pika.core.model.RaftPlacement;
+import io.pika.core.model.SlotRange;
+import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.RaftTables;
+import io.pika.manager.state.Request;
+import io.pika.manager.state.StateView;
+import io.pika.manager.state.TableRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Records the leaders that raft groups have elected, and carries every move that has begun to its end, whatever becomes of its job. See
+ * docs/internals/raft-tables.md.
+ */
+final class RaftPlanner {
+  private final StateView state;
+  private final Observations observations;
+  private final RaftReports reports;
+  private final Map<RaftGroup, Optional<RaftReports.Leader>> leaders = new HashMap<>();
+
+  RaftPlanner(StateView state, Observations observations) {
+    this.state = state;
+    this.observations = observations;
+    this.reports = new RaftReports(observations);
+  }
+
+  List<Request> plan() {
+    List<Request> steps = new ArrayList<>();
+    for (TableRecord table : RaftTables.all(state)) {
+      List<Request.Reshaped> changes = table.ranges().stream()
+          .map(range -> new Request.Reshaped(range, withLeader(next(range))))
+          .filter(change -> !change.after().equals(change.before())).toList();
+      if (!changes.isEmpty()) {
+        steps.add(new Request.ChangeRaftRanges(table.id(), changes));
+      }
+    }
+    return steps;
+  }
+
+  private Optional<RaftReports.Leader> leader(RaftGroup group) {
+    return leaders.computeIfAbsent(group, reports::leader);
+  }
+
+  private SlotRange withLeader(SlotRange range) {
+    return leader(range.asRaft().group())
+        .map(leader -> range.ledInTerm(leader.report().getTerm(), leader.node())).orElse(range);
+  }
+
+  private SlotRange next(SlotRange range) {
+    RaftPlacement raft = range.asRaft();
+    List<Integer> pending = raft.pending().stream().filter(node -> reports.of(raft.group(), node)
+        .filter(report -> report.getCopiedVersion() >= range.since()).isEmpty()).toList();
+    RaftGroup target = raft.next();
+    if (!pending.equals(raft.pending())) {
+      return range.with(raft.withPending(pending));
+    }
+    if (target == null) {
+      return withoutFormerMembers(range);
+    }
+    return raft.closed() ? switchGroups(range, target) : close(range, target);
+  }
+
+  /** A former member keeps its copy for as long as a new one may need it, unless its node is being removed. */
+  private SlotRange withoutFormerMembers(SlotRange range) {
+    RaftPlacement raft = range.asRaft();
+    List<Integer> members = raft.group().members();
+    if (range.replicas().size() == members.size() || members.stream().noneMatch(raft::isHeldBy)) {
+      return range;
+    }
+    return range.inRaft(range.epoch(), range.leader(),
+        range.replicas().stream()
+            .filter(node -> members.contains(node) || (!raft.pending().isEmpty() && stays(node))).toList(),
+        raft);
+  }
+
+  /** Clients wait from here on, so both groups must be working. */
+  private SlotRange close(SlotRange range, RaftGroup target) {
+    RaftPlacement raft = range.asRaft();
+    if (target.members().stream().anyMatch(node -> !raft.group().members().contains(node)
+        && (!stays(node) || observations.of(node).health() == Health.DEAD))) {
+      return range.with(RaftPlacement.in(raft.group(), raft.pending()));
+    }
+    long holders = reports.members(raft.group(), _ -> true).stream().filter(raft::isHeldBy).count();
+    return holders >= raft.group().majority() && leader(raft.group()).isPresent()
+        && leader(target).isPresent() ? range.with(raft.asClosed()).decidedAt(0) : range;
+  }
+
+  /** Needs a majority that has stored the final contents. A member that is slower copies them, or finds that it has them. */
+  private SlotRange switchGroups(SlotRange range, RaftGroup target) {
+    RaftPlacement raft = range.asRaft();
+    List<Integer> sealed = reports.members(raft.group(), report -> report.getSealedVersion() >= range.since())
+        .stream().filter(raft::isHeldBy).toList();
+    boolean awaitsLeader = leader(target).filter(leader -> raft.isHeldBy(leader.node())
+        && !sealed.contains(leader.node()) && isInSync(raft.group(), leader.node())).isPresent();
+    if (sealed.size() < raft.group().majority() || awaitsLeader) {
+      return range;
+    }
+    List<Integer> pending = target.members().stream().filter(node -> !sealed.contains(node)).toList();
+    return range.inRaft(RaftEpoch.of(RaftEpoch.generation(range.epoch()) + 1, 0), target.members().getFirst(),
+        Stream.concat(target.members().stream(), sealed.stream()).distinct().toList(),
+        RaftPlacement.in(target, pending)).decidedAt(0);
+  }
+
+  private boolean isInSync(RaftGroup group, int node) {
+    return leader(group)
+        .filter(leader -> leader.node() == node || leader.report().getInSyncList().contains(node)).isPresent()
+        && reports.of(group, node).filter(report -> report.getError().isEmpty()).isPresent();
+  }
+
+  private boolean stays(int node) {
+    NodeRecord known = state.node(node);
+    return known != null && !known.leaving();
+  }
+}

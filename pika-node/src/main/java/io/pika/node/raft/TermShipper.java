@@ -1,0 +1,123 @@
+package io.pika.node.raft;
+
+import io.pika.core.model.SlotRange;
+import io.pika.node.log.LogCursor;
+import io.pika.node.log.NodeLog;
+import io.pika.node.log.RecordHeader;
+import io.pika.node.wal.server.CommitWait;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/** Proposes the records of one term from the node log. One batch is in flight; what is written meanwhile forms the next. One thread. */
+final class TermShipper implements AutoCloseable {
+  private static final int BATCH_BYTES = 512 << 10;
+
+  private final GroupContext context;
+  private final TableMember member;
+  private final LeaderTerm term;
+  private final NodeLog log;
+  private final LogCursor cursor;
+  private final CommitWait commitWait = new CommitWait();
+  private long fenceVersion;
+
+  TermShipper(GroupContext context, TableMember member, LeaderTerm term) {
+    this.context = context;
+    this.member = member;
+    this.term = term;
+    log = context.node().store().log();
+    cursor = new LogCursor(log, term.committedPosition());
+    log.hold(this, cursor.position());
+  }
+
+  void awaitWork(Duration timeout) throws InterruptedException {
+    log.awaitAppend(() -> cursor.position() < log.endPosition() || term.hasWaiters() || term.hasEnded()
+        || term.fence().version() > fenceVersion, timeout.toNanos());
+  }
+
+  /** Commits the next batch, if there is a reason to. After an exception the term must end. */
+  void ship() throws IOException, InterruptedException {
+    ByteBuffer records = readBatch();
+    LeaderTerm.Fence fence = term.fence();
+    boolean fences = fence.version() > fenceVersion && fence.position() <= cursor.position();
+    if (fences) {
+      fenceVersion = fence.version();
+    }
+    if (records.hasRemaining() || fences || term.needsLease()) {
+      long proposedNanos = System.nanoTime();
+      commit(0, records);
+      term.extendLease(proposedNanos);
+    }
+    if (fences) {
+      // Followers learn of a commit with the next entry, and clients wait until they have applied the fence.
+      var _ = member.commit(RaftEntry.filler());
+    }
+    term.advance(cursor.position());
+    log.hold(this, cursor.position());
+  }
+
+  /** Stops commands, commits their records and gives up the lease. */
+  void release() throws IOException, InterruptedException {
+    term.pause();
+    context.node().topology().whileUnchanged(() -> term.include(context.layout()));
+    term.forEachSlot((slot, _) -> context.slots().awaitCommands(slot));
+    for (long end = log.endPosition(); cursor.position() < end;) {
+      ship();
+    }
+    term.dropLease();
+    commit(RaftEntry.RELEASE, ByteBuffer.allocate(0));
+    term.release();
+  }
+
+  private ByteBuffer readBatch() throws IOException {
+    ByteArrayOutputStream records = new ByteArrayOutputStream();
+    try {
+      for (long end = log.endPosition(); cursor.position() < end && records.size() < BATCH_BYTES;) {
+        collect(Objects.requireNonNull(cursor.next()), records);
+      }
+    } catch (LogCursor.GoneException trimmed) {
+      throw new IOException(trimmed.getMessage(), trimmed);
+    }
+    return ByteBuffer.wrap(records.toByteArray());
+  }
+
+  private void collect(ByteBuffer frame, ByteArrayOutputStream records) {
+    while (frame.hasRemaining()) {
+      RecordHeader header = RecordHeader.peek(frame);
+      SlotRange range = context.rangeOf(header.table(), header.slot());
+      if (range != null && header.position().epoch() == term.epochOf(range)) {
+        records.write(frame.array(), frame.arrayOffset() + frame.position(), header.bytes());
+      }
+      frame.position(frame.position() + header.bytes());
+    }
+  }
+
+  private void commit(int flags, ByteBuffer records) throws IOException, InterruptedException {
+    long started = System.nanoTime();
+    RaftEntry batch = new RaftEntry(flags, term.number(), context.node().topology().completeVersion(),
+        fenceVersion, records);
+    try {
+      for (RaftEntry entry : batch.fragments()) {
+        long logTerm = commitWait.await(
+            member.commit(entry.encode()).thenApply(reply -> ((TableStateMachine.Committed) reply).term()),
+            () -> member.commit(RaftEntry.filler()));
+        if (logTerm != term.number()) {
+          throw new IOException("the term has changed");
+        }
+      }
+    } catch (ExecutionException | TimeoutException unknownOutcome) {
+      throw new IOException("an entry was not committed", unknownOutcome);
+    }
+    context.metrics().committed(records.remaining(), System.nanoTime() - started);
+  }
+
+  @Override
+  public void close() throws IOException {
+    log.hold(this, Long.MAX_VALUE);
+    cursor.close();
+  }
+}

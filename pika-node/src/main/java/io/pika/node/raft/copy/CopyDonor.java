@@ -1,0 +1,133 @@
+package io.pika.node.raft.copy;
+
+import io.pika.core.model.Table;
+import io.pika.core.rpc.SlotCopyHeader;
+import io.pika.core.rpc.SlotCopyPart;
+import io.pika.core.rpc.SlotCopyReply;
+import io.pika.core.rpc.SlotCopyRequest;
+import io.pika.node.copy.Chunk;
+import io.pika.node.copy.CopyRate;
+import io.pika.node.copy.CopySource;
+import io.pika.node.log.LogSearch.Slot;
+import io.pika.node.store.Store;
+import io.pika.node.store.transfer.RaftSlots;
+import io.pika.node.wal.transport.Frame;
+import io.pika.node.wal.transport.RaftNetwork;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+
+/** Serves slots as the storage engine has them, which is committed and covers this node's last raft snapshot. Needs no quorum. Thread-safe. */
+public final class CopyDonor implements RaftNetwork.Handler, AutoCloseable {
+  private static final int CHUNK_BYTES = 192 << 10;
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final Store store;
+  private final RaftSlots slots;
+  private final CopyRate rate;
+  private final IntToLongFunction placementVersions;
+  /** By the node that copies. */
+  private final Map<Integer, OpenCopy> copies = new ConcurrentHashMap<>();
+  private boolean closed;
+
+  private static final class OpenCopy {
+    private final CopySource source;
+    private final SlotCopyHeader header;
+    private int nextPart;
+    private volatile long usedNanos = System.nanoTime();
+
+    OpenCopy(CopySource source, SlotCopyHeader header) {
+      this.header = header;
+      this.source = source;
+    }
+  }
+
+  /** The function gives, by group, the topology version of the last change of its ranges. */
+  public CopyDonor(Store store, CopyRate rate, IntToLongFunction placementVersions) {
+    this.store = store;
+    this.slots = new RaftSlots(store);
+    this.rate = rate;
+    this.placementVersions = placementVersions;
+  }
+
+  @Override
+  public byte[] handle(Frame frame) throws IOException {
+    SlotCopyReply reply = answer(SlotCopyRequest.parseFrom(frame.body)).build();
+    if (reply.hasPart()) {
+      LockSupport.parkNanos(Math.min(MAX_PAUSE_NANOS, rate.reserve(reply.getSerializedSize())));
+    }
+    return reply.toByteArray();
+  }
+
+  private synchronized SlotCopyReply.Builder answer(SlotCopyRequest request) throws IOException {
+    if (closed) {
+      throw new IOException("it is stopping");
+    }
+    SlotCopyReply.Builder reply = SlotCopyReply.newBuilder();
+    return switch (request.getCallCase()) {
+      case PLACEMENT_OF_GROUP ->
+        reply.setPlacementVersion(placementVersions.applyAsLong(request.getPlacementOfGroup()));
+      case LIST -> reply.addAllStoredIndexes(storedIndexes(request.getList()));
+      case OPEN -> reply.setHeader(
+          open(request.getNode(), new Slot(request.getOpen().getTable(), request.getOpen().getFrom())));
+      case PART -> reply.setPart(part(request.getNode(), request.getCopy(), request.getPart()));
+      case CALL_NOT_SET -> throw new IOException("unknown request");
+    };
+  }
+
+  private List<Long> storedIndexes(SlotCopyRequest.Slots range) {
+    return IntStream.rangeClosed(range.getFrom(), range.getTo()).limit(Table.MAX_SLOTS)
+        .mapToObj(slot -> slots.storedIndex(new Slot(range.getTable(), slot))).toList();
+  }
+
+  private SlotCopyHeader open(int node, Slot slot) {
+    end(node);
+    CopySource source = new CopySource(store.images().takeStored(slot.table(), slot.slot()), CHUNK_BYTES);
+    SlotCopyHeader header = StagedCopy.header(slot, source.summary());
+    copies.put(node, new OpenCopy(source, header));
+    return header;
+  }
+
+  private SlotCopyPart part(int node, SlotCopyHeader header, int number) throws IOException {
+    OpenCopy copy = copies.get(node);
+    if (copy == null || !copy.header.equals(header) || copy.nextPart != number) {
+      throw new IOException("the copy has ended");
+    }
+    copy.nextPart++;
+    copy.usedNanos = System.nanoTime();
+    Chunk chunk = copy.source.next(copy.source.furthest());
+    if (chunk.last()) {
+      end(node);
+    }
+    return StagedCopy.part(chunk, copy.source.given());
+  }
+
+  private void end(int node) {
+    OpenCopy copy = copies.remove(node);
+    if (copy != null) {
+      copy.source.close();
+    }
+  }
+
+  /** An open copy keeps the engine from freeing overwritten data. */
+  public void endIdleCopies() {
+    copies.forEach((node, copy) -> {
+      if (System.nanoTime() - copy.usedNanos > IDLE_NANOS) {
+        end(node);
+      }
+    });
+  }
+
+  /** The store is not read after this. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    copies.keySet().forEach(this::end);
+  }
+}
