@@ -16,6 +16,7 @@ import io.pika.node.storage.image.Images;
 import io.pika.node.storage.image.SortedChanges;
 import io.pika.node.storage.server.HistoryService;
 import io.pika.node.storage.table.StoredTable;
+import io.pika.node.store.format.Layout;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -68,7 +69,9 @@ final class ServerlessTables {
       for (SlotCheckpoint slot : slots) {
         for (; more && entries.slot() == slot.getSlot(); more = entries.next()) {
           progress.copied(entries.key());
-          image.add(slot.getSlot(), entries.key(), entries.value());
+          if (entries.key().get(0) != Layout.INTERNAL) {
+            image.add(slot.getSlot(), entries.key(), entries.value());
+          }
         }
         image.endSlot(BackupImages.inFirstEpoch(slot));
       }

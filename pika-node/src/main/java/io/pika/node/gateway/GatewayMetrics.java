@@ -7,11 +7,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.proxy.activation.ActivationStats;
 import io.pika.proxy.activation.Activator;
+import io.pika.proxy.routing.RouterStats;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The metrics of this node's activator. */
-public record GatewayMetrics(Activator activator) implements MeterBinder {
+/** The metrics of this node's activator, and its replays. */
+public record GatewayMetrics(Activator activator, RouterStats router) implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     ActivationStats stats = activator.stats();
@@ -25,6 +26,10 @@ public record GatewayMetrics(Activator activator) implements MeterBinder {
         .register(registry);
     FunctionCounter.builder("pika.gateway.wake.timeouts", stats.timeouts(), LongAdder::doubleValue)
         .description("Requests that no compute node took within wake-timeout").register(registry);
+    FunctionCounter.builder("pika.gateway.replays", router.replayed(), LongAdder::doubleValue)
+        .description(
+            "Requests and fast-path frames that were replayed because the reply of a compute node was lost")
+        .register(registry);
     Gauge.builder("pika.gateway.held.requests", activator, Activator::heldRequests)
         .description("Requests that are waiting for a table to wake").register(registry);
   }

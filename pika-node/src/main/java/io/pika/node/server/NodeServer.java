@@ -538,7 +538,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   public MeterBinder gatewayMetrics() {
-    return new GatewayMetrics(activator);
+    return new GatewayMetrics(activator, router.stats());
   }
 
   /** What people can ask. */

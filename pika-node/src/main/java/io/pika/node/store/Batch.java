@@ -48,7 +48,7 @@ public final class Batch {
   private long nowMs;
   private final RecordBuffer records;
   private final SlotViews views = new SlotViews();
-  private final ArrayList<Undo> undos = new ArrayList<>();
+  private final ArrayList<Runnable> undos = new ArrayList<>();
   private final WorkMeter meter;
   private @Nullable Prefetch prefetch;
   private final @Nullable RemoteReader remote;
@@ -72,35 +72,24 @@ public final class Batch {
   /** A point within a command. */
   public record Savepoint(boolean changed, int recordBytes, int undos, long keys) {}
 
-  private sealed interface Undo {
-    void run();
-  }
-
-  private record UndoEntry(Memtable layer, HashedKey key, byte @Nullable [] before) implements Undo {
+  private record UndoEntry(Memtable layer, HashedKey key, byte @Nullable [] before) implements Runnable {
     @Override
     public void run() {
       layer.restore(key, before);
     }
   }
 
-  private record UndoInPlace(Memtable layer, Overwritten overwritten) implements Undo {
+  private record UndoInPlace(Memtable layer, Overwritten overwritten) implements Runnable {
     @Override
     public void run() {
       overwritten.restore(layer);
     }
   }
 
-  private record UndoRange(Memtable layer, Memtable.Removed removed) implements Undo {
+  private record UndoRange(Memtable layer, Memtable.Removed removed) implements Runnable {
     @Override
     public void run() {
       layer.restore(removed);
-    }
-  }
-
-  private record UndoAnnouncement(List<Notification> announcements) implements Undo {
-    @Override
-    public void run() {
-      announcements.removeLast();
     }
   }
 
@@ -345,10 +334,17 @@ public final class Batch {
     view.forgetRead();
   }
 
+  /** Runs the action if the batch is rolled back to before this point. */
+  public void onUndo(Runnable action) {
+    undos.add(action);
+  }
+
   /** From now on the listener, and no other, is told of keys that are written in the running command's slot. */
   public void listen(KeyListener listener) {
     running().state().listen(listener);
   }
+
+  boolean isRunning() { return current != null; }
 
   /** Ends the command unless it was dropped. */
   public void endIfBegun() {
@@ -458,7 +454,7 @@ public final class Batch {
   /** Taken back with the effects of the command that announces it. */
   void announce(Notification announcement) {
     announcements.add(announcement);
-    undos.add(new UndoAnnouncement(announcements));
+    undos.add(announcements::removeLast);
   }
 
   /** Counts as an effect of the running command. */

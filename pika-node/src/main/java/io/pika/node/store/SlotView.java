@@ -482,7 +482,12 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
       return;
     }
     slot.reads().forgetAll();
-    batch.deleteRange(slot, Layout.DATA_FROM, Layout.DATA_TO);
+    if (batch.mayMiss()) {
+      batch.deleteRange(slot, Layout.DATA_FROM, Layout.INTERNAL_FROM);
+      batch.deleteRange(slot, Layout.INTERNAL_TO, Layout.DATA_TO);
+    } else {
+      batch.deleteRange(slot, Layout.DATA_FROM, Layout.DATA_TO);
+    }
     slot.resetKeyCount(0);
     if (changes != null) {
       changes.cleared();
@@ -496,6 +501,15 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   /** What is to be known of a key to tell later whether it was touched. */
   WatchStamp stamp(byte[] key, long epoch) {
+    WatchStamp stamp = readStamp(key, epoch);
+    WatchLog log = slot.watchLog();
+    if (log != null && batch.mayMiss()) {
+      log.watched(epoch).add(key, stamp);
+    }
+    return stamp;
+  }
+
+  private WatchStamp readStamp(byte[] key, long epoch) {
     byte[] found = read(key);
     if (found == null || Layout.expired(found, nowMs())) {
       return new WatchStamp(epoch, slot.life(), slot.index(), slot.digest(), WatchStamp.ABSENT, 0);
@@ -515,10 +529,13 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     if (stamp.index() == slot.index() && sameRecords) {
       return false;
     }
+    WatchLog log = slot.watchLog();
+    if (log != null && batch.mayMiss() && log.watched(epoch).isUnchanged(key, stamp)) {
+      return false;
+    }
     if (stamp.epoch() != epoch || stamp.life() != slot.life()) {
       return true;
     }
-    WatchLog log = slot.watchLog();
     return log == null || log.isTouched(key, stamp);
   }
 

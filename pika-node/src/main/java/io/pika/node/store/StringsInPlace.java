@@ -237,6 +237,9 @@ public final class StringsInPlace {
     batch.end();
   }
 
+  /** Whether a command has begun and not ended. */
+  public boolean isWriting() { return batch.isRunning(); }
+
   /** Writes the key. @param value may be the one that it has */
   public void put(byte[] value, int from, int to, long expireAtMs) {
     SlotView view = views[current];

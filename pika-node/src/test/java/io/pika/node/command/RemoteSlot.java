@@ -15,6 +15,7 @@ import io.pika.node.engine.task.RangeTask;
 import io.pika.node.engine.task.RunResult;
 import io.pika.node.engine.task.SlotJob;
 import io.pika.node.engine.task.SlotTask;
+import io.pika.node.engine.task.Tagged;
 import io.pika.node.engine.task.TaskOwner;
 import io.pika.node.engine.task.Transaction;
 import io.pika.node.event.CountedReads;
@@ -108,6 +109,15 @@ final class RemoteSlot implements AutoCloseable {
         lines.stream().map(line -> ByteBufUtil.getBytes(request(line).raw())).toList());
   }
 
+  /** Sends one attempt of a request as a gateway would. */
+  CompletableFuture<Reply> send(Request request, Tagged tagged) {
+    CompletableFuture<Reply> reply = new CompletableFuture<Reply>().orTimeout(60, TimeUnit.SECONDS);
+    SlotTask task = new SlotTask(TABLE, 0, bench.epoch, request, Objects.requireNonNull(jobs.find(request)),
+        new FutureReply(reply), false, tagged.client(), tagged);
+    loop.execute(() -> new Client().back(List.of(task)));
+    return reply;
+  }
+
   /** Sends one client's pipeline. */
   List<CompletableFuture<Reply>> send(List<Request> requests) {
     List<CompletableFuture<Reply>> replies = new ArrayList<>();
@@ -119,7 +129,7 @@ final class RemoteSlot implements AutoCloseable {
           : RequestChecks.refusal(request);
       if (refusal == null) {
         SlotJob job = jobs.find(request) != null ? jobs.find(request) : jobs.handlers().findNested(request);
-        tasks.add(new SlotTask(TABLE, 0, 1, request, Objects.requireNonNull(job),
+        tasks.add(new SlotTask(TABLE, 0, bench.epoch, request, Objects.requireNonNull(job),
             new FutureReply(replies.getLast())));
       } else {
         replies.getLast().complete(refusal);

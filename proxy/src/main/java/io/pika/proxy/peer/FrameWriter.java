@@ -1,11 +1,11 @@
 package io.pika.proxy.peer;
 
-import io.pika.proxy.protocol.ReplyEncoder;
-import io.pika.proxy.protocol.ReplySize;
-import io.pika.proxy.protocol.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.ReplyEncoder;
+import io.pika.proxy.protocol.ReplySize;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +35,9 @@ final class FrameWriter {
   }
 
   void request(int requestId, PeerRequest request) {
-    PeerFrame.writeRequestHeader(requestId, request, room(MAX_HEADER));
-    stats.bytesOut().add(MAX_HEADER);
+    int headerBytes = PeerFrame.LENGTH_BYTES + PeerFrame.headerBytes(request);
+    PeerFrame.writeRequestHeader(requestId, request, room(headerBytes));
+    stats.bytesOut().add(headerBytes);
     body(request.command());
   }
 

@@ -425,8 +425,19 @@ final class PeerClient {
       complete(pending, new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.DEADLINE));
     }
     closeIfSilent(late, nowMs);
+    closeForReplay(nowMs);
     probeIfSilent(nowMs);
     sweepSoon();
+  }
+
+  /** Tagged requests have long deadlines, but need not wait for them: they can be replayed on a new connection. */
+  private void closeForReplay(long nowMs) {
+    Channel open = channel;
+    if (open != null && probedAtMs >= 0 && nowMs - probedAtMs >= SILENCE_MS
+        && sent.values().stream().anyMatch(pending -> pending.request.tag() != null)) {
+      LOG.warn("Node {} has not answered a probe for {} ms: reconnecting", node.id(), nowMs - probedAtMs);
+      open.close();
+    }
   }
 
   private void probeIfSilent(long nowMs) {

@@ -12,6 +12,7 @@ import io.netty.buffer.ByteBuf;
  * </pre>
  *
  * <p>Order is the code of {@link PeerRequest.Order}. With the flag 0x40, the request has one slot, and slotTo holds its client number.
+ * With the flag 0x20, a {@link RequestTag} precedes the command.
  */
 final class PeerFrame {
   static final int LENGTH_BYTES = 4;
@@ -23,20 +24,30 @@ final class PeerFrame {
   /** Before the bytes of a reply that continues. */
   static final int NUMBER_BYTES = 8;
   private static final int HAS_CLIENT = 0x40;
+  private static final int HAS_TAG = 0x20;
 
   private PeerFrame() {}
 
+  /** Bytes between the length and the command. */
+  static int headerBytes(PeerRequest request) {
+    return REQUEST_HEADER + (request.tag() == null ? 0 : RequestTag.BYTES);
+  }
+
   /** Everything but the command, whose bytes must follow. */
   static void writeRequestHeader(int requestId, PeerRequest request, ByteBuf out) {
-    out.writeInt(REQUEST_HEADER + request.command().readableBytes());
+    out.writeInt(headerBytes(request) + request.command().readableBytes());
     out.writeInt(requestId);
-    out.writeByte(request.order().code | (request.client() == 0 ? 0 : HAS_CLIENT));
+    out.writeByte(request.order().code | (request.client() == 0 ? 0 : HAS_CLIENT)
+        | (request.tag() == null ? 0 : HAS_TAG));
     out.writeInt(request.table());
     out.writeShort(request.slotFrom());
     out.writeShort(request.client() == 0 ? request.slotTo() : request.client());
     out.writeLong(request.epoch());
     out.writeByte(request.protocol());
     out.writeInt(request.timeoutMs());
+    if (request.tag() != null) {
+      request.tag().write(out);
+    }
   }
 
   static void writeReplyHeader(int requestId, int replyBytes, ByteBuf out) {
@@ -63,7 +74,7 @@ final class PeerFrame {
   static PeerRequest readRequest(ByteBuf frame) throws BadFrameException {
     int code = frame.readByte();
     boolean hasClient = (code & HAS_CLIENT) != 0;
-    PeerRequest.Order order = PeerRequest.Order.of(code & ~HAS_CLIENT);
+    PeerRequest.Order order = PeerRequest.Order.of(code & ~(HAS_CLIENT | HAS_TAG));
     int table = frame.readInt();
     int slotFrom = frame.readUnsignedShort();
     int slotTo = hasClient ? slotFrom : frame.readUnsignedShort();
@@ -71,6 +82,7 @@ final class PeerFrame {
     long epoch = frame.readLong();
     int protocol = frame.readByte();
     int timeoutMs = frame.readInt();
+    RequestTag tag = (code & HAS_TAG) == 0 ? null : RequestTag.read(frame);
     boolean sound = table >= 0 && slotFrom <= slotTo && epoch >= 0 && timeoutMs >= 0
         && (protocol == 2 || protocol == 3) && frame.isReadable();
     boolean ranged = order == PeerRequest.Order.NONE || slotFrom == slotTo;
@@ -78,7 +90,7 @@ final class PeerFrame {
       throw new BadFrameException("a request's header makes no sense");
     }
     return new PeerRequest(table, slotFrom, slotTo, epoch, order, protocol, timeoutMs,
-        frame.readRetainedSlice(frame.readableBytes()), client);
+        frame.readRetainedSlice(frame.readableBytes()), client, tag);
   }
 
   /** A reply whose id has been read. */

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param command the request exactly as the client sent it; whoever holds the record owns one reference
  * @param client 1 to {@link #MAX_CLIENT}: the request need only stay in order with those of the same number; 0: none. Needs feature
  *     level 2 and a single slot
+ * @param tag null unless the sender repeats the request after an unknown outcome. Needs feature level 2
  */
 public record PeerRequest(int table, int slotFrom, int slotTo, long epoch, Order order, int protocol,
-    int timeoutMs, ByteBuf command, int client) {
+    int timeoutMs, ByteBuf command, int client, @Nullable RequestTag tag) {
   public static final int MAX_CLIENT = 0xffff;
   /** As a timeout: none. */
   public static final int FOR_EVER = Integer.MAX_VALUE;
@@ -25,6 +26,11 @@ public record PeerRequest(int table, int slotFrom, int slotTo, long epoch, Order
   public PeerRequest(int table, int slotFrom, int slotTo, long epoch, Order order, int protocol,
       int timeoutMs, ByteBuf command) {
     this(table, slotFrom, slotTo, epoch, order, protocol, timeoutMs, command, 0);
+  }
+
+  public PeerRequest(int table, int slotFrom, int slotTo, long epoch, Order order, int protocol,
+      int timeoutMs, ByteBuf command, int client) {
+    this(table, slotFrom, slotTo, epoch, order, protocol, timeoutMs, command, client, null);
   }
 
   /** How a request stands to others of the sender's. The codes are on the wire and never change. */

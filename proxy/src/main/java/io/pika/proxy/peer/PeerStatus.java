@@ -17,7 +17,9 @@ public enum PeerStatus {
   /** The receiver failed over it; a write may or may not have been made. */
   TROUBLE(5),
   /** Executed; the reply's first bytes follow, and the rest comes when it is asked for. */
-  CONTINUES(6);
+  CONTINUES(6),
+  /** Executed, but the receiver lost the slot before the commit was confirmed. Only for requests with a {@link RequestTag}. */
+  UNCONFIRMED(7);
 
   private static final PeerStatus[] BY_CODE = values();
 

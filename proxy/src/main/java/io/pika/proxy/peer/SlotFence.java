@@ -50,7 +50,7 @@ final class SlotFence {
 
   private static boolean isTriedAgain(PeerStatus status) {
     return switch (status) {
-      case WRONG_EPOCH, NOT_LEADER, UNKNOWN_TABLE -> true;
+      case WRONG_EPOCH, NOT_LEADER, UNKNOWN_TABLE, UNCONFIRMED -> true;
       case OK, OVERLOADED, TROUBLE, CONTINUES -> false;
     };
   }

@@ -62,7 +62,7 @@ final class EveryRange implements RangeRouter.Answers {
 
   EveryRange(RangeRouter ranges, RangeRouter.Call call, long maxBytes, Consumer<Result> whenAll) {
     this.ranges = ranges;
-    this.call = call;
+    this.call = ranges.identified(call);
     this.maxBytes = maxBytes;
     this.whenAll = whenAll;
   }
@@ -235,6 +235,11 @@ final class EveryRange implements RangeRouter.Answers {
       return null;
     }
     ended = true;
+    RequestId id = call.id();
+    if (id != null) {
+      id.close();
+      parts.replaceAll(part -> new Part(part.from(), part.to(), id.qualify(part.reply())));
+    }
     KeyRanges order = call.is(Command.KEYS) ? chosenBy : null;
     parts.sort(Comparator.comparingInt(part -> order == null ? part.from() : order.indexOfSlot(part.from())));
     return new Result(parts, bytes > maxBytes);

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class Lane {
   /** More than ever pass through one lane while there is something in it. */
   static final long MOST_REQUESTS = 1L << 40;
+  /** The new writer of a serverless table refuses requests until it has fenced the old one, usually for a few milliseconds. */
+  static final long QUICK_RETRY_MS = 3;
+  private static final int QUICK_RETRIES = 64;
 
   final int table;
   final int slot;
@@ -34,6 +37,8 @@ final class Lane {
   /** Not tried before, unless the topology changes. */
   long retryAtMs = Long.MIN_VALUE;
   long backOffMs;
+  /** Retries at short intervals that are left for the current epoch. */
+  int quickRetries;
   /** The next look at what waits; {@link Long#MAX_VALUE}: none is due. */
   long wakesAtMs = Long.MAX_VALUE;
 
@@ -57,6 +62,7 @@ final class Lane {
 
   /** The last try goes to this leader. */
   void aim(SlotRange range) {
+    quickRetries = epoch == range.epoch() ? quickRetries : QUICK_RETRIES;
     node = range.leader();
     epoch = range.epoch();
   }

@@ -50,10 +50,24 @@ final class Outcomes {
     return reply;
   }
 
+  /** The same for a request that is replayed if it has an id. */
+  static @Nullable Reply lastWord(PeerOutcome outcome, @Nullable RequestId id, boolean reads,
+      RouterStats stats) {
+    return id != null && id.attempted(outcome) ? null : lastWord(outcome, reads, stats);
+  }
+
+  /** Whether the request may have been executed, and its reply was lost before its deadline. */
+  static boolean isLost(PeerOutcome outcome) {
+    return (outcome instanceof PeerOutcome.Unknown(var cause)
+        && cause == PeerOutcome.Unknown.Cause.CONNECTION_LOST)
+        || (outcome instanceof PeerOutcome.Refused refused && refused.status() == PeerStatus.UNCONFIRMED);
+  }
+
   private static @Nullable Reply ofRefusal(PeerStatus status, boolean reads) {
     return switch (status) {
       case WRONG_EPOCH, NOT_LEADER, UNKNOWN_TABLE -> null;
       case OVERLOADED -> RouteErrors.OVERLOADED;
+      case UNCONFIRMED -> reads ? null : RouteErrors.WRITE_LOST;
       case TROUBLE -> reads ? RouteErrors.READ_FAILED : RouteErrors.WRITE_FAILED;
       case OK, CONTINUES -> throw new IllegalStateException(status + " is no refusal");
     };

@@ -8,6 +8,7 @@ import io.pika.proxy.activation.Activator;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerTimer;
+import io.pika.proxy.peer.RequestTag;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
@@ -32,9 +33,11 @@ final class RangeRouter {
   private final RouterOptions options;
   private final RouterStats stats;
   private final Activator activator;
+  private final RequestIds ids;
 
   RangeRouter(int self, Topology topology, LocalExecutor local, Upstream upstream, PeerTimer timer,
-      Retries retries, RouterOptions options, RouterStats stats, Activator activator) {
+      Retries retries, RouterOptions options, RouterStats stats, Activator activator, RequestIds ids) {
+    this.ids = ids;
     this.self = self;
     this.topology = topology;
     this.local = local;
@@ -47,15 +50,15 @@ final class RangeRouter {
   }
 
   /** One client's command, with what it takes to ask again. */
-  record Call(int table, byte[][] command, int protocol, long deadlineMs) {
+  record Call(int table, byte[][] command, int protocol, long deadlineMs, @Nullable RequestId id) {
     /** The same client's, in other words. */
     Call with(byte[]... other) {
-      return new Call(table, other, protocol, deadlineMs);
+      return new Call(table, other, protocol, deadlineMs, id);
     }
 
     /** The same, with more time. */
     Call longer(long ms) {
-      return new Call(table, command, protocol, deadlineMs + ms);
+      return new Call(table, command, protocol, deadlineMs + ms, id);
     }
 
     boolean is(Command name) {
@@ -78,7 +81,16 @@ final class RangeRouter {
   Call call(Table table, Request request, int protocol) {
     long deadlineMs = timer.nowMs() + options.broadcastTimeout().toMillis()
         + (table.isServerless() ? activator.timeoutMs() : 0);
-    return new Call(table.id(), request.args(), protocol, deadlineMs);
+    return new Call(table.id(), request.args(), protocol, deadlineMs, null);
+  }
+
+  /** Gives the flush of a serverless table an id, which the caller closes. Other calls stay as they are. */
+  Call identified(Call call) {
+    Table table = table(call);
+    return table != null && table.isServerless() && (call.is(Command.FLUSHDB) || call.is(Command.FLUSHALL))
+        ? new Call(call.table(), call.command(), call.protocol(), call.deadlineMs(),
+            ids.open(call.table(), 0))
+        : call;
   }
 
   ScanCursor cursors() {
@@ -144,7 +156,12 @@ final class RangeRouter {
       return;
     }
     Request request = Request.of(call.command());
-    Asked asked = new Asked(call.table(), range, Outcomes.reads(request), answers);
+    RequestId id = call.id();
+    // A deletion by pattern takes many records, so it can be neither repeated nor replayed.
+    RequestTag repeatable = id != null || call.is(Command.PKPATTERNMATCHDEL)
+        ? null
+        : RequestId.repeatable(table);
+    Asked asked = new Asked(call.table(), range, id, repeatable != null || Outcomes.reads(request), answers);
     if (range.leader() == self && table != null) {
       local.executeRange(table, range, request, call.protocol(), asked);
       return;
@@ -155,7 +172,7 @@ final class RangeRouter {
     int timeoutMs = (int) Math.clamp(call.deadlineMs() - timer.nowMs(), 1, Integer.MAX_VALUE);
     upstream.send(range.leader(),
         new PeerRequest(call.table(), range.from(), range.to(), range.epoch(), PeerRequest.Order.NONE,
-            call.protocol(), timeoutMs, command),
+            call.protocol(), timeoutMs, command, 0, id == null ? repeatable : id.tag()),
         request.command() == Command.SYNC ? inPieces(call, range, timeoutMs, asked) : asked);
   }
 
@@ -173,10 +190,12 @@ final class RangeRouter {
   private final class Asked implements ReplySink, Refusable, Upstream.Callback {
     private final int table;
     private final SlotRange range;
+    private final @Nullable RequestId id;
     private final boolean reads;
     private final Answers answers;
 
-    Asked(int table, SlotRange range, boolean reads, Answers answers) {
+    Asked(int table, SlotRange range, @Nullable RequestId id, boolean reads, Answers answers) {
+      this.id = id;
       this.table = table;
       this.range = range;
       this.reads = reads;
@@ -196,7 +215,7 @@ final class RangeRouter {
 
     @Override
     public void done(PeerOutcome outcome) {
-      Reply reply = Outcomes.lastWord(outcome, reads, stats);
+      Reply reply = Outcomes.lastWord(outcome, id, reads, stats);
       if (reply == null) {
         askLater();
       } else {

@@ -41,6 +41,12 @@ public final class RouteErrors {
     return table != null && table.isServerless() ? activator.timedOut(table) : NOT_SERVED;
   }
 
+  /** The reply to a write that may have been executed, and whose replay failed with this error. */
+  public static Reply.Err notReplayed(Reply.Err cause) {
+    return Reply.error(LOST + " and the replay failed ("
+        + cause.text().replaceFirst("(?i)[;.] nothing was changed$", "") + ")" + UNKNOWN);
+  }
+
   static Reply.Err noSuchSlot(int slots) {
     return Reply.error("ERR invalid slot number; this table has slots 0 to " + (slots - 1));
   }

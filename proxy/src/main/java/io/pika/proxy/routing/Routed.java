@@ -27,6 +27,8 @@ final class Routed implements ReplySink, Upstream.Callback, Refusable {
   long sequence;
   /** See {@link LocalBatch#client}. */
   int client;
+  /** Null on a classic table, and until the first attempt. */
+  @Nullable RequestId id;
   private @Nullable SlotRange sentTo;
   /** Null while the local executor has it, and after the reply. */
   private @Nullable Request request;
@@ -88,6 +90,9 @@ final class Routed implements ReplySink, Upstream.Callback, Refusable {
   /** The last word, by the router. */
   void finish(Reply reply) {
     handOver().release();
-    sink.reply(reply);
+    if (id != null) {
+      id.close();
+    }
+    sink.reply(id == null || reads ? reply : id.qualify(reply));
   }
 }

@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * A read whose connection was lost is repeated, so it may see writes that its session sent behind it.
  *
  * <p><b>Never twice.</b> A write is sent again only if the peer said that it did not execute it or if it was never
- * handed to a connection. Otherwise the client is told that its outcome is unknown.
+ * handed to a connection. Otherwise the client is told that its outcome is unknown. Serverless tables are the exception: their
+ * requests carry a {@link RequestId}, and are replayed with their original replies.
  *
  * <p>Any thread may call; replies come on any thread.
  */
@@ -62,7 +63,7 @@ public final class Router {
   /**
    * @param self this node's id
    * @param blocking runs {@link LocalExecutor#executeNow}, which may wait for the disk
-   * @param random picks ranges for RANDOMKEY; called from any thread
+   * @param random picks ranges for RANDOMKEY, and session ids; called from any thread
    */
   public Router(int self, Topology topology, LocalExecutor local, Executor blocking, Upstream upstream,
       PeerTimer timer,
@@ -82,15 +83,18 @@ public final class Router {
       Upstream upstream, PeerTimer timer, RandomGenerator random, RouterOptions options,
       Activator activator) {
     this.activator = activator;
+    RequestIds ids = new RequestIds(topology, random, stats);
     slots = new SlotRouter(self, topology, local, blocking, upstream, timer, options, stats, this::route,
-        activator);
+        activator, ids);
     split = new Split(slots, options.maxValuesBytes());
-    streaks = () -> new StreakRouter(self, upstream, options, stats);
+    FrameReplays replays = new FrameReplays(upstream, ids, slots, options, activator, timer);
+    streaks = () -> new StreakRouter(self, upstream, options, stats, replays::send);
     Retries retries = new Retries(topology, timer);
-    ranges = new RangeRouter(self, topology, local, upstream, timer, retries, options, stats, activator);
+    ranges = new RangeRouter(self, topology, local, upstream, timer, retries, options, stats, activator, ids);
     broadcast = new Broadcast(ranges, random, options);
     crossSlot = new CrossSlotCommands(
-        new SlotCaller(self, topology, local, upstream, timer, retries, options, stats, activator), crossing,
+        new SlotCaller(self, topology, local, upstream, timer, retries, options, stats, activator, ids),
+        crossing,
         random,
         options);
   }

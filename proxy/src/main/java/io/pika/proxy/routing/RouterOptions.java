@@ -2,7 +2,6 @@ package io.pika.proxy.routing;
 
 import io.pika.core.model.Table;
 import io.pika.proxy.protocol.Reply;
-import io.pika.proxy.protocol.Request;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +35,11 @@ public record RouterOptions(Duration timeout, Duration broadcastTimeout, int max
   }
 
   /**
-   * How long to wait for a leader's reply. On a serverless table, time spent waking does not count against {@link #timeout}, and a read waits
-   * for all of its remaining time, so that it is retried when an unresponsive compute node is replaced.
+   * How long to wait for a leader's reply. On a serverless table, time spent waking does not count against {@link #timeout}, and a request
+   * waits for all of its remaining time, so that it is replayed when an unresponsive compute node is replaced.
    */
-  int attemptMs(@Nullable Table table, Request request, long remainingMs) {
-    long ms = table != null && table.isServerless()
-        ? Math.max(timeout.toMillis(), Outcomes.reads(request) ? remainingMs : 0)
-        : remainingMs;
+  int attemptMs(@Nullable Table table, long remainingMs) {
+    long ms = table != null && table.isServerless() ? Math.max(timeout.toMillis(), remainingMs) : remainingMs;
     return Math.clamp(ms, 1, Integer.MAX_VALUE);
   }
 

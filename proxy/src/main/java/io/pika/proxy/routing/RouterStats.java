@@ -11,10 +11,16 @@ import java.util.concurrent.atomic.LongAdder;
  * @param notServed answered that their slot is not served, after waiting
  * @param overflowed refused because too many were waiting
  * @param waiting gauge: requests that wait for their slot
+ * @param replayed requests to serverless tables that were sent again after an unknown outcome
  */
 public record RouterStats(LongAdder forwarded, LongAdder retried, LongAdder unknownOutcome,
     LongAdder notServed,
-    LongAdder overflowed, LongAdder waiting) {
+    LongAdder overflowed, LongAdder waiting, LongAdder replayed) {
+  public RouterStats(LongAdder forwarded, LongAdder retried, LongAdder unknownOutcome, LongAdder notServed,
+      LongAdder overflowed, LongAdder waiting) {
+    this(forwarded, retried, unknownOutcome, notServed, overflowed, waiting, new LongAdder());
+  }
+
   public RouterStats() {
     this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(),
         new LongAdder());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks leaders of single slots and waits for each answer: for work that takes many requests, one after the other, on a
  * thread of its own. A leader that refuses or cannot be reached is asked again where it is now, until the request's
- * deadline; a write whose outcome is unknown is not. There is no order between these requests and others.
+ * deadline; a write whose outcome is unknown is not, unless the table is serverless. There is no order between these requests and others.
  */
 final class SlotCaller {
   /** A command that goes on for so long is given up: nobody may be waiting for it any more. */
@@ -41,9 +41,11 @@ final class SlotCaller {
   private final RouterOptions options;
   private final RouterStats stats;
   private final Activator activator;
+  private final RequestIds ids;
 
   SlotCaller(int self, Topology topology, LocalExecutor local, Upstream upstream, PeerTimer timer,
-      Retries retries, RouterOptions options, RouterStats stats, Activator activator) {
+      Retries retries, RouterOptions options, RouterStats stats, Activator activator, RequestIds ids) {
+    this.ids = ids;
     this.self = self;
     this.topology = topology;
     this.local = local;
@@ -69,11 +71,13 @@ final class SlotCaller {
     private final long endMs;
     /** How long one request may wait for a leader. */
     private final long waitMs;
+    private final boolean serverless;
 
     private Calls(Table table, long endMs) {
       this.table = table.id();
       this.soonSlots = 2 * Integer.highestOneBit(2 * table.slots() - 1);
       this.endMs = endMs;
+      this.serverless = table.isServerless();
       this.waitMs = table.isServerless() ? activator.timeoutMs() : options.timeout().toMillis();
     }
 
@@ -98,6 +102,18 @@ final class SlotCaller {
 
     /** The answer of the leader of a key's slot, as it is. @param request on the heap */
     Reply forward(byte[] key, Request request, int protocol) {
+      if (!serverless || Outcomes.reads(request)) {
+        return forward(key, request, protocol, null);
+      }
+      RequestId id = ids.open(table, 0);
+      try {
+        return id.qualify(forward(key, request, protocol, id));
+      } finally {
+        id.close();
+      }
+    }
+
+    private Reply forward(byte[] key, Request request, int protocol, @Nullable RequestId id) {
       boolean reads = Outcomes.reads(request);
       long deadlineMs = Math.min(endMs, timer.nowMs() + waitMs);
       long backOffMs = options.firstBackOff().toMillis();
@@ -112,7 +128,7 @@ final class SlotCaller {
           return RouteErrors.notServed(known, activator);
         }
         if (Activator.isInactive(known)) {
-          Attempt wake = new Attempt(true);
+          Attempt wake = new Attempt(true, null);
           activator.hold(table, failure -> wake.answer.complete(Optional.ofNullable(failure)));
           Reply failure = wake.await(waitMs + SLACK_MS);
           if (failure != null) {
@@ -120,8 +136,8 @@ final class SlotCaller {
           }
           continue;
         }
-        long replyByMs = timer.nowMs() + options.attemptMs(known, request, deadlineMs - timer.nowMs());
-        Attempt attempt = new Attempt(reads);
+        long replyByMs = timer.nowMs() + options.attemptMs(known, deadlineMs - timer.nowMs());
+        Attempt attempt = new Attempt(reads, id);
         int slot = known.slotOf(key);
         SlotRange range = known.range(slot);
         send(known, slot, range, request, protocol, replyByMs, attempt);
@@ -144,7 +160,8 @@ final class SlotCaller {
       stats.forwarded().increment();
       int timeoutMs = (int) Math.clamp(deadlineMs - timer.nowMs(), 1, Integer.MAX_VALUE);
       upstream.send(range.leader(), new PeerRequest(table, slot, slot, range.epoch(), PeerRequest.Order.NONE,
-          protocol, timeoutMs, request.retainedRaw()), attempt);
+          protocol, timeoutMs, request.retainedRaw(), 0,
+          attempt.id == null ? RequestId.repeatable(known) : attempt.id.tag()), attempt);
     }
 
     private void pause(SlotRange asked, long forMs) {
@@ -162,9 +179,11 @@ final class SlotCaller {
   /** One try. The answer is empty where it was not executed. */
   private final class Attempt implements ReplySink, Refusable, Upstream.Callback {
     private final boolean reads;
+    private final @Nullable RequestId id;
     private final CompletableFuture<Optional<Reply>> answer = new CompletableFuture<>();
 
-    Attempt(boolean reads) {
+    Attempt(boolean reads, @Nullable RequestId id) {
+      this.id = id;
       this.reads = reads;
     }
 
@@ -183,7 +202,7 @@ final class SlotCaller {
 
     @Override
     public void done(PeerOutcome outcome) {
-      Reply reply = Outcomes.lastWord(outcome, reads, stats);
+      Reply reply = Outcomes.lastWord(outcome, id, reads, stats);
       if (reply == null) {
         answer.complete(Optional.empty());
       } else {
@@ -196,6 +215,9 @@ final class SlotCaller {
       try {
         return answer.get(Math.max(forMs, 1), TimeUnit.MILLISECONDS).orElse(null);
       } catch (TimeoutException late) {
+        if (id != null) {
+          id.abandonAttempt();
+        }
         answer.complete(Optional.of(reads ? RouteErrors.READ_LATE : RouteErrors.WRITE_LATE));
         return answer.join().orElse(null);
       } catch (InterruptedException stopped) {

@@ -36,6 +36,7 @@ final class SlotRouter {
   private final RouterOptions options;
   private final RouterStats stats;
   private final Activator activator;
+  private final RequestIds ids;
   private final SeveralSlots severalSlots;
   private final Lanes lanes = new Lanes();
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -71,7 +72,9 @@ final class SlotRouter {
 
   SlotRouter(int self, Topology topology, LocalExecutor local, Executor blocking, Upstream upstream,
       PeerTimer timer,
-      RouterOptions options, RouterStats stats, SeveralSlots severalSlots, Activator activator) {
+      RouterOptions options, RouterStats stats, SeveralSlots severalSlots, Activator activator,
+      RequestIds ids) {
+    this.ids = ids;
     this.self = self;
     this.topology = topology;
     this.local = local;
@@ -103,11 +106,25 @@ final class SlotRouter {
    */
   private void enter(Table table, int slot, Request request, int protocol, @Nullable Routed before,
       int client, ReplySink sink) {
-    SlotRange range = table.range(slot);
     long nowMs = timer.nowMs();
     Routed routed = new Routed(this, table.id(), slot, request, protocol, sink,
         before == null ? deadlineMs(table, nowMs) : before.deadlineMs, table.partitionVersion());
     routed.client = table.isServerless() ? client : 0;
+    enter(table, routed, before, nowMs);
+  }
+
+  /** Replays one command of a fast-path frame. The commands of a frame share a client number, which keeps them in order. */
+  void replay(Table table, Request request, int protocol, RequestId id, long deadlineMs, ReplySink sink) {
+    Routed routed = new Routed(this, table.id(), table.slotOf(request.arg(1)), request, protocol, sink,
+        deadlineMs, table.partitionVersion());
+    routed.client = 1 + Math.floorMod(id.tag().sequence(), PeerRequest.MAX_CLIENT);
+    routed.id = id;
+    enter(table, routed, null, timer.nowMs());
+  }
+
+  private void enter(Table table, Routed routed, @Nullable Routed before, long nowMs) {
+    int slot = routed.slot;
+    SlotRange range = table.range(slot);
     List<Runnable> after = new ArrayList<>(0);
     Lanes.Stripe stripe = lanes.of(table.id(), slot);
     synchronized (stripe) {
@@ -180,7 +197,7 @@ final class SlotRouter {
   void done(Routed routed, PeerOutcome outcome) {
     Reply reply = outcome instanceof PeerOutcome.Continues begun
         ? goesOn(routed, begun)
-        : Outcomes.lastWord(outcome, routed.reads, stats);
+        : Outcomes.lastWord(outcome, routed.id, routed.reads, stats);
     List<Runnable> after = new ArrayList<>(0);
     Lanes.Stripe stripe = lanes.of(routed.table, routed.slot);
     synchronized (stripe) {
@@ -217,11 +234,16 @@ final class SlotRouter {
   /** The other side may be the one that is behind. If ours was, and is not now, there is nothing to wait for. */
   private void backOff(Lane lane) {
     long nowMs = timer.nowMs();
-    if (lane.isAimedAt(range(lane.table, lane.slot))) {
+    Table table = topology.table(lane.table);
+    if (table == null || !lane.isAimedAt(range(table, lane.slot))) {
+      lane.retryAtMs = nowMs;
+    } else if (table.isServerless() && lane.quickRetries > 0) {
+      lane.quickRetries--;
+      lane.retryAtMs = nowMs + Math.min(lane.backOffMs, Lane.QUICK_RETRY_MS);
+      lane.backOffMs = Lane.QUICK_RETRY_MS;
+    } else {
       lane.retryAtMs = nowMs + lane.backOffMs;
       lane.backOffMs = Math.min(2 * lane.backOffMs, options.maxBackOff().toMillis());
-    } else {
-      lane.retryAtMs = nowMs;
     }
   }
 
@@ -424,10 +446,14 @@ final class SlotRouter {
     routed.sentTo(range);
     lane.inFlight++;
     stats.forwarded().increment();
-    int timeoutMs = options.attemptMs(topology.table(lane.table), routed.request(),
-        routed.deadlineMs - nowMs);
+    Table table = topology.table(lane.table);
+    if (routed.id == null && table != null && table.isServerless()) {
+      routed.id = ids.open(lane.table, routed.client);
+    }
+    int timeoutMs = options.attemptMs(table, routed.deadlineMs - nowMs);
     upstream.send(range.leader(), new PeerRequest(lane.table, lane.slot, lane.slot, range.epoch(), order,
-        routed.protocol, timeoutMs, routed.request().retainedRaw(), routed.client), routed);
+        routed.protocol, timeoutMs, routed.request().retainedRaw(), routed.client,
+        routed.id == null ? null : routed.id.tag()), routed);
   }
 
   private void beginHere(Lanes.Stripe stripe, Lane lane) {
@@ -503,6 +529,10 @@ final class SlotRouter {
   }
 
   private void topologyChanged(TopologyChange change) {
+    // Connecting to the next writer now keeps the handshake out of the pause.
+    change.tables().stream().filter(table -> ids.hasSession(table.id()))
+        .flatMap(table -> table.layout().targets().stream())
+        .forEach(target -> upstream.expect(target.leader()));
     for (Lanes.Stripe stripe : lanes.busy()) {
       List<Runnable> after = new ArrayList<>(0);
       synchronized (stripe) {

@@ -5,7 +5,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.pika.core.model.Table;
 import io.pika.proxy.peer.PeerOutcome;
+import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerStatus;
+import io.pika.proxy.peer.RequestTag;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Access;
 import io.pika.proxy.protocol.Command;
@@ -24,7 +26,7 @@ public final class SplitStreak {
   /** What a leader has left undone, it has refused. */
   private static final PeerOutcome LEFT = new PeerOutcome.Refused(PeerStatus.NOT_LEADER, 0);
 
-  private final boolean serverless;
+  private final Table table;
   private final List<Part> parts;
   private final List<Part> partOf;
   private final Command[] commands;
@@ -46,6 +48,9 @@ public final class SplitStreak {
     int commands;
     int rows;
     int requestBytes;
+    boolean writes;
+    /** The replies of all its commands if the frame was replayed; otherwise empty. */
+    List<Reply> replayed = List.of();
     ByteBuf frame = Unpooled.EMPTY_BUFFER;
 
     private ByteBuf replies = Unpooled.EMPTY_BUFFER;
@@ -65,6 +70,11 @@ public final class SplitStreak {
       epoch = slot < slotFrom ? slotsEpoch : epoch;
       slotFrom = Math.min(slotFrom, slot);
       slotTo = Math.max(slotTo, slot);
+    }
+
+    PeerRequest request(int table, int protocol, int timeoutMs, @Nullable RequestTag tag) {
+      return new PeerRequest(table, slotFrom, slotTo, epoch, PeerRequest.Order.NONE, protocol, timeoutMs,
+          frame, 0, tag);
     }
 
     private void take(PeerOutcome outcome) {
@@ -105,7 +115,7 @@ public final class SplitStreak {
     /** Some have run. Takes over their replies. */
     void ran(int from, int to, Command[] commands, ByteBuf replies);
 
-    /** One has failed, or may have. Takes over the reply. */
+    /** One has failed, may have failed, or was replayed. Takes over the reply. */
     void failed(int from, int to, Reply reply);
 
     /** One has done nothing, and is to be routed as any request. */
@@ -114,13 +124,17 @@ public final class SplitStreak {
 
   SplitStreak(Table table, List<Part> parts, List<Part> partOf, Command[] commands, int[] requestEnds,
       RouterStats stats) {
-    this.serverless = table.isServerless();
+    this.table = table;
     this.parts = parts;
     this.partOf = partOf;
     this.commands = commands;
     this.requestEnds = requestEnds;
     this.stats = stats;
     this.missing = new AtomicInteger(parts.size());
+  }
+
+  Table table() {
+    return table;
   }
 
   List<Part> parts() {
@@ -165,7 +179,7 @@ public final class SplitStreak {
       }
       Reply reply = part.hasReply()
           ? new Reply.Raw(part.replies.retainedSlice(part.from(), part.length()))
-          : unanswered(commands[i], part.others);
+          : unanswered(commands[i], part);
       part.next++;
       if (reply == null) {
         gathering.left(from(i), from(++i));
@@ -176,9 +190,13 @@ public final class SplitStreak {
   }
 
   /** Null: the command is routed again. That includes a read that timed out at a compute node, which is about to be replaced. */
-  private @Nullable Reply unanswered(Command command, PeerOutcome outcome) {
+  private @Nullable Reply unanswered(Command command, Part part) {
+    if (!part.replayed.isEmpty()) {
+      return part.replayed.get(part.next);
+    }
+    PeerOutcome outcome = part.others;
     boolean reads = command.access() == Access.READ;
-    return serverless && reads && outcome instanceof PeerOutcome.Unknown
+    return table.isServerless() && !part.writes && outcome instanceof PeerOutcome.Unknown
         ? null
         : Outcomes.lastWord(outcome, reads, stats);
   }
@@ -210,6 +228,11 @@ public final class SplitStreak {
 
   /** In any case, when all parts have their outcomes. */
   public void release() {
-    parts.forEach(part -> part.replies.release());
+    for (Part part : parts) {
+      part.replies.release();
+      for (int i = part.next; i < part.replayed.size(); i++) {
+        part.replayed.get(i).release();
+      }
+    }
   }
 }

@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.proxy.activation.Activator;
-import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.StreakFrame;
@@ -30,11 +29,19 @@ public final class StreakRouter {
   private final Upstream upstream;
   private final int timeoutMs;
   private final RouterStats stats;
+  private final ServerlessSender serverless;
   private final StreakRequests requests = new StreakRequests();
   private final int[] slots = new int[StreakRequests.MOST];
   private final long[] epochs = new long[StreakRequests.MOST];
 
-  StreakRouter(int self, Upstream upstream, RouterOptions options, RouterStats stats) {
+  /** See {@link FrameReplays#send}. */
+  interface ServerlessSender {
+    void send(Table table, SplitStreak.Part part, int protocol, Upstream.Callback done);
+  }
+
+  StreakRouter(int self, Upstream upstream, RouterOptions options, RouterStats stats,
+      ServerlessSender serverless) {
+    this.serverless = serverless;
     this.self = self;
     this.upstream = upstream;
     this.timeoutMs = Math.toIntExact(options.timeout().toMillis());
@@ -57,6 +64,7 @@ public final class StreakRouter {
         break;
       }
       part.commands++;
+      part.writes |= requests.command(rows).spec().mayWrite();
       part.rows += requests.size() - rows;
       part.requestBytes += requests.from(requests.size()) - requests.from(rows);
       partOf.add(part);
@@ -79,7 +87,9 @@ public final class StreakRouter {
       SlotRange range = table.range(slots[row]);
       epochs[row] = range.epoch();
       int its = range.leader() == self ? 0 : upstream.way(table.id(), slots[row]);
-      if (row > request && (range.leader() != node || its != way)) {
+      // A replay finds the whole reply of a command in one slot.
+      if (row > request && (range.leader() != node || its != way
+          || (table.isServerless() && slots[row] != slots[request]))) {
         return null;
       }
       node = range.leader();
@@ -138,11 +148,13 @@ public final class StreakRouter {
       Upstream.Callback done = streak.callback(part, then);
       if (part.node == self) {
         here.accept(part.frame, done);
+      } else if (streak.table().isServerless()) {
+        stats.forwarded().add(part.commands);
+        serverless.send(streak.table(), part, protocol, done);
       } else {
         stats.forwarded().add(part.commands);
         upstream.send(part.node,
-            new PeerRequest(table, part.slotFrom, part.slotTo, part.epoch, PeerRequest.Order.NONE,
-                protocol, timeoutMs, part.frame),
+            part.request(table, protocol, timeoutMs, null),
             done);
       }
     }

@@ -1,5 +1,6 @@
 package io.pika.proxy.routing;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.pika.core.bytes.Bytes;
@@ -16,6 +17,7 @@ import io.pika.proxy.activation.Waker;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerTimer;
+import io.pika.proxy.peer.RequestTag;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.ProtocolException;
@@ -28,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,13 +57,15 @@ import org.jspecify.annotations.Nullable;
  * no leader for longer than a short timeout, so there a timeout ({@link Wait#expire}) ends a request only once it is known to find nothing.
  *
  * <p><b>Never twice</b>, as {@link Router} says: a request whose leader was lost is not sent again if it may have taken
- * something.
+ * something. On a serverless table it is replayed. A replay never waits: if it finds nothing, the request starts again with a new id.
  */
 public final class Waits {
   public static final String PARK = "PARK";
   public static final String UNPARK = "UNPARK";
   public static final String RESOLVE = "RESOLVE";
   private static final int UNPARK_TIMEOUT_MS = 5_000;
+  private static final String RESP2_NIL = "*-1\r\n";
+  private static final String RESP3_NIL = "_\r\n";
 
   private final int self;
   private final Topology topology;
@@ -73,6 +78,7 @@ public final class Waits {
   private final RouterStats stats;
   private final Activator activator;
   private final TableWatches watches;
+  private final RequestIds ids;
   private final long firstTicket;
   private final AtomicLong tickets = new AtomicLong();
 
@@ -91,6 +97,9 @@ public final class Waits {
       PeerTimer timer, RouterOptions options, RouterStats stats, long firstTicket, Activator activator) {
     this.activator = activator;
     this.watches = new TableWatches(topology);
+    // Sessions of their own: a request that waits for hours would hold back the acknowledgement of all later ones.
+    this.ids = new RequestIds(topology, new SplittableRandom(firstTicket ^ (long) self << Integer.SIZE),
+        stats);
     this.self = self;
     this.topology = topology;
     this.local = local;
@@ -109,13 +118,16 @@ public final class Waits {
    * @param sink may be called before this returns
    */
   public Wait begin(Table table, Request request, int protocol, ReplySink sink) {
-    byte[] ticket = ByteBuffer.allocate(16).putInt(self).putInt(0)
-        .putLong(firstTicket + tickets.incrementAndGet()).array();
-    Wait wait = new Wait(table, Router.keys(request, sink), protocol, sink, ticket,
+    Wait wait = new Wait(table, Router.keys(request, sink), protocol, sink, newTicket(),
         ByteBufUtil.getBytes(request.raw()), Outcomes.reads(request));
     wait.resolved = !meansItsMoment(request);
     wait.start();
     return wait;
+  }
+
+  private byte[] newTicket() {
+    return ByteBuffer.allocate(16).putInt(self).putInt(0).putLong(firstTicket + tickets.incrementAndGet())
+        .array();
   }
 
   /** A stream may have that name as well: then it is resolved for nothing. */
@@ -133,13 +145,19 @@ public final class Waits {
         what.getBytes(StandardCharsets.US_ASCII), ticket, request);
   }
 
-  private static Request parse(byte[] request) {
+  /** Reads the next of some requests that are known to be well-formed. */
+  static Request parse(ByteBuf requests) {
     try {
       return Objects.requireNonNull(
-          RequestParser.inPlace(RequestLimits.of(1 << 30)).next(Unpooled.wrappedBuffer(request)));
+          RequestParser.inPlace(RequestLimits.of(1 << 30)).next(requests));
     } catch (ProtocolException e) {
       throw new IllegalStateException("a request that was parsed before is malformed", e);
     }
+  }
+
+  private static boolean isNil(Reply reply) {
+    return reply instanceof Reply.Raw(ByteBuf bytes) && bytes.readableBytes() <= RESP2_NIL.length()
+        && List.of(RESP2_NIL, RESP3_NIL).contains(bytes.toString(StandardCharsets.US_ASCII));
   }
 
   /** Whom a request was sent to, and for which slot. */
@@ -151,7 +169,7 @@ public final class Waits {
     private final List<byte[]> keys;
     private final int protocol;
     private final ReplySink sink;
-    private final byte[] ticket;
+    private volatile byte[] ticket;
     private final boolean reads;
     private final boolean serverless;
     private final Runnable onTableChange = this::again;
@@ -171,6 +189,11 @@ public final class Waits {
     private boolean idle;
     private Activator.@Nullable Hold hold;
     private boolean finished;
+    /** Set while a write is at a compute node, or has to be replayed. */
+    private @Nullable RequestId id;
+    private long replayByMs = Long.MAX_VALUE;
+    /** Of the last attempt. */
+    private long epoch;
 
     private Wait(Table table, List<byte[]> keys, int protocol, ReplySink sink, byte[] ticket,
         byte[] request, boolean reads) {
@@ -223,7 +246,9 @@ public final class Waits {
       } else {
         stats.forwarded().increment();
         sent(there);
-        upstream.send(range.leader(), peerRequest(there, what, request, PeerRequest.FOR_EVER),
+        RequestTag tag = serverless && !reads ? tag() : RequestId.repeatable(known);
+        int timeoutMs = isReplay() ? options.attemptMs(known, activator.timeoutMs()) : PeerRequest.FOR_EVER;
+        upstream.send(range.leader(), peerRequest(there, what, request, timeoutMs, tag),
             outcome -> done(what, outcome));
       }
       if (isCancelled() && what.equals(PARK)) {
@@ -236,7 +261,7 @@ public final class Waits {
       Serverless.Activation state = Objects.requireNonNull(known.serverless()).activation();
       at = null;
       idle = state.phase() == Phase.SUSPENDED
-          ? resolveIfIdle(state.idleWaits())
+          ? !isReplay() && resolveIfIdle(state.idleWaits())
           : idle && state.phase() == Phase.WAKING;
       if (abandoned || idle && cancelled) {
         return () -> finish(Reply.NULL_ARRAY);
@@ -259,7 +284,7 @@ public final class Waits {
     }
 
     private boolean resolveIfIdle(Bytes idleWaits) {
-      Optional<Request> found = IdleWaits.find(idleWaits, parse(request));
+      Optional<Request> found = IdleWaits.find(idleWaits, parse(Unpooled.wrappedBuffer(request)));
       if (found.isPresent()) {
         request = ByteBufUtil.getBytes(found.get().raw());
         resolved = true;
@@ -267,26 +292,61 @@ public final class Waits {
       return found.isPresent();
     }
 
-    private synchronized boolean isOverdue() { return serverless && timer.nowMs() >= giveUpAtMs; }
+    private synchronized boolean isOverdue() {
+      return serverless && timer.nowMs() >= Math.min(giveUpAtMs, replayByMs);
+    }
+
+    private synchronized RequestTag tag() {
+      if (id == null) {
+        id = ids.open(table, 0);
+      }
+      return id.tag();
+    }
+
+    private synchronized boolean isReplay() { return id != null && id.isReplay(); }
+
+    /** Returns the reply, or null to try again. Keeps the id only while the request's outcome is unknown. */
+    private synchronized @Nullable Reply settle(PeerOutcome outcome) {
+      Reply reply = Outcomes.lastWord(outcome, id, reads, stats);
+      if (isReplay() && !(outcome instanceof PeerOutcome.Answered)) {
+        replayByMs = Math.min(replayByMs, timer.nowMs() + activator.timeoutMs());
+      } else if (id != null) {
+        id.close();
+        id = null;
+        replayByMs = Long.MAX_VALUE;
+      }
+      return reply;
+    }
 
     private synchronized boolean isAbandoned() { return abandoned; }
 
-    private PeerRequest peerRequest(At there, String what, byte[] content, int timeoutMs) {
+    private PeerRequest peerRequest(At there, String what, byte[] content, int timeoutMs,
+        @Nullable RequestTag tag) {
       return new PeerRequest(table, there.slot, there.slot, there.range.epoch(), PeerRequest.Order.NONE,
-          protocol, timeoutMs, wrapped(what, ticket, content).raw());
+          protocol, timeoutMs, wrapped(what, ticket, content).raw(), 0, tag);
     }
 
     private synchronized void sent(At there) {
       at = there;
       idle = false;
+      if (serverless && epoch != there.range.epoch()) {
+        epoch = there.range.epoch();
+        backOffMs = Lane.QUICK_RETRY_MS;
+      }
     }
 
     private synchronized boolean isCancelled() { return cancelled; }
 
     private void done(String what, PeerOutcome outcome) {
-      Reply reply = Outcomes.lastWord(outcome, reads, stats);
+      boolean replayed = isReplay();
+      Reply reply = settle(outcome);
       if (reply == null) {
         later();
+      } else if (replayed && isNil(reply) && !isCancelled()) {
+        reply.release();
+        // The old ticket is cancelled when the leader notices that its connection is gone.
+        ticket = newTicket();
+        again();
       } else {
         answered(what, reply);
       }
@@ -346,14 +406,21 @@ public final class Waits {
     }
 
     private void finish(Reply reply) {
+      RequestId unresolved;
       synchronized (this) {
         if (finished) {
           reply.release();
           return;
         }
         finished = true;
+        unresolved = id;
       }
-      sink.reply(reply);
+      if (unresolved == null) {
+        sink.reply(reply);
+      } else {
+        unresolved.close();
+        sink.reply(reply instanceof Reply.Err ? unresolved.qualify(reply) : RouteErrors.WRITE_LOST);
+      }
     }
 
     /** Ends the waiting soon: the sink is told nothing, or what there was just before. Any thread. */
@@ -394,13 +461,14 @@ public final class Waits {
     private void unpark(At there) {
       SlotRange range = there.range;
       if (range.leader() != self) {
-        upstream.send(range.leader(), peerRequest(there, UNPARK, new byte[0], UNPARK_TIMEOUT_MS), outcome -> {
-          switch (outcome) {
-            case PeerOutcome.Answered answered -> answered.reply().release();
-            case PeerOutcome.Continues odd -> odd.bytes().release();
-            case PeerOutcome.NotSent _,PeerOutcome.Refused _,PeerOutcome.Unknown _ -> unparkLater(there);
-          }
-        });
+        upstream.send(range.leader(), peerRequest(there, UNPARK, new byte[0], UNPARK_TIMEOUT_MS, null),
+            outcome -> {
+              switch (outcome) {
+                case PeerOutcome.Answered answered -> answered.reply().release();
+                case PeerOutcome.Continues odd -> odd.bytes().release();
+                case PeerOutcome.NotSent _,PeerOutcome.Refused _,PeerOutcome.Unknown _ -> unparkLater(there);
+              }
+            });
         return;
       }
       try {

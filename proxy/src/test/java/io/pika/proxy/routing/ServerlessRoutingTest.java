@@ -19,6 +19,7 @@ import io.pika.proxy.activation.IdleWaits;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerStatus;
+import io.pika.proxy.peer.RequestTag;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
@@ -35,12 +36,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A gateway's router on simulated time. The test plays the manager and the compute nodes. */
 class ServerlessRoutingTest implements Upstream {
   private static final int TABLE = 7;
+  private static final PeerOutcome LOST = new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.CONNECTION_LOST);
   private static final PeerOutcome REFUSED = new PeerOutcome.Refused(PeerStatus.NOT_LEADER, 0);
 
   private final Topology topology = new Topology();
@@ -60,7 +63,12 @@ class ServerlessRoutingTest implements Upstream {
   private int wakeCalls;
   private int compute = 10;
 
-  private record Sent(int node, String words, int timeoutMs, Callback callback) {
+  private record Sent(int node, String words, int timeoutMs, @Nullable RequestTag sentTag,
+      Callback callback) {
+    RequestTag tag() {
+      return Objects.requireNonNull(sentTag);
+    }
+
     void answer(String resp) {
       callback.done(new PeerOutcome.Answered(Unpooled.copiedBuffer(resp, StandardCharsets.US_ASCII)));
     }
@@ -71,7 +79,7 @@ class ServerlessRoutingTest implements Upstream {
     String words = request.command().toString(StandardCharsets.ISO_8859_1).replaceAll("[*$]\\d+\r\n", "")
         .replace("\r\n", " ").strip();
     request.command().release();
-    sent.add(new Sent(node, words, request.timeoutMs(), callback));
+    sent.add(new Sent(node, words, request.timeoutMs(), request.tag(), callback));
   }
 
   @Override
@@ -229,18 +237,66 @@ class ServerlessRoutingTest implements Upstream {
   }
 
   @Test
-  void afterACrashOnlyWritesThatWereSentFail() {
+  void afterACrashWhatWasSentIsReplayedInOrder() {
     publish(Phase.WAKING, Phase.ACTIVE);
     route("SET a 1", "GET a", "SET a 2");
-    assertThat(sent).extracting(Sent::timeoutMs).containsExactly(5_000, 30_000, 5_000);
-    PeerOutcome lost = new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.CONNECTION_LOST);
-    List.of(lost, lost, new PeerOutcome.NotSent(PeerOutcome.NotSent.Cause.UNREACHABLE))
+    assertThat(sent).extracting(Sent::timeoutMs).containsOnly(30_000);
+    long session = sent.getFirst().tag().session();
+    List.of(new PeerOutcome.Refused(PeerStatus.UNCONFIRMED, 0), LOST,
+        new PeerOutcome.NotSent(PeerOutcome.NotSent.Cause.UNREACHABLE))
         .forEach(outcome -> sent.removeFirst().callback.done(outcome));
     publish(Phase.WAKING);
     pass(10_000);
     publish(Phase.ACTIVE);
-    assertThat(replies).containsExactly(RouteErrors.WRITE_LOST);
-    assertThat(sent).extracting(Sent::words).containsExactly("GET a", "SET a 2");
+    assertThat(replies).isEmpty();
+    assertThat(sent).extracting(Sent::words).containsExactly("SET a 1", "GET a", "SET a 2");
+    assertThat(sent).extracting(Sent::tag).allMatch(tag -> tag.session() == session)
+        .extracting(RequestTag::sequence).containsExactly(0L, 1L, 2L);
+    assertThat(sent).extracting(each -> each.tag().attempt()).containsExactly(1, 1, 0);
+  }
+
+  @Test
+  void cellIsReusedUnlessAnAttemptMayStillArrive() {
+    publish(Phase.WAKING, Phase.ACTIVE);
+    route("INCR a");
+    sent.getLast().answer(":1\r\n");
+    route("INCR a");
+    sent.getLast().callback.done(LOST);
+    pass(100);
+    sent.getLast().answer(":2\r\n");
+    route("INCR a");
+
+    assertThat(sent).extracting(each -> each.tag().cell()).containsExactly(0, 0, 0, 1);
+    assertThat(sent.getLast().tag().acknowledged()).isEqualTo(2);
+  }
+
+  @Test
+  void writesThatCannotBeReplayedReportAnUnknownOutcome() {
+    publish(Phase.WAKING, Phase.ACTIVE);
+    route("INCR a", "FLUSHDB", "PKPATTERNMATCHDEL *");
+    block("BLPOP q 0");
+    publish(Phase.WAKING);
+    List.copyOf(sent).forEach(each -> each.callback.done(LOST));
+    timer.runAll();
+
+    assertThat(replies).hasSize(4).allSatisfy(reply -> assertThat(((Reply.Err) reply).text())
+        .startsWith("IOERR").contains("outcome of this write is unknown"));
+  }
+
+  @Test
+  void lostPopWakesItsTableAndBlocksAgainIfItWasNotServed() {
+    publish(Phase.WAKING, Phase.ACTIVE);
+    block("BLPOP q 0");
+    sent.getLast().callback.done(LOST);
+    suspendWithIdle("BLPOP q 0", "BLPOP q 0");
+    pass(100);
+    assertThat(wakeCalls).isPositive();
+    publish(Phase.WAKING, Phase.ACTIVE);
+    sent.getLast().answer("*-1\r\n");
+
+    assertThat(replies).isEmpty();
+    assertThat(sent).extracting(each -> each.tag().attempt()).containsExactly(0, 1, 0);
+    assertThat(sent).extracting(each -> each.tag().sequence()).containsExactly(0L, 0L, 1L);
   }
 
   @Test

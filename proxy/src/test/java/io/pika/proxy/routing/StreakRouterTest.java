@@ -1,6 +1,7 @@
 package io.pika.proxy.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -34,7 +35,7 @@ class StreakRouterTest implements SplitStreak.Gathering {
   private final Map<Integer, Upstream.Callback> callbacks = new HashMap<>();
   private final StreakRouter router = new StreakRouter(1,
       (node, request, callback) -> sent(node, request.command(), callback), RouterOptions.DEFAULTS,
-      new RouterStats());
+      new RouterStats(), (_, _, _, _) -> fail("the table is classic"));
   private final List<String> gathered = new ArrayList<>();
   private ByteBuf in = Unpooled.EMPTY_BUFFER;
   private int complete;
@@ -154,7 +155,7 @@ class StreakRouterTest implements SplitStreak.Gathering {
       public int way(int table, int slot) {
         return slot % 2;
       }
-    }, RouterOptions.DEFAULTS, new RouterStats());
+    }, RouterOptions.DEFAULTS, new RouterStats(), (_, _, _, _) -> fail("the table is classic"));
     Table table = new Table(5, "t", 4, TableState.READY, false, "",
         List.of(new SlotRange(0, 3, 1, 2, List.of(2))));
     SplitStreak streak = twoWays.cut(table, requests("GET a", "GET b", "GET c", "GET d"),

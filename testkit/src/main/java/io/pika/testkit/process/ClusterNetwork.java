@@ -123,6 +123,18 @@ public final class ClusterNetwork implements AutoCloseable {
     }
   }
 
+  /** The client's requests reach the server, but its replies are held. */
+  public void holdReplies(Member client, Member server) {
+    links.stream().filter(link -> link.from == client && link.to == server)
+        .forEach(link -> link.proxy.hold(Way.FROM_TARGET));
+  }
+
+  /** Closes the client's connections to the server, losing what they held. It may connect again. */
+  public void disconnect(Member client, Member server) {
+    links.stream().filter(link -> link.from == client && link.to == server)
+        .forEach(link -> link.proxy.disconnect());
+  }
+
   /** The members of this group hear each other and nobody else. */
   public void isolate(List<Member> group) {
     links.stream().filter(link -> group.contains(link.from) != group.contains(link.to))

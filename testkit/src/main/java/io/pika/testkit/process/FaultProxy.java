@@ -86,6 +86,11 @@ public final class FaultProxy implements AutoCloseable {
   /** Closes the open connections and passes new ones to another port of loopback. */
   public void redirect(int port) {
     targetPort = port;
+    disconnect();
+  }
+
+  /** Closes the open connections. What they held is lost. */
+  public void disconnect() {
     open.forEach(FaultProxy::closeQuietly);
   }
 

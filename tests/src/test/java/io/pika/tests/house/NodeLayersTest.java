@@ -27,6 +27,7 @@ class NodeLayersTest {
       type.generic
       engine.spi
       engine.task
+      engine.replay
       engine.executor
       engine.scan engine.fastpath engine.background
       engine

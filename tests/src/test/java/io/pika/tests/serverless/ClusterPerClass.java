@@ -22,11 +22,11 @@ public final class ClusterPerClass implements AfterEachCallback, AfterAllCallbac
   private final Supplier<ServerlessCluster> prepare;
   private @Nullable ServerlessCluster cluster;
 
-  ClusterPerClass(Supplier<ServerlessCluster> prepare) {
+  public ClusterPerClass(Supplier<ServerlessCluster> prepare) {
     this.prepare = prepare;
   }
 
-  ServerlessCluster get() {
+  public ServerlessCluster get() {
     if (cluster == null) {
       cluster = prepare.get().startAll();
     }

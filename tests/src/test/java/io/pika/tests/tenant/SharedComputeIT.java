@@ -28,7 +28,6 @@ class SharedComputeIT {
 
   private final AtomicLongArray acknowledged = new AtomicLongArray(DATABASES);
   private final List<Future<?>> writers = new ArrayList<>();
-  private volatile boolean killed;
   private volatile boolean stopped;
 
   @Test
@@ -78,7 +77,6 @@ class SharedComputeIT {
     assertThat(sharedNode()).isEqualTo(node);
     assertThat(cluster.epoch(table(0))).isEqualTo(epoch);
 
-    killed = true;
     cluster.node(node).orElseThrow().kill();
     awaitProgress();
     assertThat(sharedNode()).isNotEqualTo(node);
@@ -90,17 +88,9 @@ class SharedComputeIT {
     call(client, "SELECT " + database);
     return () -> {
       long count = 0;
-      long unknown = 0;
       while (!stopped) {
         RespValue reply = client.call("INCR", "counter");
-        if (reply.isError()) {
-          assertThat(killed).as("%s", reply).isTrue();
-          unknown++;
-          continue;
-        }
-        assertThat(reply.number()).isBetween(count + 1, count + 1 + unknown);
-        count = reply.number();
-        unknown = 0;
+        assertThat(reply).isEqualTo(new RespValue.Int(++count));
         assertThat(call(client, "GET counter").text()).isEqualTo(Long.toString(count));
         acknowledged.incrementAndGet(database);
       }

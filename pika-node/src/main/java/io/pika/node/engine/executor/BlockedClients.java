@@ -1,6 +1,8 @@
 package io.pika.node.engine.executor;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.engine.replay.ReplyLog;
+import io.pika.node.engine.replay.TaggedRun;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.Block;
@@ -54,8 +56,13 @@ final class BlockedClients {
   private final Map<Place, Places> places = new ConcurrentHashMap<>();
   private final BlockedClientQuota shares = new BlockedClientQuota(MOST, MOST_BYTES);
   private final AtomicLong numbers = new AtomicLong();
+  private final ReplyLog replyLog;
 
   record Place(int table, int slot) {}
+
+  BlockedClients(ReplyLog replyLog) {
+    this.replyLog = replyLog;
+  }
 
   /**
    * Who of those who wait for a key is still to be looked at. So nobody is looked at twice for one write, and writes that
@@ -299,6 +306,10 @@ final class BlockedClients {
         Entry entry = keys.find(key);
         boolean fits = entry != null && entry.type() == waiter.waiting.type();
         Reply reply = fits ? waiter.waiting.attempt(keys, List.of(key)) : waiter.waiting.gone();
+        TaggedRun tagged = replyLog.begin(waiter.task, batch);
+        if (reply != null && tagged != null) {
+          tagged.store(reply);
+        }
         return new Look(reply, entry == null);
       } catch (RefusalException refused) {
         batch.drop();

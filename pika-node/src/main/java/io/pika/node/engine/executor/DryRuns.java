@@ -1,5 +1,6 @@
 package io.pika.node.engine.executor;
 
+import io.pika.node.engine.replay.ReplyLog;
 import io.pika.node.engine.task.Block;
 import io.pika.node.engine.task.BlockingCommand;
 import io.pika.node.engine.task.KeyHandler;
@@ -66,6 +67,7 @@ final class DryRuns {
   private static void collect(SlotTask task, Batch batch, Depth depth) {
     KeySpace keys = begin(task, batch);
     try {
+      tryOut(keys, () -> ReplyLog.prefetch(task, batch));
       for (Transaction.Step step : steps(task)) {
         Command command = Objects.requireNonNull(step.request().command());
         lookUpArguments(command, step.request(), keys);

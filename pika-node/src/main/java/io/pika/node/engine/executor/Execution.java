@@ -1,5 +1,7 @@
 package io.pika.node.engine.executor;
 
+import io.pika.node.engine.replay.ReplyLog;
+import io.pika.node.engine.replay.TaggedRun;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.engine.spi.Verdict;
@@ -31,6 +33,7 @@ import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplySize;
+import io.pika.proxy.routing.RouteErrors;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -53,6 +56,8 @@ final class Execution {
   private static final Reply.Err CHANGES_TOO_MUCH = Reply.error(
       "ERR this command changes more than " + EFFECT_BYTES + " bytes; nothing was changed");
 
+  /** The gateway no longer waits for this reply. */
+  private static final Reply.Err OVERTAKEN = Reply.error("ERR this request was overtaken by its replay");
   private static final BitSet NONE = new BitSet();
   private static final @Nullable Reply[] NO_REPLIES = {};
   /** With fewer there is little to wait for together. */
@@ -62,8 +67,11 @@ final class Execution {
   private final Leadership leadership;
   private final Followers followers;
   private final BlockedClients parking;
+  private final ReplyLog replyLog;
 
-  Execution(Store store, Leadership leadership, Followers followers, BlockedClients parking) {
+  Execution(Store store, Leadership leadership, Followers followers, BlockedClients parking,
+      ReplyLog replyLog) {
+    this.replyLog = replyLog;
     this.store = store;
     this.leadership = leadership;
     this.followers = followers;
@@ -286,7 +294,7 @@ final class Execution {
       // Where that record cannot be written, nothing may be read either.
       boolean mayRead = noWrites == null || task.job() instanceof Unblock || !isUnconfirmed(task, batch);
       try {
-        replies[i] = mayRead ? runOne(task, batch, turn, refusal) : refusal;
+        replies[i] = mayRead ? runOnce(task, batch, turn, refusal) : refusal;
       } catch (TooMuchWorkException e) {
         return new RunResult(i, Stop.TURN_OVER, List.of());
       } catch (CacheMissException e) {
@@ -331,8 +339,33 @@ final class Execution {
     }
   }
 
+  /** Runs a task, unless another attempt of its request has. */
+  private Reply runOnce(SlotTask task, Batch batch, BlockedClients.Turn turn, Reply.@Nullable Err refusal) {
+    TaggedRun tagged = replyLog.begin(task, batch);
+    if (tagged == null) {
+      return runOne(task, batch, turn, refusal, null);
+    }
+    if (tagged.isFenced()) {
+      return OVERTAKEN;
+    }
+    Reply stored;
+    try {
+      stored = tagged.recall();
+    } catch (StoreException e) {
+      return RouteErrors.notReplayed(SlotExecutor.unreadable(task.request(), e));
+    }
+    Reply reply = stored == null ? runOne(task, batch, turn, refusal, tagged) : stored;
+    tagged.finish(reply);
+    if (task.job() instanceof Block block && task.isReplay()) {
+      // The first attempt may still wait here, for a connection that the gateway has given up.
+      turn.unpark(task, block.ticket());
+    }
+    return reply;
+  }
+
   /** @param refusal what is answered if it would change anything; null: it may */
-  private Reply runOne(SlotTask task, Batch batch, BlockedClients.Turn turn, Reply.@Nullable Err refusal) {
+  private Reply runOne(SlotTask task, Batch batch, BlockedClients.Turn turn, Reply.@Nullable Err refusal,
+      @Nullable TaggedRun tagged) {
     KeySpace keys = batch.begin(task.table(), task.slot(), task.epoch());
     batch.limit(EFFECT_BYTES);
     Attempt attempt = batch.attempt();
@@ -343,6 +376,9 @@ final class Execution {
     try {
       Reply reply = runJob(task, batch, turn, keys);
       if (refusal == null) {
+        if (tagged != null) {
+          tagged.store(reply);
+        }
         batch.end();
         kept = true;
         return reply;
@@ -383,7 +419,10 @@ final class Execution {
       case Block park -> {
         BlockingCommand waiting = park.parse(keys);
         Reply found = waiting.attempt(keys, waiting.keys());
-        yield found == null ? turn.park(task, park, waiting, batch) : found;
+        if (found != null) {
+          yield found;
+        }
+        yield task.isReplay() ? Reply.NULL_ARRAY : turn.park(task, park, waiting, batch);
       }
       case Unblock unpark -> {
         turn.unpark(task, unpark.ticket());

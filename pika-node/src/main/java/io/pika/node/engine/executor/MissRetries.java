@@ -56,7 +56,7 @@ final class MissRetries {
       pipelines.add(pipeline);
       owner.execute(pipeline::attempt);
     } else {
-      DelayedReplies.tellOne(tasks.getFirst(), SlotExecutor.refusal(tasks.getFirst(), FULL));
+      executor.reject(tasks.getFirst(), FULL);
       owner.execute(() -> owner.back(tasks.subList(1, tasks.size())));
     }
   }

@@ -1,5 +1,6 @@
 package io.pika.node.engine.executor;
 
+import io.pika.node.engine.replay.ReplyLog;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.engine.spi.Verdict;
@@ -73,7 +74,8 @@ public final class SlotExecutor {
   private final SingleSlotRunner oneSlot;
   private final MissRetries retries = new MissRetries(this);
   private volatile IntToLongFunction timeLimitMs = table -> 0;
-  private final BlockedClients parking = new BlockedClients();
+  private final ReplyLog replies = new ReplyLog();
+  private final BlockedClients parking = new BlockedClients(replies);
   private final HotKeys hotKeys = new HotKeys(System::nanoTime,
       bound -> ThreadLocalRandom.current().nextInt(bound));
 
@@ -95,7 +97,7 @@ public final class SlotExecutor {
     this.room = new WriteAdmission(store);
     this.followers = followers;
     this.answers = new DelayedReplies(store, leadership, followers);
-    this.execution = new Execution(store, leadership, followers, parking);
+    this.execution = new Execution(store, leadership, followers, parking, replies);
     this.oneSlot = new SingleSlotRunner(store, leadership, gates, followers, answers);
   }
 
@@ -120,6 +122,10 @@ public final class SlotExecutor {
 
   public DelayedReplies answers() {
     return answers;
+  }
+
+  public ReplyLog replies() {
+    return replies;
   }
 
   public Followers followers() {
@@ -336,7 +342,7 @@ public final class SlotExecutor {
     if (workers.offer(task.table(), () -> runLong(piece))) {
       return RunResult.away(piece.tasks());
     }
-    DelayedReplies.tellOne(task, refusal(task, BUSY));
+    reject(task, BUSY);
     return RunResult.all(1);
   }
 
@@ -379,10 +385,13 @@ public final class SlotExecutor {
     }
   }
 
+  void reject(SlotTask task, Reply.Err why) {
+    DelayedReplies.tellOne(task, replies.reject(task, refusal(task, why), store.batch().nowMs()));
+  }
+
   /** The others are for another call. */
   private void refuseFirst(OffloadedTasks piece, Reply.Err why) {
-    SlotTask first = piece.tasks().getFirst();
-    DelayedReplies.tellOne(first, refusal(first, why));
+    reject(piece.tasks().getFirst(), why);
     piece.home().execute(() -> piece.home().back(piece.tasks().subList(1, piece.tasks().size())));
   }
 

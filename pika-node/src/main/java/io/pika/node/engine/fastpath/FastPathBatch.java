@@ -2,6 +2,7 @@ package io.pika.node.engine.fastpath;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.pika.proxy.peer.RequestTag;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
@@ -23,7 +24,8 @@ public final class FastPathBatch {
   /** Null: it does not wait for the disk. */
   final @Nullable Waiter waiter;
   boolean waits;
-
+  /** Null unless the replies are to be stored for a replay. */
+  @Nullable RequestTag tag;
   int[] slots = NO_NUMBERS;
   Command[] commands = NO_COMMANDS;
   int[] replyEnds = NO_NUMBERS;
@@ -49,6 +51,11 @@ public final class FastPathBatch {
     this.to = to;
     this.read = to - from;
     this.waiter = waiter;
+  }
+
+  /** Has the replies stored with the effects. To be called before the batch runs. */
+  public void storeReplies(RequestTag frame) {
+    tag = frame;
   }
 
   public int table() {

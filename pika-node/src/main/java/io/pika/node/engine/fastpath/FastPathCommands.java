@@ -23,7 +23,7 @@ record FastPathCommands(StreakRequests requests, int[] slots, StringsInPlace str
   private static final int NUMBER_BYTES = Numbers.LONGEST + 1;
 
   /**
-   * False: it has not run.
+   * False: it has not run. The last record of a write stays open, so that the caller can add the reply to it.
    *
    * @param request its first row
    * @throws TooMuchWorkException it cannot go on, and the batch has to be taken back
@@ -95,7 +95,7 @@ record FastPathCommands(StreakRequests requests, int[] slots, StringsInPlace str
         strings.begin();
       }
       put(row);
-      if (i == bySlot.length - 1 || bySlot[i + 1] / StreakRequests.MOST != slots[row]) {
+      if (i < bySlot.length - 1 && bySlot[i + 1] / StreakRequests.MOST != slots[row]) {
         strings.end();
       }
     }
@@ -119,7 +119,6 @@ record FastPathCommands(StreakRequests requests, int[] slots, StringsInPlace str
     if (value != null && strings.expireAtMs() != expireAtMs(request)) {
       strings.begin();
       strings.put(value, strings.valueFrom(), strings.valueTo(), expireAtMs(request));
-      strings.end();
     }
     ReplyEncoder.writeNumber(':', value == null ? 0 : 1, out);
     return true;
@@ -146,7 +145,6 @@ record FastPathCommands(StreakRequests requests, int[] slots, StringsInPlace str
     }
     strings.begin();
     put(request);
-    strings.end();
     ReplyEncoder.writeOk(out);
     return true;
   }
@@ -175,7 +173,6 @@ record FastPathCommands(StreakRequests requests, int[] slots, StringsInPlace str
     byte[] text = Numbers.format(sum);
     strings.begin();
     strings.put(text, 0, text.length, strings.expireAtMs());
-    strings.end();
     ReplyEncoder.writeNumber(':', sum, out);
     return true;
   }

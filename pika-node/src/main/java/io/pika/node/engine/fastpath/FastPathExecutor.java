@@ -6,7 +6,9 @@ import io.pika.core.model.Table;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.StripeGates;
 import io.pika.node.engine.executor.StripeSet;
+import io.pika.node.engine.replay.FrameReplies;
 import io.pika.node.engine.spi.Leadership;
+import io.pika.node.engine.task.Slot;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
 import io.pika.node.store.ColdKeys;
@@ -191,7 +193,7 @@ public final class FastPathExecutor implements FastPath {
         setAsideCold(strings);
       }
       for (FastPathBatch streak : streaks) {
-        run(streak, running);
+        run(streak, running, batch);
       }
       long position = batch.commit();
       done = true;
@@ -261,10 +263,20 @@ public final class FastPathExecutor implements FastPath {
     reading.streaks.forEach(streak -> streak.waits = isBegun);
   }
 
-  private void run(FastPathBatch streak, FastPathCommands running) {
+  private void run(FastPathBatch streak, FastPathCommands running, Batch batch) {
     int next = streak.from;
+    FrameReplies stored = streak.tag == null || next == streak.to
+        ? null
+        : new FrameReplies(general.replies(), streak.tag, new Slot(streak.table(), slots[next]), epochs[next],
+            batch, streak.replies);
     while (next < streak.to && streak.replies.writerIndex() < REPLY_BYTES
-        && running.run(next, streak.protocol, streak.replies)) {
+        && (stored == null || !stored.isFenced()) && running.run(next, streak.protocol, streak.replies)) {
+      if (stored != null && running.strings().isWriting()) {
+        stored.wrote(slots[next]);
+      } else if (stored != null) {
+        stored.read(slots[next]);
+      }
+      batch.endIfBegun();
       replyEnds[next] = streak.replies.writerIndex();
       next += requests.rows(next);
     }

@@ -1,14 +1,19 @@
 package io.pika.node.engine.scan;
 
 import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.replay.TaggedRun;
 import io.pika.node.engine.spi.NotLeaderException;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.RangeTask;
+import io.pika.node.engine.task.Slot;
+import io.pika.node.engine.task.Tagged;
 import io.pika.node.log.LogException;
+import io.pika.node.store.Batch;
 import io.pika.node.store.SlotStatistics;
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.KeyFilter;
 import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.KeyspaceCounters;
 import io.pika.node.store.api.ScanPage;
 import io.pika.node.store.api.StoreException;
@@ -203,14 +208,36 @@ public final class RangeExecutor {
 
   /** Deletes all keys; replies OK, or {@link PartlyDone}. */
   public void flush(RangeTask task) {
+    executor.replies().fence(task, executor.store().batch().nowMs());
     change(task, slots -> Reply.OK, (slot, cleared) -> {
       requireWrites();
       executor.oneSlot().run(task.table(), slot, task.epoch(), (batch, keys) -> {
-        keys.clear();
+        clearOnce(task, batch, keys);
         return true;
       });
       cleared.accept(1);
     });
+  }
+
+  private void clearOnce(RangeTask task, Batch batch, KeySpace keys) {
+    Tagged request = task.tagged();
+    if (request == null) {
+      keys.clear();
+      return;
+    }
+    TaggedRun run = executor.replies().begin(request, new Slot(task.table(), keys.slot()), task.epoch(),
+        batch);
+    if (run.isFenced()) {
+      // The replay may be for other slots. If the gateway still waits for these, it asks again.
+      throw new NotLeaderException(Verdict.NOT_LEADER);
+    }
+    Reply stored = run.recall();
+    if (stored == null) {
+      keys.clear();
+      run.store(Reply.OK);
+    } else {
+      stored.release();
+    }
   }
 
   private interface SlotChange {

@@ -5,10 +5,14 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.pika.node.engine.fastpath.FastPath;
 import io.pika.node.engine.fastpath.FastPathBatch;
+import io.pika.node.engine.task.Tagged;
+import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.StreakFrame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +25,7 @@ public final class ForwardedBatches {
   private final FastPath executor;
   private final List<Part> parts = new ArrayList<>();
 
-  private record Part(FastPathBatch streak, Consumer<ByteBuf> answer) {}
+  private record Part(FastPathBatch streak, Consumer<ByteBuf> answer, Predicate<Reply> failed) {}
 
   ForwardedBatches(FastPath executor) {
     this.executor = executor;
@@ -34,6 +38,16 @@ public final class ForwardedBatches {
    * @param answer takes over what goes back; on any thread
    */
   public void add(int table, int protocol, ByteBuf frame, Consumer<ByteBuf> answer) {
+    add(table, protocol, frame, null, answer, _ -> false);
+  }
+
+  /**
+   * The same for a frame that may be replayed.
+   *
+   * @param failed gets the error of a failed commit, and returns true if it has answered the frame itself
+   */
+  public void add(int table, int protocol, ByteBuf frame, @Nullable Tagged tagged, Consumer<ByteBuf> answer,
+      Predicate<Reply> failed) {
     FastPathBatch streak = null;
     try {
       streak = executor.addForwarded(table, protocol, frame,
@@ -46,7 +60,10 @@ public final class ForwardedBatches {
     if (streak == null) {
       answer.accept(nothing());
     } else {
-      parts.add(new Part(streak, answer));
+      if (tagged != null) {
+        streak.storeReplies(tagged.tag());
+      }
+      parts.add(new Part(streak, answer, failed));
     }
   }
 
@@ -69,7 +86,13 @@ public final class ForwardedBatches {
     if (streak.size() == 0) {
       part.answer.accept(nothing());
     } else {
-      executor.whenSafe(streak, _ -> part.answer.accept(encode(streak)));
+      executor.whenSafe(streak, error -> {
+        if (error != null && part.failed.test(error)) {
+          streak.replies().release();
+        } else {
+          part.answer.accept(encode(streak));
+        }
+      });
     }
   }
 

@@ -13,6 +13,7 @@ import io.pika.node.engine.task.Block;
 import io.pika.node.engine.task.RangeTask;
 import io.pika.node.engine.task.SlotJob;
 import io.pika.node.engine.task.SlotTask;
+import io.pika.node.engine.task.Tagged;
 import io.pika.node.engine.task.Unblock;
 import io.pika.node.feed.Feed;
 import io.pika.node.gateway.KeyCountProbe;
@@ -123,6 +124,17 @@ public final class PeerRequests implements PeerService {
     return new Connection(node, loop, room);
   }
 
+  /** If a commit has an unknown outcome because the table has left this node, the next writer knows it. Returns whether that was answered. */
+  private boolean askForReplay(PeerRequest request, Reply reply, PeerService.Answer answer) {
+    boolean unconfirmed = request.tag() != null && reply instanceof Reply.Err error
+        && error.code().equals("IOERR")
+        && leadership.check(request.table(), request.slotFrom(), request.epoch()) != Verdict.LEADS;
+    if (unconfirmed) {
+      answer.refuse(PeerStatus.UNCONFIRMED, 0);
+    }
+    return unconfirmed;
+  }
+
   private record Forwarded(PeerRequest request, PeerService.Answer answer) {
     void decline() {
       request.command().release();
@@ -189,7 +201,7 @@ public final class PeerRequests implements PeerService {
         }
         ranges
             .run(new RangeTask(forwarded.table(), forwarded.slotFrom(), forwarded.slotTo(), forwarded.epoch(),
-                reply), request);
+                reply, Tagged.of(forwarded)), request);
         return;
       }
       SlotJob job = jobs.find(request);
@@ -207,7 +219,7 @@ public final class PeerRequests implements PeerService {
       }
       recordActivity(forwarded, request);
       batch.add(new SlotTask(forwarded.table(), forwarded.slotFrom(), forwarded.epoch(), request, job,
-          inOrder(forwarded, reply), false, forwarded.client()));
+          inOrder(forwarded, reply), false, forwarded.client(), Tagged.of(forwarded)));
     }
 
     /** Resolving or cancelling a blocking command does not keep a table awake. */
@@ -303,7 +315,7 @@ public final class PeerRequests implements PeerService {
               parked.remove(park.ticket());
               reply.refused(why);
             }
-          });
+          }, false, 0, Tagged.of(forwarded));
       parked.put(park.ticket(), task);
       activity.blocked(task.table(), task.slot(), park);
       batch.add(task);
@@ -366,7 +378,8 @@ public final class PeerRequests implements PeerService {
             next.decline();
           } else {
             loop.forwarded().add(next.request.table(), next.request.protocol(), next.request.command(),
-                next.answer::reply);
+                Tagged.of(next.request), next.answer::reply,
+                error -> askForReplay(next.request, error, next.answer));
           }
         }
       } finally {
@@ -422,6 +435,9 @@ public final class PeerRequests implements PeerService {
     @Override
     public void done(Reply reply) {
       request.release();
+      if (askForReplay(forwarded, reply, answer)) {
+        return;
+      }
       if (ReplySize.isShort(reply)) {
         answer.reply(reply, forwarded.protocol());
         return;

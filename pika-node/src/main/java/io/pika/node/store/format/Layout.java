@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *                 | 0x01 | key |                       metadata, and the value of a string: see Entry
  *                 | 0x02 | collection u64 | name |   element of a collection: see CollectionHead
  *                 | 0x03 |                             there are keys that are not the slot's: see Strays
- *                 | 0x04...0x7e |                      for later
+ *                 | 0x04 | kind u8 | name |            state of the compute nodes of a serverless table: see InternalKeys
+ *                 | 0x05...0x7e |                      for later
  *                 | 0x7f | listedAtMs u64 | key |      expiry index: see ExpiryField, Cleanups
  * slot header:    | version u8 | epoch u64 | index u64 | keys u64 | digest u64 | history | copied |
  * copied:         nothing, or | whole u8 | log position u64 | index u64 |, see Copied
@@ -40,6 +41,7 @@ public final class Layout {
   public static final byte META = 0x01;
   public static final byte ELEMENT = 0x02;
   public static final byte STRAYS = 0x03;
+  public static final byte INTERNAL = 0x04;
   public static final byte EXPIRY = 0x7f;
   static final int PREFIX_BYTES = 6;
 
@@ -51,6 +53,8 @@ public final class Layout {
   public static final byte[] DATA_TO = {(byte) 0x80};
   public static final byte[] META_FROM = {META};
   public static final byte[] META_TO = {META + 1};
+  public static final byte[] INTERNAL_FROM = {INTERNAL};
+  public static final byte[] INTERNAL_TO = {INTERNAL + 1};
   public static final byte[] EXPIRY_FROM = {EXPIRY};
   public static final byte[] EXPIRY_TO = {(byte) 0x80};
   public static final byte[] NO_VALUE = {};

@@ -2,6 +2,7 @@ package io.pika.node.store.slot;
 
 import io.pika.node.store.api.WatchStamp;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which keys of one slot were written by which record, as hashes, since the slot was watched: a bounded ring. Two keys
@@ -21,10 +22,20 @@ public final class WatchLog {
   private long since;
   /** The newest record that deleted all keys; 0: none since the log began. */
   private long clearedAt;
+  /** Null on a data node. */
+  private @Nullable WatchedHashes watched;
 
   /** @param index of the slot's newest record */
   WatchLog(long index) {
     this.since = index;
+  }
+
+  /** Starts empty in each epoch, because another node may have written in between. */
+  public WatchedHashes watched(long epoch) {
+    if (watched == null || watched.epoch() != epoch) {
+      watched = new WatchedHashes(epoch);
+    }
+    return watched;
   }
 
   static long hash(byte[] key) {
@@ -41,6 +52,9 @@ public final class WatchLog {
 
   /** @param index of the record that writes it */
   void touched(long hash, long index) {
+    if (watched != null) {
+      watched.written(hash, index);
+    }
     if (count > 0 && hashes[last()] == hash && indexes[last()] == index) {
       return;
     }
@@ -79,6 +93,9 @@ public final class WatchLog {
 
   public void cleared(long index) {
     clearedAt = index;
+    if (watched != null) {
+      watched.cleared(index);
+    }
   }
 
   /** Records after this one are taken back. */
