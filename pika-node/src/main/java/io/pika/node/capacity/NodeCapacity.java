@@ -56,9 +56,10 @@ public final class NodeCapacity implements MeterBinder {
     for (Table table : topology.tables()) {
       Serverless serverless = table.serverless();
       if (serverless != null && serverless.phase() != Serverless.Phase.SUSPENDED) {
-        // Clients wait for a wake or suspend, so these run at full speed.
+        // Clients wait for a wake, a suspend or a change of writers, so these run at full speed.
+        boolean settled = serverless.phase() == Serverless.Phase.ACTIVE && table.layout().pending().isEmpty();
         units.put(table.id(),
-            serverless.phase() == Serverless.Phase.ACTIVE
+            settled
                 ? serverless.scaling().desired().halfUnits() / 2.0
                 : 0);
       }

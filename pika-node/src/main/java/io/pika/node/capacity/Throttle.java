@@ -1,6 +1,7 @@
 package io.pika.node.capacity;
 
 import io.netty.buffer.ByteBuf;
+import io.pika.node.readrouting.ReadFrames;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerStatus;
@@ -57,7 +58,8 @@ public final class Throttle implements PeerService {
 
     @Override
     public void request(PeerRequest request, Answer answer) {
-      if (backlogs.containsKey(request.table()) || capacity.isExhausted(request.table())) {
+      if ((backlogs.containsKey(request.table()) || capacity.isExhausted(request.table()))
+          && !isBarrier(request)) {
         Backlog backlog = backlogs.computeIfAbsent(request.table(), _ -> new Backlog());
         backlog.requests.add(new Delayed(request, answer));
         backlog.deadlineMs = Math.min(backlog.deadlineMs,
@@ -67,6 +69,11 @@ public final class Throttle implements PeerService {
       } else {
         run(request, answer);
       }
+    }
+
+    /** Delaying these would let a busy writer stall its readers. */
+    private static boolean isBarrier(PeerRequest request) {
+      return request.command().getByte(request.command().readerIndex()) == ReadFrames.BARRIER;
     }
 
     private void run(PeerRequest request, Answer answer) {

@@ -1,6 +1,7 @@
 package io.pika.node.capacity;
 
 import io.netty.buffer.ByteBuf;
+import io.pika.node.readrouting.ReadFrames;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Flag;
 import io.pika.proxy.protocol.ProtocolException;
@@ -8,6 +9,7 @@ import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestLimits;
 import io.pika.proxy.protocol.RequestParser;
 import io.pika.proxy.protocol.StreakFrame;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -23,11 +25,18 @@ final class Workload {
   final LongAdder reads = new LongAdder();
   final LongAdder writes = new LongAdder();
 
-  /** Counts a forwarded command or fast-path batch, and leaves the buffer unchanged. */
+  /** Counts a forwarded command or batch, and leaves the buffer unchanged. */
   void add(ByteBuf frame) {
     estimatedNanos.add(REQUEST_NANOS + NANOS_PER_BYTE * frame.readableBytes());
     if (ThreadLocalRandom.current().nextInt(SAMPLING) == 0) {
-      classify(StreakFrame.is(frame) ? StreakFrame.requests(frame) : frame.slice());
+      switch (frame.getByte(frame.readerIndex())) {
+        case ReadFrames.BARRIER -> {
+        }
+        case ReadFrames.READS ->
+          Optional.ofNullable(ReadFrames.open(frame.retainedSlice(), ReadFrames::decodeReads))
+              .ifPresent(batch -> reads.add((long) SAMPLING * batch.reads().size()));
+        default -> classify(StreakFrame.is(frame) ? StreakFrame.requests(frame) : frame.slice());
+      }
     }
   }
 
