@@ -48,6 +48,8 @@ final class ReplicateCommand extends MeasuringCommand {
   @Option(names = "--acks", paramLabel = "N", defaultValue = "0", description = "Followers that must have a write before it is answered by the node: 0, 1, 2 or majority. redis-server waits for none."
       + " Default: ${DEFAULT-VALUE}.") private String acks = "0";
 
+  @Option(names = "--log", paramLabel = "KIND", defaultValue = "binlog", description = "With raft: compare a raft table with acks majority, and measure failover, idle tables and range splits. Default: ${DEFAULT-VALUE}.") private String log = "binlog";
+
   ReplicateCommand(Surroundings surroundings) {
     super(surroundings);
   }
@@ -61,9 +63,18 @@ final class ReplicateCommand extends MeasuringCommand {
     check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
     check(seconds >= 1 && seconds <= 3600, "--duration must be from 1 to 3600");
     check(acks.matches("[0-2]|majority"), "--acks must be 0, 1, 2 or majority");
+    check(log.matches("binlog|raft"), "--log must be binlog or raft");
     RunPlan plan = new RunPlan(List.of(Workload.SET), pipelines, List.of(valueBytes), connections, KEYS,
         Distribution.UNIFORM, rounds, Duration.ofSeconds(seconds), WARM_UP, Rival.NONE,
         RunPlan.Pacing.FULL);
+    if (log.equals("raft")) {
+      Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
+      AimTable results = new AimTable(surroundings.out());
+      try (Workplace workplace = Workplace.in(surroundings.root())) {
+        new RaftAndRanges(surroundings.root(), workplace, results).measure(plan);
+      }
+      return results.exitCode();
+    }
     List<String> facts = new ArrayList<>(Machine.facts());
     facts.add(String.format(Locale.ROOT,
         "%d connections, %,d keys, values of %d bytes; %d rounds of %d s, in turn; acks %s, fsync everysec; redis-server without"
