@@ -1,16 +1,28 @@
 package io.pika.manager.control;
 
+import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless.Phase;
+import io.pika.manager.plan.serverless.RevisionPools;
 import io.pika.manager.plan.serverless.WakeQueue;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.Request;
+import io.pika.manager.state.Revisions;
+import io.pika.manager.state.Rollout;
 import io.pika.manager.state.TableRecord;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Tells the provisioner how many compute processes to run, and explains an empty pool. Thread-safe. */
 final class PoolSizer {
@@ -28,7 +40,8 @@ final class PoolSizer {
   private final WakeQueue waiting;
   private final ArrayDeque<Removed> toKill = new ArrayDeque<>();
   private long lastRemovalMs;
-  private int target;
+  /** Processes by revision. */
+  private Map<String, Integer> target = Map.of();
   private long refillAtMs = NO_REFILL;
 
   private record Removed(NodeRecord node, long atMs) {}
@@ -75,10 +88,8 @@ final class PoolSizer {
       options.provisioner().replace(node.info().profile().name(), node.startedAtMs());
     }
     waiting.expire(now);
-    int wanted = assigned() + Math.max(options.poolSize(),
-        waiting.nodesNeeded() + awaited.values().stream().mapToInt(Integer::intValue).sum());
-    int demand = state.config().walGroups().isEmpty() ? 0 : Math.min(options.maxComputeNodes(), wanted);
-    boolean canWait = demand == target + 1 && idleNodes > 0;
+    Map<String, Integer> demand = state.config().walGroups().isEmpty() ? Map.of() : demand(awaited);
+    boolean canWait = total(demand) == total(target) + 1 && idleNodes > 0;
     if (!canWait) {
       refillAtMs = NO_REFILL;
     } else if (refillAtMs == NO_REFILL) {
@@ -87,7 +98,43 @@ final class PoolSizer {
     if (now >= refillAtMs) {
       target = demand;
     }
-    options.provisioner().scaleTo(List.of(new Provisioner.Pool("", "", target)));
+    options.provisioner().scaleTo(state.cluster().rollout().all().stream().map(revision -> new Provisioner.Pool(
+        revision.name().equals(Rollout.BASE) ? "" : revision.name(), revision.image(), target.getOrDefault(revision.name(), 0))).toList());
+  }
+
+  /** A wake takes any revision. While processes fail to start, it asks every pool. */
+  private Map<String, Integer> demand(SortedMap<String, Integer> awaited) {
+    Map<String, Integer> spares = RevisionPools.spares(state.cluster().rollout(), state.config().regions().local(), options.poolSize());
+    Map<String, Integer> needed = new LinkedHashMap<>();
+    spares.keySet().stream().limit(options.provisioner().error().isEmpty() ? 1 : spares.size()).forEach(revision -> needed.put(revision, waiting.nodesNeeded()));
+    awaited.forEach((revision, count) -> needed.merge(revision.isEmpty() ? Rollout.BASE : revision, count, Integer::sum));
+    return RevisionPools.processes(nodesByRevision(node -> !state.tablesOfCompute(node.id()).isEmpty()), needed, spares, options.maxComputeNodes());
+  }
+
+  /** Stops the idle nodes beyond a revision's target, if no rule selects that revision or the others need the room. */
+  synchronized List<Request> surplus(List<Integer> idle) {
+    if (!hasProvisioner() || target.isEmpty() || waiting.nodesNeeded() > 0) {
+      return List.of();
+    }
+    List<String> reachable = state.cluster().rollout().reachable(state.config().regions().local());
+    Map<String, Integer> running = nodesByRevision(node -> node.has(NodeRole.COMPUTE));
+    boolean crowded = running.size() > 1 && total(running) > options.maxComputeNodes();
+    List<Request> removals = new ArrayList<>();
+    for (int id : idle.reversed()) {
+      String revision = Revisions.of(Objects.requireNonNull(state.node(id)));
+      if ((crowded || !reachable.contains(revision)) && running.merge(revision, -1, Integer::sum) >= target.getOrDefault(revision, 0)) {
+        removals.add(new Request.RemoveCompute(id));
+      }
+    }
+    return removals;
+  }
+
+  private Map<String, Integer> nodesByRevision(Predicate<NodeRecord> counted) {
+    return state.nodes().stream().filter(counted).collect(Collectors.toMap(Revisions::of, _ -> 1, Integer::sum, TreeMap::new));
+  }
+
+  private static int total(Map<String, Integer> counts) {
+    return counts.values().stream().mapToInt(Integer::intValue).sum();
   }
 
   synchronized boolean expectsRefill() {
@@ -96,8 +143,7 @@ final class PoolSizer {
       return true;
     }
     return hasProvisioner()
-        ? assigned() < options.maxComputeNodes() && options.provisioner().error().isEmpty()
-        : nowMs.getAsLong() - lastRemovalMs < RESTART_MS;
+        ? assigned() < options.maxComputeNodes() && (options.provisioner().error().isEmpty() || target.size() > 1) : nowMs.getAsLong() - lastRemovalMs < RESTART_MS;
   }
 
   /** Why there is no idle node, if there is none. Clients see it, so the provisioner's paths and log lines stay out. */
