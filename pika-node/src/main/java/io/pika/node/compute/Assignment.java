@@ -10,6 +10,7 @@ import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.node.log.LogException;
 import io.pika.node.storage.StorageException;
+import io.pika.node.store.WatchHandover;
 import io.pika.node.store.transfer.AttachedTable;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
@@ -156,6 +157,9 @@ final class Assignment implements TableRole {
         table;
         WalShipper shipper = open.shipper) {
       shipper.start();
+      if (start == Start.HANDOVER) {
+        WatchHandover.load(parts.store(), writer.table(), writer.fromSlot(), writer.toSlot(), writer.epoch());
+      }
       parts.admission().open(writer);
       try {
         if (start == Start.WAKE) {
@@ -174,6 +178,7 @@ final class Assignment implements TableRole {
   /** Clients wait until the release. Long replies continue after it, from their snapshots. */
   private ComputeReport.Builder handOver(Attached open) throws EndedException, InterruptedException {
     long started = System.nanoTime();
+    WatchHandover.save(parts.store(), writer.table(), writer.fromSlot(), writer.toSlot(), writer.epoch());
     drain(open);
     pauseWhile(this::isPublishing, MAX_PUBLISH_WAIT);
     release();
