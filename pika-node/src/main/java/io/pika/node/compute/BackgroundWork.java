@@ -2,6 +2,7 @@ package io.pika.node.compute;
 
 import io.pika.node.engine.background.BigKeySearch;
 import io.pika.node.engine.background.Expirer;
+import io.pika.node.engine.background.ReplySweeper;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.transfer.AttachedTable;
 import io.pika.node.wal.Wal;
@@ -11,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What runs beside the commands of the attached tables: expiry, prewarming and the search for big keys. */
+/** What runs beside the commands of the attached tables: expiry of keys and saved replies, prewarming and the search for big keys. */
 final class BackgroundWork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundWork.class);
   /** Up to this size, a table deletes its expired keys before it serves. In larger ones they are invisible, but count in DBSIZE for a while. */
@@ -23,6 +24,7 @@ final class BackgroundWork implements AutoCloseable {
 
   private final ComputeParts parts;
   private final Expirer expirer;
+  private final ReplySweeper replies;
   /** The search for big keys reads every key, which for a large table would download it after each wake. */
   private final Set<Integer> fullyCached = ConcurrentHashMap.newKeySet();
   private final BigKeySearch bigKeys;
@@ -30,6 +32,7 @@ final class BackgroundWork implements AutoCloseable {
   BackgroundWork(ComputeParts parts) {
     this.parts = parts;
     this.expirer = new Expirer(parts.executor(), parts.clock());
+    this.replies = new ReplySweeper(parts.executor(), parts.clock());
     this.bigKeys = new BigKeySearch(parts.executor(), () -> fullyCached);
   }
 
@@ -48,6 +51,7 @@ final class BackgroundWork implements AutoCloseable {
 
   void start() {
     expirer.start();
+    replies.start();
     bigKeys.start();
   }
 
@@ -100,6 +104,7 @@ final class BackgroundWork implements AutoCloseable {
   @Override
   public void close() {
     expirer.close();
+    replies.close();
     bigKeys.close();
   }
 }
