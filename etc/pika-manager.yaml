@@ -85,6 +85,8 @@ provisioner: none
 # Idle compute nodes that the provisioner keeps running, and its limit for idle and assigned ones together.
 pool-size: 2
 max-compute-nodes: 16
+# If above pool-size, the number of idle nodes follows recent demand between the two.
+max-pool-size: 0
 # The period over which the autoscaler takes the average and the peak of the load.
 autoscale-window: 5m
 # For local: the directory for data, logs and pid files, and a file with the node's command, one argument per line.

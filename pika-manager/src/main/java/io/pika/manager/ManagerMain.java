@@ -19,6 +19,7 @@ import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.history.Recorder;
 import io.pika.manager.kubernetes.KubernetesProvisioner;
 import io.pika.manager.plan.Planner;
+import io.pika.manager.plan.scaling.PoolDemand;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.provision.ProvisionerSettings;
 import io.pika.manager.rest.Entrance;
@@ -234,7 +235,8 @@ public final class ManagerMain {
             ? Planner.DefaultTable.WANTED
             : Planner.DefaultTable.UNWANTED);
     ServerlessControl.Options serverless = new ServerlessControl.Options(
-        settings.get(ManagerSettings.POOL_SIZE),
+        new PoolDemand.Bounds(settings.get(ManagerSettings.POOL_SIZE),
+            settings.get(ManagerSettings.MAX_POOL_SIZE), settings.get(ManagerSettings.AUTOSCALE_WINDOW)),
         settings.get(ManagerSettings.MAX_COMPUTE_NODES), settings.get(ManagerSettings.WAL_GROUPS),
         settings.get(ManagerSettings.WAL_MODE),
         settings.get(ManagerSettings.COMPUTE_TIMEOUT), settings.get(ManagerSettings.HEARTBEAT), provisioner);

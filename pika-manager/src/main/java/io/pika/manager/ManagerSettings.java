@@ -100,6 +100,9 @@ public final class ManagerSettings {
   public static final Setting<Integer> POOL_SIZE = Setting.integer("pool-size", 2,
       "Idle compute nodes that the provisioner keeps running. With 0, every wake waits for a process to start.")
       .between("0", "1000");
+  public static final Setting<Integer> MAX_POOL_SIZE = Setting.integer("max-pool-size", 0,
+      "If above pool-size, the number of idle compute nodes follows recent demand between the two.")
+      .between("0", "1000");
   public static final Setting<Integer> MAX_COMPUTE_NODES = Setting.integer("max-compute-nodes", 16,
       "Maximum number of compute nodes that the provisioner runs, idle and assigned together. Each active serverless"
           + " table needs one.")
@@ -138,7 +141,7 @@ public final class ManagerSettings {
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,
       ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, LOG_FORMAT, GRAFANA_URL,
-      POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, COMPUTE_TIMEOUT, AUTOSCALE_WINDOW,
+      POOL_SIZE, MAX_POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, COMPUTE_TIMEOUT, AUTOSCALE_WINDOW,
       UsageSettings.INTERVAL,
       UsageSettings.RETENTION, UsageSettings.BASELINE, UsageSettings.REQUEST_PRICE,
       UsageSettings.COMPUTE_PRICE, UsageSettings.STORAGE_PRICE, UsageSettings.EGRESS_PRICE,

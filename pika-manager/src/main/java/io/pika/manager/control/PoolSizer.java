@@ -2,6 +2,7 @@ package io.pika.manager.control;
 
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless.Phase;
+import io.pika.manager.plan.scaling.PoolDemand;
 import io.pika.manager.plan.serverless.RevisionPools;
 import io.pika.manager.plan.serverless.WakeQueue;
 import io.pika.manager.provision.Provisioner;
@@ -38,6 +39,7 @@ final class PoolSizer {
   private final ServerlessControl.Options options;
   private final LongSupplier nowMs;
   private final WakeQueue waiting;
+  private final PoolDemand recent;
   private final ArrayDeque<Removed> toKill = new ArrayDeque<>();
   private long lastRemovalMs;
   /** Processes by revision. */
@@ -51,6 +53,7 @@ final class PoolSizer {
     this.options = options;
     this.nowMs = nowMs;
     this.waiting = new WakeQueue(state, options.maxComputeNodes());
+    this.recent = new PoolDemand(options.poolSize(), state.serverless().assignedNodes(), nowMs.getAsLong());
     // The previous term may have just removed one.
     this.lastRemovalMs = nowMs.getAsLong();
   }
@@ -65,6 +68,11 @@ final class PoolSizer {
     // A suspend may still finish before this request is decided. The table must not jump the queue then.
     return new ComputePool(needsSpare ? waiting.request(table, pool.spares(), nowMs.getAsLong()) : List.of(),
         pool.unusable());
+  }
+
+  /** The idle nodes to keep. */
+  synchronized int poolSize() {
+    return recent.size();
   }
 
   synchronized int nodesForWakes() {
@@ -88,6 +96,7 @@ final class PoolSizer {
       options.provisioner().replace(node.info().profile().name(), node.startedAtMs());
     }
     waiting.expire(now);
+    recent.observe(assigned(), now);
     Map<String, Integer> demand = state.config().walGroups().isEmpty() ? Map.of() : demand(awaited);
     boolean canWait = total(demand) == total(target) + 1 && idleNodes > 0;
     if (!canWait) {
@@ -98,20 +107,26 @@ final class PoolSizer {
     if (now >= refillAtMs) {
       target = demand;
     }
-    options.provisioner().scaleTo(state.cluster().rollout().all().stream().map(revision -> new Provisioner.Pool(
-        revision.name().equals(Rollout.BASE) ? "" : revision.name(), revision.image(), target.getOrDefault(revision.name(), 0))).toList());
+    options.provisioner()
+        .scaleTo(state.cluster().rollout().all().stream().map(revision -> new Provisioner.Pool(
+            revision.name().equals(Rollout.BASE) ? "" : revision.name(), revision.image(),
+            target.getOrDefault(revision.name(), 0))).toList());
   }
 
   /** A wake takes any revision. While processes fail to start, it asks every pool. */
   private Map<String, Integer> demand(SortedMap<String, Integer> awaited) {
-    Map<String, Integer> spares = RevisionPools.spares(state.cluster().rollout(), state.config().regions().local(), options.poolSize());
+    Map<String, Integer> spares = RevisionPools.spares(state.cluster().rollout(),
+        state.config().regions().local(), recent.size());
     Map<String, Integer> needed = new LinkedHashMap<>();
-    spares.keySet().stream().limit(options.provisioner().error().isEmpty() ? 1 : spares.size()).forEach(revision -> needed.put(revision, waiting.nodesNeeded()));
-    awaited.forEach((revision, count) -> needed.merge(revision.isEmpty() ? Rollout.BASE : revision, count, Integer::sum));
-    return RevisionPools.processes(nodesByRevision(node -> !state.tablesOfCompute(node.id()).isEmpty()), needed, spares, options.maxComputeNodes());
+    spares.keySet().stream().limit(options.provisioner().error().isEmpty() ? 1 : spares.size())
+        .forEach(revision -> needed.put(revision, waiting.nodesNeeded()));
+    awaited.forEach(
+        (revision, count) -> needed.merge(revision.isEmpty() ? Rollout.BASE : revision, count, Integer::sum));
+    return RevisionPools.processes(nodesByRevision(node -> !state.tablesOfCompute(node.id()).isEmpty()),
+        needed, spares, options.maxComputeNodes());
   }
 
-  /** Stops the idle nodes beyond a revision's target, if no rule selects that revision or the others need the room. */
+  /** Stops the idle nodes beyond a revision's target, if the pool follows demand, no rule selects that revision, or the others need the room. */
   synchronized List<Request> surplus(List<Integer> idle) {
     if (!hasProvisioner() || target.isEmpty() || waiting.nodesNeeded() > 0) {
       return List.of();
@@ -122,7 +137,8 @@ final class PoolSizer {
     List<Request> removals = new ArrayList<>();
     for (int id : idle.reversed()) {
       String revision = Revisions.of(Objects.requireNonNull(state.node(id)));
-      if ((crowded || !reachable.contains(revision)) && running.merge(revision, -1, Integer::sum) >= target.getOrDefault(revision, 0)) {
+      if ((crowded || recent.allowsShrink(nowMs.getAsLong()) || !reachable.contains(revision))
+          && running.merge(revision, -1, Integer::sum) >= target.getOrDefault(revision, 0)) {
         removals.add(new Request.RemoveCompute(id));
       }
     }
@@ -130,7 +146,8 @@ final class PoolSizer {
   }
 
   private Map<String, Integer> nodesByRevision(Predicate<NodeRecord> counted) {
-    return state.nodes().stream().filter(counted).collect(Collectors.toMap(Revisions::of, _ -> 1, Integer::sum, TreeMap::new));
+    return state.nodes().stream().filter(counted)
+        .collect(Collectors.toMap(Revisions::of, _ -> 1, Integer::sum, TreeMap::new));
   }
 
   private static int total(Map<String, Integer> counts) {
@@ -143,7 +160,9 @@ final class PoolSizer {
       return true;
     }
     return hasProvisioner()
-        ? assigned() < options.maxComputeNodes() && (options.provisioner().error().isEmpty() || target.size() > 1) : nowMs.getAsLong() - lastRemovalMs < RESTART_MS;
+        ? assigned() < options.maxComputeNodes()
+            && (options.provisioner().error().isEmpty() || target.size() > 1)
+        : nowMs.getAsLong() - lastRemovalMs < RESTART_MS;
   }
 
   /** Why there is no idle node, if there is none. Clients see it, so the provisioner's paths and log lines stay out. */

@@ -10,6 +10,7 @@ import io.pika.manager.plan.Observations;
 import io.pika.manager.plan.Observed;
 import io.pika.manager.plan.TwinsSaid;
 import io.pika.manager.plan.TwinsWanted;
+import io.pika.manager.plan.scaling.PoolDemand;
 import io.pika.manager.plan.serverless.ComputePlanner;
 import io.pika.manager.plan.serverless.LayoutPlanner;
 import io.pika.manager.plan.serverless.NodeStatus;
@@ -56,10 +57,11 @@ public final class ServerlessControl {
    *
    * @param poolSize idle compute nodes to keep
    */
-  public record Options(int poolSize, int maxComputeNodes, int walGroups, WalMode walMode,
+  public record Options(PoolDemand.Bounds poolSize, int maxComputeNodes, int walGroups, WalMode walMode,
       Duration computeTimeout,
       Duration heartbeat, Provisioner provisioner) {
-    public static final Options DEFAULT = new Options(2, 16, 2, WalMode.RAFT, Duration.ofMillis(1500),
+    public static final Options DEFAULT = new Options(PoolDemand.Bounds.fixed(2), 16, 2, WalMode.RAFT,
+        Duration.ofMillis(1500),
         Duration.ofMillis(500),
         new Provisioner.None());
   }
@@ -85,7 +87,7 @@ public final class ServerlessControl {
   }
 
   public Pool pool() {
-    return new Pool(options.poolSize(), options.maxComputeNodes(), compute.idle(),
+    return new Pool(sizer.poolSize(), options.maxComputeNodes(), compute.idle(),
         options.provisioner().error());
   }
 

@@ -29,6 +29,7 @@ import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyCodec;
 import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.plan.Planner;
+import io.pika.manager.plan.scaling.PoolDemand;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.ClusterState;
@@ -66,6 +67,7 @@ final class ServerlessSim implements AutoCloseable {
   boolean raftReconfigures = true;
   /** Takes effect when the manager restarts. */
   int maxComputeNodes = 3;
+  PoolDemand.Bounds poolSize = PoolDemand.Bounds.fixed(2);
   private long nowMs = 1;
   private int processes;
   private Term term;
@@ -145,7 +147,7 @@ final class ServerlessSim implements AutoCloseable {
     Controller controller = new Controller(state, states,
         new Controller.Nodes(feed, reports, orders, new Overrides(this::nanos)),
         new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
-        new ServerlessControl.Options(2, maxComputeNodes, 1, WalMode.RAFT, Duration.ofMillis(1500),
+        new ServerlessControl.Options(poolSize, maxComputeNodes, 1, WalMode.RAFT, Duration.ofMillis(1500),
             Duration.ofMillis(500),
             provisioner),
         () -> nowMs);

@@ -10,6 +10,7 @@ import io.pika.manager.control.ServerlessControl;
 import io.pika.manager.control.Term;
 import io.pika.manager.history.Recorder;
 import io.pika.manager.plan.Planner;
+import io.pika.manager.plan.scaling.PoolDemand;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.Decision;
@@ -64,7 +65,8 @@ final class RestTestServer implements AutoCloseable {
         new Leader.Options("test", Duration.ofSeconds(10),
             new NodeReports.Silence(Duration.ofMinutes(5), Duration.ofMinutes(5), Duration.ofMinutes(10)),
             new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
-            new ServerlessControl.Options(2, 16, 1, WalMode.RAFT, Duration.ofMinutes(5),
+            new ServerlessControl.Options(PoolDemand.Bounds.fixed(2), 16, 1, WalMode.RAFT,
+                Duration.ofMinutes(5),
                 Duration.ofMinutes(1),
                 new Provisioner.None())),
         new Leader.Sources(nowMs::get, System::nanoTime, () -> "cluster-of-the-test"), why -> {

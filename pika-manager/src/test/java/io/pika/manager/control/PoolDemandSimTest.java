@@ -1,0 +1,34 @@
+package io.pika.manager.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pika.manager.plan.scaling.PoolDemand;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class PoolDemandSimTest {
+  @Test
+  void thePoolGrowsWithABurstOfWakesAndShrinksAfterTheWindow() throws Exception {
+    try (ServerlessSim sim = new ServerlessSim()) {
+      sim.maxComputeNodes = 16;
+      sim.poolSize = new PoolDemand.Bounds(1, 3, Duration.ofSeconds(30));
+      sim.restartManager();
+      sim.startServers();
+      sim.fillPool(7);
+      sim.run(20_000);
+      assertThat(sim.provisioner.target).isEqualTo(1);
+      assertThat(sim.term().serverless().pool().idle()).as("a new manager stops none").hasSize(7);
+
+      for (int i = 0; i < 4; i++) {
+        sim.activate(sim.create("table" + i));
+      }
+      sim.run(29_000);
+      assertThat(sim.provisioner.target).isEqualTo(4 + 3);
+      assertThat(sim.term().serverless().pool().idle()).hasSize(3);
+
+      sim.run(2000);
+      assertThat(sim.provisioner.target).isEqualTo(4 + 1);
+      assertThat(sim.term().serverless().pool().idle()).hasSize(1);
+    }
+  }
+}
