@@ -357,6 +357,34 @@ paths:
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}]
       responses: {"200": {$ref: "#/components/responses/Activation"}, "202": {$ref: "#/components/responses/Activation"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/relocate:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    post:
+      summary: Move an active serverless table to another compute node
+      description: After a 202 the move continues. Poll the table until `serverless.relocating` is false; a repeated request may move it again.
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/wait"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                from: {type: integer, default: 0, description: "The writer or reader to replace; 0: every writer"}
+                to: {type: integer, default: 0, description: "The preferred successor; 0: any"}
+      responses: {"200": {$ref: "#/components/responses/Activation"}, "202": {$ref: "#/components/responses/Activation"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/read-consistency:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    put:
+      summary: Set the consistency of reads from a serverless table's readers
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/match"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [readConsistency], properties: {readConsistency: {type: string, enum: [strong, session, eventual]}}}}}}
+      responses:
+        "200": {description: The table, content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}
+        default: {$ref: "#/components/responses/Error"}
   /api/v1/tables/{table}/suspend-after:
     parameters: [{$ref: "#/components/parameters/table"}]
     put:
@@ -625,6 +653,7 @@ paths:
     parameters: [{name: node, in: path, required: true, schema: {type: integer}}]
     post:
       summary: Move all slots off a node and exclude it from placement
+      description: A compute node hands its tables over within ten minutes, and is then removed.
       x-role: operator
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}]
       responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
@@ -1131,10 +1160,34 @@ components:
       description: Present on serverless tables only. Each server reports its 100 largest backlogs; smaller ones read as 0.
       properties:
         state: {type: string, enum: [suspended, waking, active, suspending]}
-        epoch: {type: integer, description: Grows with every assignment of a compute node}
+        epoch: {type: integer, description: Grows with every new writer}
         error: {type: string, description: Why it does not wake; may be empty}
-        computeNode: {type: integer, description: Node id; missing while suspended}
+        computeNode: {type: integer, description: The writer of slot 0; missing while suspended}
         computeName: {type: string}
+        readConsistency: {type: string, enum: [strong, session, eventual]}
+        relocating: {type: boolean, description: "A requested move is outstanding, or a new writer does not serve yet"}
+        layoutWaiting: {type: string, description: Why a reader or handover cannot start; may be empty}
+        layoutError: {type: string, description: Why the latest reader or handover failed; may be empty}
+        handover: {type: object, properties: {stage: {type: string, enum: [saving, warming]}, reason: {type: string}}}
+        compute:
+          type: array
+          items:
+            type: object
+            description: Readers have no slots or epoch. Lag and reads are those that a reader or target last reported.
+            properties:
+              node: {type: integer}
+              role: {type: string, enum: [writer, reader, target, departing]}
+              ready: {type: boolean, description: Whether it serves commands}
+              name: {type: string}
+              host: {type: string}
+              revision: {type: string}
+              draining: {type: boolean}
+              fromSlot: {type: integer}
+              toSlot: {type: integer}
+              epoch: {type: integer}
+              lagBytes: {type: integer}
+              lagMs: {type: integer}
+              reads: {type: integer}
         storageNode: {type: integer}
         walGroup: {type: integer}
         objectPrefix: {type: string}
@@ -1164,7 +1217,7 @@ components:
             assigned: {type: integer}
             silent: {type: integer}
             error: {type: string, description: Why the pool is not refilled; may be empty}
-            nodes: {type: array, items: {type: object, properties: {id: {type: integer}, name: {type: string}, state: {type: string, enum: [idle, starting, assigned, silent]}, tenant: {type: string}, table: {type: string, description: The first of its tables}, tables: {type: array, items: {type: string}}}}}
+            nodes: {type: array, items: {type: object, properties: {id: {type: integer}, name: {type: string}, state: {type: string, enum: [idle, starting, assigned, silent]}, host: {type: string}, revision: {type: string}, draining: {type: boolean}, tenant: {type: string}, table: {type: string, description: The first of its tables}, tables: {type: array, items: {type: string}}}}}
         walGroups:
           type: array
           items:

@@ -95,7 +95,8 @@ final class NodeCommands implements Runnable {
 
   @Command(name = "drain", mixinStandardHelpOptions = true, description = {
       "Move all replicas off a node while clients keep running.",
-      "The node stays in the cluster and gets no new replicas until node undrain. A drained node can be stopped or removed."}, footer = {
+      "The node stays in the cluster and gets no new replicas until node undrain. A drained node can be stopped or removed.",
+      "A compute node hands its tables over within ten minutes, and then exits."}, footer = {
           "", "Example:", "  ./pika node drain 3 --dry-run     show the planned moves"})
   int drain(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin MoveOptions move,
       @Parameters(paramLabel = "ID", description = "Node ID, from node list.") int id)

@@ -48,6 +48,10 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new DoctorCommand(surroundings));
     root.addSubcommand(new LogsCommand(surroundings));
     root.addSubcommand(new TableCommands(surroundings));
+    Objects.requireNonNull(root.getSubcommands().get("table"))
+        .addSubcommand(new RelocateCommand(surroundings))
+        .addSubcommand(new ReadConsistencyCommand(surroundings))
+        .addSubcommand(new ScaleCommand(surroundings));
     root.addSubcommand(new UserCommands(surroundings));
     root.addSubcommand(new TenantCommands(surroundings));
     root.addSubcommand(new UsageCommand(surroundings));
@@ -63,7 +67,6 @@ public final class PikaCommand implements Runnable {
     root.addSubcommand(new SlotCommands(surroundings));
     root.addSubcommand(new KeyRangeCommands(surroundings));
     root.addSubcommand(new BalancingCommand(surroundings));
-    Objects.requireNonNull(root.getSubcommands().get("table")).addSubcommand(new ScaleCommand(surroundings));
     root.addSubcommand(new RebalanceCommand(surroundings));
     root.addSubcommand(new JobCommands(surroundings));
     root.addSubcommand(new BackupCommands(surroundings));

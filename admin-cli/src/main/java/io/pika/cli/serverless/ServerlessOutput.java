@@ -53,7 +53,10 @@ public final class ServerlessOutput {
         Column.of("object prefix", "objectPrefix"),
         Column.of("wake error", "error"), Column.of("upload error", "uploadError"),
         Column.of("retention", "retention"),
-        Column.computed("tiering", row -> tiering(row.path("tiering"))))
+        Column.computed("tiering", row -> tiering(row.path("tiering"))),
+        Column.of("read consistency", "readConsistency"),
+        Column.computed("readers", ServerlessOutput::readers),
+        Column.computed("pending change", ServerlessOutput::change))
         .map(field -> Column.computed(field.title(), table -> field.cell().apply(table.path("serverless"))))
         .toList();
   }
@@ -83,6 +86,27 @@ public final class ServerlessOutput {
         screen.list(status, section.columns(), rows);
       }
     }
+  }
+
+  private static String readers(JsonNode serverless) {
+    return serverless.path("compute").valueStream()
+        .filter(node -> node.path("role").asString("").equals("reader"))
+        .map(node -> "node " + node.path("node").asInt(0)
+            + (node.path("ready").asBoolean(false) ? "" : ", catching up")
+            + (node.has("lagMs") ? ", lag " + node.get("lagMs").asLong(0) + " ms" : ""))
+        .collect(Collectors.joining("; "));
+  }
+
+  /** The running handover, what the next step waits for, and the last error. */
+  static String change(JsonNode serverless) {
+    JsonNode handover = serverless.path("handover");
+    return Stream
+        .of(handover.isObject()
+            ? "handover is " + handover.path("stage").asString("") + " ("
+                + handover.path("reason").asString("") + ")"
+            : "",
+            serverless.path("layoutWaiting").asString(""), serverless.path("layoutError").asString(""))
+        .filter(part -> !part.isEmpty()).map(TextTable::clean).collect(Collectors.joining("; "));
   }
 
   private static void summary(Screen screen, JsonNode status) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Creates, suspends and wakes one serverless table through the manager. */
+/** Creates, suspends, wakes and moves one serverless table through the manager. */
 public final class ServerlessTable {
   /** The longest wait inside one request; below the response timeout of {@link ManagerApi}. */
   private static final long MAX_REQUEST_WAIT_SECONDS = 10;
@@ -73,6 +73,21 @@ public final class ServerlessTable {
     while (!table.path("done").asBoolean(false)) {
       pause(table, deadline);
       table = post("/wake", deadline);
+    }
+    return table;
+  }
+
+  /** Returns the table once it has left the nodes that the body names. */
+  public JsonNode relocate(Map<String, ?> body, Duration timeout) throws ApiException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    JsonNode table = api.order("POST", path + "/relocate", body);
+    while (table.at("/serverless/relocating").asBoolean(false)) {
+      if (System.nanoTime() - deadline >= 0) {
+        throw new ApiException(ApiException.Kind.FAILED, "timed out: the move of table " + name
+            + " continues: " + ServerlessOutput.change(table.path("serverless")));
+      }
+      Thread.sleep(POLL_INTERVAL);
+      table = api.get(path);
     }
     return table;
   }

@@ -132,6 +132,26 @@ final class ServerlessCommandsTest {
   }
 
   @Test
+  void relocateAsksOnceAndThenPolls() {
+    manager.answer("POST /tables/shop/relocate", 202, """
+        {"serverless": {"relocating": true, "layoutWaiting": "waiting for an idle compute node"}}""")
+        .answer("GET /tables/shop", 200, table("active", 3, ""));
+    assertThat(run("table relocate shop --to 9")).isZero();
+    assertThat(manager.asked).hasSize(2).first().asString().contains("\"to\":9");
+    assertThat(run("table relocate shop --timeout 0")).isEqualTo(ExitCode.FAILED);
+    assertThat(err.toString()).contains("continues: waiting for an idle compute node");
+  }
+
+  @Test
+  void showListsReadersWithTheirLag() {
+    manager.answer("GET /tables/shop", 200,
+        """
+            {"serverless": {"compute": [{"node": 6, "role": "reader", "ready": true, "lagMs": 3}, {"node": 7, "role": "reader"}]}}""");
+    assertThat(run("table show shop")).isZero();
+    assertThat(out.toString()).containsPattern("readers +node 6, lag 3 ms; node 7, catching up");
+  }
+
+  @Test
   void showPrintsTheStateAndNoNodeZero() {
     manager.answer("GET /tables/shop", 200, table("suspended", 1, ""));
     assertThat(run("table show shop")).isZero();

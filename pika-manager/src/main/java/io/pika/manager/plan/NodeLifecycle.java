@@ -51,9 +51,10 @@ public final class NodeLifecycle {
         .flatMap(group -> transfer(group, node).stream()).limit(1)).toList();
   }
 
-  /** Suspends the tables of stopping compute nodes. The next command wakes them elsewhere. */
+  /** Suspends the tables that stopping compute nodes write and cannot hand over. The next command wakes them elsewhere. */
   public List<Request> suspensions() {
-    return stoppingNodes().flatMap(node -> state.tablesOfCompute(node.id()).stream())
+    return stoppingNodes().flatMap(node -> state.tablesOfCompute(node.id()).stream()
+        .filter(table -> table.rangeOf(node.id()).isPresent() && table.layout().handover() == null))
         .filter(this::mustSuspend)
         .<Request>map(table -> new Request.AdvanceActivation(table.id(), table.epoch(),
             Serverless.Activation.of(Serverless.Phase.SUSPENDING, 0)))
@@ -63,7 +64,7 @@ public final class NodeLifecycle {
   /** What a stopping node should wait for; empty if it may exit. */
   public Optional<String> shutdownBlocker(int node) {
     if (state.tablesOfCompute(node).stream().anyMatch(this::mustSuspend)) {
-      return Optional.of("its table to suspend");
+      return Optional.of("its tables to move or suspend");
     }
     return groupsOf(node).filter(group -> mustTransfer(group, node)).findFirst()
         .map(group -> "the leadership transfer of " + group.describe())

@@ -477,9 +477,13 @@ public final class Planner {
     }
   }
 
-  /** Whether a node that is being drained still works as a WAL or storage server. */
+  /** Whether a node that is being drained still works as a compute node, or a WAL or storage server. */
   private boolean waitsForOtherRoles(JobRecord job) {
     int node = job.subject();
+    if (state.tableOfCompute(node) != null) {
+      waiting.put(job.id(), "waiting for the tables of node " + node + " to move");
+      return true;
+    }
     Optional<WalGroup> group = wal.stillUsing(node);
     if (group.isEmpty() && state.serverless().countOfStorage(node) == 0) {
       return false;

@@ -21,7 +21,7 @@ record CallerViews(Term term, Caller caller) {
       "crossSlot", "replicas", "acks", "password", "createdAt", "etag", "operationsPerSecond", "latencyP50Us",
       "latencyP99Us", "keys", "bytes", "serverless");
   private static final Set<String> SERVERLESS_FIELDS = Set.of("state", "suspendAfter", "suspendAfterMs",
-      "retention", "retentionMs", "url");
+      "retention", "retentionMs", "url", "readConsistency");
   private static final Set<String> JOB_FIELDS = Set.of("kind", "status", "createdAt", "finishedAt", "steps",
       "progress", "controls", "result", "work", "etaSeconds");
 

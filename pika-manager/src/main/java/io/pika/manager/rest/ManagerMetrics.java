@@ -102,6 +102,7 @@ final class ManagerMetrics {
         + (term == null
             ? ""
             : ServerlessMetrics.text(ServerlessStatus.of(term), term.metering().alerts().restrictions())
+                + LayoutMetrics.text(term)
                 + ServerlessMetrics.text(term.state().cluster().rollout(), RolloutStatus.of(term.state())));
   }
 

@@ -106,6 +106,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new TablesApi(passwords).routes());
     all.addAll(new TenantsApi(passwords).routes());
     all.addAll(new ServerlessApi().routes());
+    all.addAll(new LayoutApi().routes());
     all.addAll(new BranchesApi(passwords, channels, nowMs).routes());
     all.addAll(new RecoveryApi(channels).routes());
     all.addAll(new BackupsApi(passwords, nowMs).routes());

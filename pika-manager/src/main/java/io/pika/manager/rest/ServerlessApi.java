@@ -98,7 +98,7 @@ final class ServerlessApi {
     change(call, new Request.SetRetention(TablesApi.find(call).id(), retentionMs));
   }
 
-  private static void change(Call call, Request.OfServerless setting) throws InterruptedException {
+  static void change(Call call, Request.OfServerless setting) throws InterruptedException {
     Orders.decideIfUnchanged(call, setting, setting.table());
     TableRecord table = current(call, setting.table());
     call.answerVersion(table.settingsVersion());
@@ -106,7 +106,7 @@ final class ServerlessApi {
   }
 
   /** Returns the table when the condition holds or the time is over. */
-  private static TableRecord await(Call call, int id, Predicate<TableRecord> condition, Duration timeout)
+  static TableRecord await(Call call, int id, Predicate<TableRecord> condition, Duration timeout)
       throws InterruptedException {
     call.term().controller().await(() -> condition.test(current(call, id)), timeout);
     return current(call, id);
@@ -131,7 +131,7 @@ final class ServerlessApi {
   }
 
   /** @param waiting empty if the change is complete */
-  private static void answer(Call call, TableRecord table, String waiting) {
+  static void answer(Call call, TableRecord table, String waiting) {
     call.answer(waiting.isEmpty() ? 200 : 202,
         call.views().wholeTable(table).put("done", waiting.isEmpty()).put("waiting",
             call.views().waiting(waiting)));

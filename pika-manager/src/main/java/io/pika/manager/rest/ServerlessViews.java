@@ -47,6 +47,7 @@ final class ServerlessViews {
         .put("retainedWalBytes", backlog.retainedWalBytes())
         .put("uploadLagBytes", backlog.upload().getLagBytes()).put("uploadLagMs", backlog.upload().getLagMs())
         .put("uploadError", backlog.upload().getError());
+    new LayoutViews(term, table).addTo(json);
     endpoint(term).ifPresent(node -> json.put("url", url(node, table)));
     return json;
   }
@@ -86,7 +87,7 @@ final class ServerlessViews {
     for (Serverless.Phase phase : Serverless.Phase.values()) {
       tables.put(Views.word(phase), status.count(phase));
     }
-    json.set("pool", pool(status.pool()));
+    json.set("pool", pool(term, status.pool()));
     json.set("tiering", tiering(Tiering.total(status.storage())));
     status.walGroups().stream().map(ServerlessViews::walGroup).forEach(json.putArray("walGroups")::add);
     status.storage().stream().map(server -> storage(term, server)).forEach(json.putArray("storage")::add);
@@ -97,7 +98,7 @@ final class ServerlessViews {
     return json;
   }
 
-  private static ObjectNode pool(PoolStatus pool) {
+  private static ObjectNode pool(Term term, PoolStatus pool) {
     ObjectNode json = Call.object().put("target", pool.target()).put("max", pool.max()).put("error",
         pool.error());
     for (PoolStatus.State state : PoolStatus.State.values()) {
@@ -108,6 +109,7 @@ final class ServerlessViews {
       ObjectNode node = nodes.addObject().put("id", member.node().id())
           .put("name", member.node().profile().name())
           .put("state", Views.word(member.state()));
+      LayoutViews.addLabels(node, term.state().node(member.node().id()));
       if (!member.tables().isEmpty()) {
         node.put("table", member.tables().getFirst().name()).put("tenant",
             TenantNames.tenantOf(member.tables().getFirst().name()));

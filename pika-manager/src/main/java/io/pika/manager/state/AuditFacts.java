@@ -120,6 +120,7 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       if (table.isServerless()) {
         facts.put("serverless", word(table.asServerless().phase()));
         facts.put("suspendAfterMs", Long.toString(table.asServerless().suspendAfterMs()));
+        facts.put("readConsistency", table.details().readConsistency().word());
         facts.put("retentionMs", Long.toString(table.asServerless().retentionMs()));
       }
       Lineage lineage = table.details().lineage();

@@ -48,6 +48,7 @@ final class TenantIsolationTest {
       Map.entry("tokens", "{'name':'NAME','role':'admin'}"),
       Map.entry("password", "{'password':'new password'}"),
       Map.entry("cross-slot", "{'crossSlot':'serve'}"), Map.entry("suspend-after", "{'suspendAfter':'1m'}"),
+      Map.entry("read-consistency", "{'readConsistency':'session'}"),
       Map.entry("retention", "{'retention':'1h'}"), Map.entry("backup-policy", "{'every':'1d'}"),
       Map.entry("{user}", "{'rules':['+set']}"), Map.entry("{account}", "{'role':'viewer'}"),
       Map.entry("{tenant}", "{'allowList':['192.0.2.0/24']}"));
