@@ -112,12 +112,8 @@ final class TableCommands implements Runnable {
       throw new ParameterException(spec.subcommands().get("create"),
           (retention == null ? "--suspend-after" : "--retention") + " needs --serverless");
     }
-    if (suspendAfter != null) {
-      body.put("suspendAfter", suspendAfter);
-    }
-    if (retention != null) {
-      body.put("retention", retention);
-    }
+    Optional.ofNullable(suspendAfter).ifPresent(given -> body.put("suspendAfter", given));
+    Optional.ofNullable(retention).ifPresent(given -> body.put("retention", given));
     if (crossSlot != null) {
       body.put("crossSlot", crossSlot.name());
     }

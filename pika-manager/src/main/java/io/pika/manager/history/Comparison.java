@@ -1,5 +1,6 @@
 package io.pika.manager.history;
 
+import io.pika.core.model.RaftEpoch;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.history.Look.Seen;
 import io.pika.manager.history.Occurrence.Kind;
@@ -12,6 +13,7 @@ import io.pika.manager.state.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -33,6 +35,7 @@ final class Comparison {
     Comparison comparison = new Comparison(before, now);
     comparison.compareNodes();
     comparison.compareLeaders();
+    comparison.compareRaftTerms();
     comparison.compareJobs();
     return comparison.found;
   }
@@ -82,7 +85,7 @@ final class Comparison {
     SortedMap<Integer, Failover> failovers = new TreeMap<>();
     now.replicated().forEach((id, table) -> {
       TableRecord known = before.replicated().get(id);
-      if (known != null && known.ranges() != table.ranges()) {
+      if (known != null && known.ranges() != table.ranges() && !table.replication().isRaft()) {
         compareLeaders(known.ranges(), table, failovers);
       }
     });
@@ -123,6 +126,32 @@ final class Comparison {
         + " have new leaders: " + leaders + ". Without one they were for at most " + seconds(silentMs);
     Occurrence occurrence = Occurrence.of(Kind.FAILOVER, Severity.WARNING, text).ofNode(node);
     return failover.tables.size() == 1 ? occurrence.ofTable(failover.tables.getFirst()) : occurrence;
+  }
+
+  private void compareRaftTerms() {
+    Map<Integer, SlotRange> earlier = newestByRaftGroup(before);
+    newestByRaftGroup(now).forEach((group, range) -> {
+      SlotRange was = earlier.get(group);
+      if (was != null && term(was) > 0 && term(range) > term(was)) {
+        found
+            .add(Occurrence
+                .of(Kind.FAILOVER, Severity.INFO, "raft group " + group + " elected node " + range.leader()
+                    + " in term " + term(range) + "; node " + was.leader() + " led before")
+                .ofNode(was.leader()));
+      }
+    });
+  }
+
+  private static Map<Integer, SlotRange> newestByRaftGroup(Look look) {
+    Map<Integer, SlotRange> newest = new TreeMap<>();
+    look.replicated().values().stream().flatMap(table -> table.ranges().stream()).filter(SlotRange::isRaft)
+        .forEach(range -> newest.merge(range.asRaft().group().id(), range,
+            (one, other) -> term(one) >= term(other) ? one : other));
+    return newest;
+  }
+
+  private static long term(SlotRange range) {
+    return RaftEpoch.term(range.epoch());
   }
 
   private void compareJobs() {

@@ -1,9 +1,11 @@
 package io.pika.manager.plan;
 
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.RaftGroup;
 import io.pika.manager.plan.Alert.Code;
 import io.pika.manager.state.JobRecord;
 import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.RaftTables;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.TableRecord;
 import java.util.ArrayList;
@@ -59,6 +61,7 @@ public final class Alerts {
     Alerts alerts = new Alerts(state, sources);
     state.nodes().forEach(alerts::lookAt);
     alerts.lookAtLeaders();
+    alerts.lookAtRaftGroups();
     alerts.lookAtFollowers();
     alerts.lookAtWrites();
     alerts.lookAtJobs();
@@ -128,6 +131,21 @@ public final class Alerts {
             + reasons.get(table),
         "restart the missing nodes; if they are permanently lost: pika failover accept-loss", 0,
         table)));
+  }
+
+  private void lookAtRaftGroups() {
+    for (TableRecord table : RaftTables.all(state)) {
+      table.ranges().stream().map(range -> range.asRaft().group()).filter(this::lacksMajority).findFirst()
+          .ifPresent(group -> found.add(new Alert(
+              Code.SLOTS_WITHOUT_LEADER, "raft group " + group.id() + " of table " + table.name()
+                  + " has no majority among nodes " + group.members(),
+              "restart the missing nodes; see pika raft", 0, table.id())));
+    }
+  }
+
+  private boolean lacksMajority(RaftGroup group) {
+    return group.members().stream().map(sources.observations::of)
+        .filter(node -> node.isAlive() || node.silentMs() <= SILENT_MS).count() < group.majority();
   }
 
   private String name(int table) {

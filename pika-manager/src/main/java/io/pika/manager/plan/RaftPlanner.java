@@ -85,7 +85,7 @@ final class RaftPlanner {
   private SlotRange close(SlotRange range, RaftGroup target) {
     RaftPlacement raft = range.asRaft();
     if (target.members().stream().anyMatch(node -> !raft.group().members().contains(node)
-        && (!stays(node) || observations.of(node).health() == Health.DEAD))) {
+        && !takesSlots(node))) {
       return range.with(RaftPlacement.in(raft.group(), raft.pending()));
     }
     long holders = reports.members(raft.group(), _ -> true).stream().filter(raft::isHeldBy).count();
@@ -113,6 +113,11 @@ final class RaftPlanner {
     return leader(group)
         .filter(leader -> leader.node() == node || leader.report().getInSyncList().contains(node)).isPresent()
         && reports.of(group, node).filter(report -> report.getError().isEmpty()).isPresent();
+  }
+
+  private boolean takesSlots(int node) {
+    NodeRecord known = state.node(node);
+    return known != null && known.takesSlots() && observations.of(node).health() != Health.DEAD;
   }
 
   private boolean stays(int node) {

@@ -168,16 +168,19 @@ final class Relocation {
           .anyMatch(change -> change.before().from() <= piece.to() && piece.from() <= change.before().to());
     }
 
-    /** Begins a move to the group that has the target in place of the source. */
+    /** Begins a move to the group that has the target in place of the source. Cancelling does not undo one that has begun. */
     private boolean changeGroup(SlotRange range, Move move) {
       List<Integer> members = range.asRaft().group().members();
       boolean isSwitched = !members.contains(move.source());
+      if (job.status() == JobStatus.CANCELLING) {
+        return false;
+      }
       if (range.asRaft().next() != null || (isSwitched && !isLost(move.target()))) {
         RaftMoves.progress(range).ifPresent(waits::add);
         return true;
       }
-      if (job.status() != JobStatus.RUNNING) {
-        return job.status() == JobStatus.PAUSED;
+      if (job.status() == JobStatus.PAUSED) {
+        return true;
       }
       if (isLost(move.target()) || members.contains(move.target())) {
         leftOver

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -75,6 +76,10 @@ final class LeaderTerm {
   void include(GroupLayout layout) {
     layout.parts().forEach(part -> ranges
         .add(new LedRange(part.table().id(), part.range().from(), part.range().to(), epochOf(part.range()))));
+  }
+
+  void forgetTables(IntPredicate isDropped) {
+    ranges.removeIf(range -> isDropped.test(range.table));
   }
 
   /** Visits the slots that may have records of this term, with their epochs. */

@@ -74,7 +74,8 @@ public final class RaftNode implements RaftTerms, MeterBinder, AutoCloseable {
     slots = new RaftSlots(options.store());
     copier = new SlotCopier(options.self(), options.topology(), options.network(), slots,
         options.directory());
-    donor = new CopyDonor(options.store(), options.copyRate(), this::placementVersion);
+    donor = new CopyDonor(options.self(), options.topology(), options.store(), options.copyRate(),
+        this::placementVersion);
     directories = new GroupDirectories(options.directory());
   }
 

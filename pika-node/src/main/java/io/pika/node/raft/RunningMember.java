@@ -124,6 +124,7 @@ final class RunningMember {
     LeaderTerm term = openTerm();
     if (term != null) {
       term.include(layout);
+      term.forgetTables(table -> context.node().topology().table(table) == null);
     }
   }
 

@@ -67,6 +67,10 @@ class DifferentialIT {
       RangeTable.create(cluster, "ordered", Map.of("splitAt", List.of("a", "key", "{t}"))).split("b");
       assertAlike(redis, cluster.node(1), "ordered", Vocabulary.together(), "SORT", "SORT_RO");
       assertAlike(redis, cluster.node(2), "ordered", Vocabulary.scattered(), NOT_CUT);
+      cluster.api().post("/tables", Map.of("name", "raft", "log", "raft", "slots", 4)).good();
+      cluster.awaitTable("raft", "");
+      assertAlike(redis, cluster.node(1), "raft", Vocabulary.together(), "SORT", "SORT_RO");
+      assertAlike(redis, cluster.node(2), "raft", Vocabulary.scattered(), NOT_CUT);
     }
   }
 

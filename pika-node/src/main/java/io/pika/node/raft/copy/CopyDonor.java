@@ -5,6 +5,7 @@ import io.pika.core.rpc.SlotCopyHeader;
 import io.pika.core.rpc.SlotCopyPart;
 import io.pika.core.rpc.SlotCopyReply;
 import io.pika.core.rpc.SlotCopyRequest;
+import io.pika.core.topology.Topology;
 import io.pika.node.copy.Chunk;
 import io.pika.node.copy.CopyRate;
 import io.pika.node.copy.CopySource;
@@ -28,6 +29,8 @@ public final class CopyDonor implements RaftNetwork.Handler, AutoCloseable {
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  private final int self;
+  private final Topology topology;
   private final Store store;
   private final RaftSlots slots;
   private final CopyRate rate;
@@ -49,7 +52,10 @@ public final class CopyDonor implements RaftNetwork.Handler, AutoCloseable {
   }
 
   /** The function gives, by group, the topology version of the last change of its ranges. */
-  public CopyDonor(Store store, CopyRate rate, IntToLongFunction placementVersions) {
+  public CopyDonor(int self, Topology topology, Store store, CopyRate rate,
+      IntToLongFunction placementVersions) {
+    this.self = self;
+    this.topology = topology;
     this.store = store;
     this.slots = new RaftSlots(store);
     this.rate = rate;
@@ -81,9 +87,16 @@ public final class CopyDonor implements RaftNetwork.Handler, AutoCloseable {
     };
   }
 
-  private List<Long> storedIndexes(SlotCopyRequest.Slots range) {
-    return IntStream.rangeClosed(range.getFrom(), range.getTo()).limit(Table.MAX_SLOTS)
+  private List<Long> storedIndexes(SlotCopyRequest.Slots range) throws IOException {
+    List<Long> indexes = IntStream.rangeClosed(range.getFrom(), range.getTo()).limit(Table.MAX_SLOTS)
         .mapToObj(slot -> slots.storedIndex(new Slot(range.getTable(), slot))).toList();
+    // Checked afterwards, so that a slot that this node has given up and deleted does not pass for an empty one.
+    Table table = topology.table(range.getTable());
+    if (table == null || table.ranges().stream().anyMatch(known -> known.from() <= range.getTo()
+        && range.getFrom() <= known.to() && !known.replicas().contains(self))) {
+      throw new IOException("it has no replica of them");
+    }
+    return indexes;
   }
 
   private SlotCopyHeader open(int node, Slot slot) {
