@@ -795,6 +795,7 @@ paths:
                 name: {type: string}
                 at: {type: string, description: "ISO 8601, an age such as 10m, or now"}
                 serverless: {type: boolean}
+                log: {type: string, enum: [binlog, raft]}
                 replicas: {type: integer, minimum: 1, maximum: 7}
                 acks: {type: string, pattern: "^([0-9]|majority)$"}
                 password: {type: string, minLength: 1, maxLength: 512}

@@ -72,11 +72,15 @@ final class BackupCommands implements Runnable {
     @Option(names = "--acks", paramLabel = "N|majority", description = "Followers that must have a write before it is acknowledged.")
     @Nullable String acks;
 
+    @Option(names = "--log", paramLabel = "KIND", description = "Log of a classic table: binlog or raft.")
+    @Nullable String log;
+
     Map<String, Object> fields() {
       Map<String, Object> fields = new LinkedHashMap<>();
       Optional.ofNullable(at).ifPresent(value -> fields.put("at", value));
       Optional.ofNullable(replicas).ifPresent(value -> fields.put("replicas", value));
       Optional.ofNullable(acks).ifPresent(value -> fields.put("acks", value));
+      Optional.ofNullable(log).ifPresent(value -> fields.put("log", value));
       if (serverless || classic) {
         fields.put("serverless", serverless);
       }

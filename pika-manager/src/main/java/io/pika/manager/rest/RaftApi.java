@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The groups of raft tables, as their members last reported. */
 final class RaftApi {
-  private static final int DEFAULT_REPLICAS = 3;
+  static final int DEFAULT_REPLICAS = 3;
   private static final int MAX_NAMED_TABLES = 20;
 
   List<Route> routes() {
@@ -29,10 +29,17 @@ final class RaftApi {
   /** Reads {@code log}, {@code replicas} and {@code acks} of a new table. */
   static Replication replication(JsonFields body) {
     String acks = body.optionalText("acks");
-    return switch (Objects.requireNonNullElse(body.optionalText("log"), "binlog")) {
-      case "binlog" -> new Replication(body.integer("replicas", 1), TablesApi.acks(acks));
-      case "raft" -> new Replication(body.integer("replicas", DEFAULT_REPLICAS),
+    return switch (log(Objects.requireNonNullElse(body.optionalText("log"), "binlog"))) {
+      case BINLOG -> new Replication(body.integer("replicas", 1), TablesApi.acks(acks));
+      case RAFT -> new Replication(body.integer("replicas", DEFAULT_REPLICAS),
           acks == null ? Acks.MAJORITY : TablesApi.acks(acks), Replication.Log.RAFT);
+    };
+  }
+
+  static Replication.Log log(String word) {
+    return switch (word) {
+      case "binlog" -> Replication.Log.BINLOG;
+      case "raft" -> Replication.Log.RAFT;
       default -> throw ApiError.badRequest("invalid_field", "log must be binlog or raft", "");
     };
   }

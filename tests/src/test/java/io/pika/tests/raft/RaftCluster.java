@@ -37,6 +37,7 @@ final class RaftCluster implements AutoCloseable {
         .nodeSetting("object-store", directory.resolve("objects").toString()).prepare();
     processes.manager().set("heartbeat-interval", "250ms");
     processes.manager().set("default-table", "false");
+    processes.manager().set("min-nodes", "3");
   }
 
   void start() {

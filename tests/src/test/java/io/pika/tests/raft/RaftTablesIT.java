@@ -252,12 +252,16 @@ final class RaftTablesIT {
 
     cluster.finish(cluster.api().post("/tables/busy/backups", Map.of()));
     String backup = cluster.api().get("/backups?table=busy").good().at("/backups/0/id").asString();
-    cluster.finish(cluster.api().post("/backups/" + backup + "/restore", Map.of("name", "restored")));
-    assertThat(cluster.processes.table("restored").get("log").asString()).isEqualTo("raft");
-    assertThat(call(entry, "restored", "KEYS", "*").items()).isNotEmpty()
-        .hasSameElementsAs(call(entry, "busy", "KEYS", "*").items());
-    call(entry, "restored", "FLUSHDB");
-    assertThat(call(entry, "restored", "DBSIZE")).isEqualTo(new RespValue.Int(0));
+    cluster.finish(cluster.api().post("/backups/" + backup + "/restore", Map.of("name", "raft")));
+    cluster.finish(cluster.api().post("/backups/" + backup + "/restore",
+        Map.of("name", "binlog", "log", "binlog", "replicas", 1)));
+    for (String restored : List.of("raft", "binlog")) {
+      assertThat(cluster.processes.table(restored).get("log").asString()).isEqualTo(restored);
+      assertThat(call(entry, restored, "KEYS", "*").items()).isNotEmpty()
+          .hasSameElementsAs(call(entry, "busy", "KEYS", "*").items());
+      call(entry, restored, "FLUSHDB");
+      assertThat(call(entry, restored, "DBSIZE")).isEqualTo(new RespValue.Int(0));
+    }
     cluster.awaitHealthy();
   }
 
