@@ -55,7 +55,7 @@ public final class BranchTasks {
   }
 
   public static Request.Order recoveryOrder(Term term, Catalog.Entry source, String name, Origin origin) {
-    Request.Creation table = Descriptors.serverless(source.settings().toBuilder().setName(name).build(),
+    Request.Creation table = Descriptors.recovered(source.settings().toBuilder().setName(name).build(),
         term.serverless().backends());
     Lineage lineage = new Lineage(Lineage.Kind.RECOVERY, source.name(), source.settings().getTable(),
         source.prefix(), source.data().getTimeMs());

@@ -106,7 +106,7 @@ public final class ComputeReports {
     if (table.layout().reader(node).filter(reader -> reader.ready() != report.getReady()).isPresent()) {
       return new Request.ChangeLayout(table.id(), new LayoutStep.SetReaderReady(node, report.getReady()));
     }
-    return report.getReady() ? prepared(table, node) : null;
+    return null;
   }
 
   private static @Nullable Request prepared(TableRecord table, int node) {

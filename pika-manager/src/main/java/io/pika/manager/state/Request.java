@@ -11,6 +11,7 @@ import io.pika.core.model.Limits;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.RangeChange;
 import io.pika.core.model.ReadConsistency;
+import io.pika.core.model.Scaling;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Tenancy;
@@ -56,7 +57,20 @@ public sealed interface Request {
 
   /** @param suspendAfterMs 0: never */
   record CreateServerlessTable(String name, int slots, String passwordHash, CrossSlot crossSlot,
-      long suspendAfterMs, long retentionMs, Backends backends, Origin origin) implements Creation {}
+      long suspendAfterMs, long retentionMs, Backends backends, Origin origin, Scaling scaling,
+      ReadConsistency readConsistency) implements Creation {
+    /** With one writer, no readers and strong reads. */
+    public CreateServerlessTable(String name, int slots, String passwordHash, CrossSlot crossSlot,
+        long suspendAfterMs, long retentionMs, Backends backends, Origin origin) {
+      this(name, slots, passwordHash, crossSlot, suspendAfterMs, retentionMs, backends, origin,
+          Scaling.DEFAULT, ReadConsistency.STRONG);
+    }
+
+    public CreateServerlessTable with(Scaling size, ReadConsistency reads) {
+      return new CreateServerlessTable(name, slots, passwordHash, crossSlot, suspendAfterMs, retentionMs,
+          backends, origin, size, reads);
+    }
+  }
 
   /**
    * Creates a table that stays in state CREATING until the job's task has filled it, and is dropped if the task fails.

@@ -1,5 +1,6 @@
 package io.pika.manager.state;
 
+import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Activation;
@@ -94,11 +95,11 @@ public final class ServerlessTables {
         + Long.toString(nowMs, Character.MAX_RADIX) + "/";
     Serverless serverless = new Serverless(backends.walGroup(),
         new Serverless.Storage(backends.storageNode(), 1, prefix), create.suspendAfterMs(),
-        Activation.of(Phase.SUSPENDED, 0), create.retentionMs());
+        Activation.of(Phase.SUSPENDED, 0), create.retentionMs(), ComputeLayout.EMPTY, create.scaling());
     TableRecord table = new TableRecord(id, create.name(), create.slots(), TableState.READY, false,
         create.passwordHash(), create.crossSlot(), Replication.NONE,
         Activations.ranges(create.slots(), 1, SlotRange.NO_LEADER), nowMs, version, Map.of(), List.of(), 0,
-        serverless, TableDetails.NONE);
+        serverless, TableDetails.NONE.with(create.readConsistency()));
     JobRecord job = Moving.job(state, JobKind.CREATE_TABLE, id, create.name(), create.origin(), nowMs)
         .next(JobStep.CONFIRM, version, nowMs).next(JobStep.ANNOUNCE, version, nowMs);
     return new Decision.Accepted(List.of(new Change.CountersPut(state.counters().jobTaken().tableTaken()),

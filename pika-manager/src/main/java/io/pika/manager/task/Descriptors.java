@@ -4,13 +4,17 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.pika.core.model.Acks;
 import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.ComputeSize;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.ReadConsistency;
+import io.pika.core.model.Scaling;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
 import io.pika.core.rpc.DescribedAttachment;
 import io.pika.core.rpc.TableDescriptor;
+import io.pika.core.topology.LayoutCodec;
 import io.pika.core.topology.TenantCodec;
 import io.pika.manager.control.Term;
 import io.pika.manager.control.TopologyFeed;
@@ -50,6 +54,13 @@ public final class Descriptors {
     if (table.isServerless()) {
       descriptor.setServerless(true).setSuspendAfterMs(table.asServerless().suspendAfterMs())
           .setRetentionMs(table.asServerless().retentionMs());
+      Scaling scaling = table.asServerless().scaling();
+      if (!scaling.max().equals(ComputeSize.DEFAULT)) {
+        descriptor.setScaling(LayoutCodec.encode(scaling.resized(scaling.min(), "")));
+      }
+      if (table.details().readConsistency() != ReadConsistency.STRONG) {
+        descriptor.setReadConsistency(table.details().readConsistency().word());
+      }
     }
     if (!table.details().tenancy().equals(Tenancy.DEFAULT)) {
       descriptor.setTenancy(TenantCodec.encode(table.details().tenancy()));
@@ -101,6 +112,13 @@ public final class Descriptors {
         crossSlot(table), table.getServerless() ? table.getSuspendAfterMs() : DEFAULT_SUSPEND_AFTER_MS,
         table.getServerless() ? table.getRetentionMs() : Serverless.DEFAULT_RETENTION_MS, backends,
         Origin.MANAGER);
+  }
+
+  /** A recovered table also keeps its size and read consistency. Copies do not: a tenant could multiply the nodes that it was granted. */
+  public static Request.CreateServerlessTable recovered(TableDescriptor table, Request.Backends backends) {
+    return serverless(table, backends).with(
+        table.hasScaling() ? LayoutCodec.decode(table.getScaling()) : Scaling.DEFAULT,
+        ReadConsistency.of(table.getReadConsistency()).orElse(ReadConsistency.STRONG));
   }
 
   public static List<DescribedAttachment> attachments(TableDescriptor table, AttachmentKind kind) {

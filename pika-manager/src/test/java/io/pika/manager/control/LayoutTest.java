@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.ComputeSize;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
@@ -16,6 +17,7 @@ import io.pika.manager.state.JobStatus;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.Rollout;
 import io.pika.manager.state.TableRecord;
+import io.pika.manager.task.Descriptors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -246,6 +248,18 @@ final class LayoutTest {
         .hasSize(4);
     sim.accepted(new DeploymentRequest.RollBack("v2"));
     assertThat(sim.state().serverless().assigned()).allMatch(table -> table.layout().handover() == null);
+  }
+
+  @Test
+  void aRecoveredTableKeepsItsBoundsAndReadConsistency() throws Exception {
+    resize(2, 4);
+    sim.accepted(new Request.SetReadConsistency(shop, ReadConsistency.SESSION));
+    Request creation = Descriptors.recovered(
+        Descriptors.of(sim.term(), shop).toBuilder().setName("copy").build(),
+        sim.term().serverless().backends());
+    TableRecord recovered = sim.table(sim.job(sim.accepted(creation)).subject());
+    assertThat(recovered.asServerless().scaling().min()).isEqualTo(new ComputeSize(0, 2, 4));
+    assertThat(recovered.table().readConsistency()).isEqualTo(ReadConsistency.SESSION);
   }
 
   private void terminate(int node) throws Exception {
