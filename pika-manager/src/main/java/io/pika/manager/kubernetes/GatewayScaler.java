@@ -1,7 +1,7 @@
 package io.pika.manager.kubernetes;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.api.model.autoscaling.v1.Scale;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.pika.core.model.NodeRole;
 import io.pika.manager.control.Term;
@@ -10,11 +10,10 @@ import io.pika.manager.state.NodeRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Scales the gateway Deployment, and removes the nodes of gateway pods that no longer exist. */
 final class GatewayScaler {
@@ -54,14 +53,9 @@ final class GatewayScaler {
   }
 
   private void scale(List<NodeRecord> gateways) {
-    String path = "/apis/apps/v1/namespaces/" + release.client().getNamespace() + "/deployments/"
-        + release.nameOf("gateway") + "/scale";
-    String json = release.client().raw(path);
-    if (json == null) {
-      throw new KubernetesClientException("there is no Deployment " + release.nameOf("gateway"));
-    }
-    JsonNode scale = JsonMapper.shared().readTree(json);
-    int current = scale.at("/spec/replicas").asInt(0);
+    var deployment = release.client().apps().deployments().withName(release.nameOf("gateway"));
+    Scale scale = deployment.scale();
+    int current = Objects.requireNonNullElse(scale.getSpec().getReplicas(), 0);
     var load = new GatewaySizer.Load(gateways.size(), gateways.stream().mapToLong(this::connections).sum(),
         gateways.stream().mapToDouble(node -> term.reports().activities().node(node.id()).perSecond()).sum());
     int wanted = sizer.replicas(current, load, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
@@ -71,8 +65,8 @@ final class GatewayScaler {
     if (wanted < current) {
       gateways.forEach(this::setDeletionCost);
     }
-    scale.withObjectProperty("spec").put("replicas", wanted);
-    release.client().raw(path, "PUT", scale.toString());
+    scale.getSpec().setReplicas(wanted);
+    deployment.scale(scale);
     LOG.info("scaled gateways from {} to {} for {} connections and {} commands per second", current, wanted,
         load.connections(), Math.round(load.commandsPerSecond()));
   }

@@ -7,8 +7,8 @@ import io.pika.manager.control.Term;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.rest.InProcessApi;
 import io.pika.manager.rest.RestServer;
-import io.pika.manager.task.Workers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class KubernetesProvisioner implements Provisioner {
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesProvisioner.class);
   private static final Duration RESTART_DELAY = Duration.ofSeconds(3);
+  private static final Duration STANDBY_POLL = Duration.ofMillis(200);
   private static final long POOL_INTERVAL_MS = 500;
 
   private enum Loop {
@@ -33,12 +34,12 @@ public final class KubernetesProvisioner implements Provisioner {
   private final Settings settings;
   private final Release release;
   private final ComputePods pods;
+  private final List<Thread> threads = new ArrayList<>();
   private final Semaphore changes = new Semaphore(0);
   /** Names of removed nodes whose pods are not deleted yet. */
   private final Set<String> removed = ConcurrentHashMap.newKeySet();
   private volatile List<Pool> pools = List.of();
   private volatile String error = "";
-  private @Nullable Workers<Loop> workers;
 
   /** Throws IllegalArgumentException, with a message for the operator, if the settings are incomplete. */
   public KubernetesProvisioner(Settings settings, String clusterSecret) {
@@ -50,18 +51,25 @@ public final class KubernetesProvisioner implements Provisioner {
 
   /** Call once, on the thread that closes this provisioner. */
   public void start(Supplier<@Nullable Term> terms, RestServer rest) {
-    workers = new Workers<>("kubernetes", terms, new Workers.Work<Loop>() {
-      @Override
-      public Set<Loop> due(Term term) {
-        return Set.of(Loop.values());
-      }
+    for (Loop loop : Loop.values()) {
+      // Not virtual: loading the client's classes would pin the carrier threads that answer heartbeats.
+      threads.add(
+          Thread.ofPlatform().name("kubernetes-" + loop).daemon().start(() -> repeat(loop, terms, rest)));
+    }
+  }
 
-      @Override
-      public void attempt(Term term, Loop loop) throws InterruptedException {
-        run(loop, term, new InProcessApi(rest, term, "kubernetes"));
+  private void repeat(Loop loop, Supplier<@Nullable Term> terms, RestServer rest) {
+    try {
+      while (true) {
+        Term term = terms.get();
+        if (term != null) {
+          run(loop, term, new InProcessApi(rest, term, "kubernetes"));
+        }
+        Thread.sleep(STANDBY_POLL);
       }
-    });
-    workers.start();
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void run(Loop loop, Term term, InProcessApi api) throws InterruptedException {
@@ -78,6 +86,9 @@ public final class KubernetesProvisioner implements Provisioner {
       }
       Thread.sleep(RESTART_DELAY);
       LOG.warn("restarting the Kubernetes loop {}: {}", loop, Release.describe(failure));
+    } catch (RuntimeException bug) {
+      Thread.sleep(RESTART_DELAY);
+      LOG.error("restarting the Kubernetes loop {}", loop, bug);
     }
   }
 
@@ -128,9 +139,7 @@ public final class KubernetesProvisioner implements Provisioner {
 
   @Override
   public void close() {
-    if (workers != null) {
-      workers.close();
-    }
+    threads.forEach(Thread::interrupt);
     release.client().close();
   }
 }

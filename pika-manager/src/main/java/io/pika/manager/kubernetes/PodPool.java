@@ -71,9 +71,12 @@ final class PodPool {
         .findFirst().orElse("");
   }
 
-  /** One pass. The time comes from a monotonic clock. */
+  /** One pass. The time comes from a monotonic clock. Throws if the watch has stalled: start over with a new list then. */
   void reconcile(List<Provisioner.Pool> wanted, List<Pod> watched, Nodes nodes, long nowMs) {
     observe(watched, nodes, nowMs);
+    if (pods.values().stream().anyMatch(each -> !each.watched && nowMs - each.sinceMs >= WATCH_LAG_MS)) {
+      throw new KubernetesClientException("the watch has not shown a new pod");
+    }
     Map<String, Provisioner.Pool> pools = new TreeMap<>();
     wanted.forEach(pool -> pools.put(pool.revision(), pool));
     pods.values().forEach(each -> pools.computeIfAbsent(PodStates.revision(each.pod),
@@ -93,8 +96,7 @@ final class PodPool {
 
   private void observe(List<Pod> watched, Nodes nodes, long nowMs) {
     Set<String> names = watched.stream().map(PodStates::name).collect(Collectors.toSet());
-    pods.values().removeIf(each -> !names.contains(PodStates.name(each.pod))
-        && (each.watched || nowMs - each.sinceMs >= WATCH_LAG_MS));
+    pods.values().removeIf(each -> each.watched && !names.contains(PodStates.name(each.pod)));
     for (Pod pod : watched) {
       Tracked tracked = pods.computeIfAbsent(PodStates.name(pod), _ -> new Tracked(pod, nowMs));
       tracked.pod = pod;

@@ -1,6 +1,7 @@
 package io.pika.manager.kubernetes;
 
 import io.pika.manager.rest.InProcessApi;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
@@ -65,20 +66,29 @@ final class Reconciliation {
       throw conflict(state, "is in state " + state + (waiting.isEmpty() ? "" : ": " + waiting));
     }
     updatePassword(view);
+    List<ResourceKind.Update> updates = updates(view);
     // Values such as 60s and 1m differ only in spelling, and must not be sent again on every pass.
-    if (!version(view).equals(status.path("appliedVersion").asString(""))) {
-      for (ResourceKind.Update update : kind.updates(resource.spec(), view)) {
+    if (!version(updates).equals(status.path("appliedVersion").asString(""))) {
+      for (ResourceKind.Update update : updates) {
         if (update.isNeeded()) {
           api.call("PUT " + kind.route() + update.path(), kind.subject(view), update.body());
         }
       }
-      status.put("appliedVersion", version(bound()));
+      status.put("appliedVersion", version(updates(bound())));
     }
     resource.report("ready", "");
   }
 
-  private String version(JsonNode view) {
-    return resource.generation() + "/" + view.path("etag").asString().replace("\"", "");
+  private List<ResourceKind.Update> updates(JsonNode view) throws InProcessApi.Refused, InterruptedException {
+    if (resource.spec().has("scaling") && view instanceof ObjectNode table) {
+      table.set("scaling", api.call("GET " + kind.route() + "/scaling", kind.subject(view), null));
+    }
+    return kind.updates(resource.spec(), view);
+  }
+
+  private String version(List<ResourceKind.Update> updates) {
+    return resource.generation() + "/" + Integer
+        .toHexString(updates.stream().flatMap(ResourceKind.Update::currentValues).toList().hashCode());
   }
 
   private JsonNode bound() throws InProcessApi.Refused, InterruptedException {

@@ -17,6 +17,10 @@ enum ResourceKind {
   record Update(String path, JsonNode body, JsonNode current) {
     boolean isNeeded() { return !body.isEmpty() && !contains(current, body); }
 
+    Stream<String> currentValues() {
+      return body.propertyNames().stream().map(field -> current.path(field).toString());
+    }
+
     private static boolean contains(JsonNode actual, JsonNode wanted) {
       if (wanted.isObject()) {
         return wanted.propertyStream()
@@ -82,7 +86,7 @@ enum ResourceKind {
           new Update("/suspend-after", pick(spec, "suspendAfter"), serverless),
           new Update("/retention", pick(spec, "retention"), serverless),
           new Update("/read-consistency", pick(spec, "readConsistency"), serverless),
-          new Update("/scaling", spec.path("scaling"), serverless.path("scaling")),
+          new Update("/scaling", spec.path("scaling"), view.path("scaling")),
           new Update("/replication", pick(spec, "replicas", "acks"), view));
     };
   }

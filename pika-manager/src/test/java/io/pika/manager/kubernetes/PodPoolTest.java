@@ -1,6 +1,7 @@
 package io.pika.manager.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -56,8 +57,9 @@ final class PodPoolTest {
     pool.reconcile(one, List.of(), nodes, 0);
     pool.reconcile(one, List.of(), nodes, PodPool.WATCH_LAG_MS - 1);
     assertThat(server.created).isEqualTo(1);
-    pool.reconcile(one, List.of(), nodes, PodPool.WATCH_LAG_MS);
-    assertThat(server.tickets).containsExactly("p1", "p2");
+    assertThatThrownBy(() -> pool.reconcile(one, List.of(), nodes, PodPool.WATCH_LAG_MS))
+        .hasMessageContaining("watch");
+    assertThat(server.tickets).containsExactly("p1");
   }
 
   @Test
