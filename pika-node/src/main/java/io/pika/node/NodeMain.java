@@ -279,7 +279,7 @@ public final class NodeMain implements AutoCloseable {
     PeerService peerService = server.peerService(control.backing());
     PeerServer peerServer = closing(
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
-            node.roles.throttled(peerService, topology, engine, control, timer),
+            node.roles.throttled(peerService, self, topology, engine, control, timer),
             raftNetwork.acceptor(data == null ? RefusedStream::new : data.replication)));
     peerServer.serveCompute(new ComputePeers(peerService, topology, timer, node.roles.refusals()));
     // Closed after the server, so that its last report has every command.

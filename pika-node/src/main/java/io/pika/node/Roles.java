@@ -171,7 +171,7 @@ final class Roles implements AutoCloseable {
   }
 
   /** On a compute node, measures the load of the tables and holds them to their capacity units. */
-  PeerService throttled(PeerService service, Topology topology, Engine engine, ControlPlane control,
+  PeerService throttled(PeerService service, int self, Topology topology, Engine engine, ControlPlane control,
       PeerTimer timer) {
     if (!isCompute()) {
       return service;
@@ -180,7 +180,7 @@ final class Roles implements AutoCloseable {
     CapacityUnit unit = new CapacityUnit(settings.get(NodeSettings.UNIT_MILLICORES) / 1000.0,
         settings.get(NodeSettings.UNIT_CACHE));
     NodeCapacity capacity = new NodeCapacity(
-        new NodeCapacity.Options(unit, Runtime.getRuntime().availableProcessors(),
+        new NodeCapacity.Options(self, unit, Runtime.getRuntime().availableProcessors(),
             settings.get(NodeSettings.HOST_UNITS)),
         executor.store().pageCaches(), new ThreadCpu(), System::nanoTime);
     capacity.follow(topology);

@@ -56,6 +56,9 @@ final class ComputeEvents {
     } else if (phase(before) == Phase.ACTIVE && !removed.isEmpty()) {
       add(Kind.COMPUTE_FAILOVER, "lost compute " + nodes(removed)
           + (added.isEmpty() ? " and is suspended" : "; " + nodes(added) + " takes over"));
+    } else if (handover != null && table.layout().handover() == null) {
+      add(Kind.TABLE_MOVED, "abandoned its move to compute " + nodes(SlotRange.leaders(handover.targets()))
+          + ": " + handover.reason());
     }
   }
 

@@ -11,7 +11,10 @@ import io.pika.core.topology.Topology;
 import io.pika.node.store.api.PageCaches;
 import io.pika.proxy.peer.PeerRequest;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -33,9 +36,10 @@ public final class NodeCapacity implements MeterBinder {
   /**
    * The size of a unit, of this process and of its machine.
    *
+   * @param self this node's id
    * @param hostUnits 0: the same as this process
    */
-  public record Options(CapacityUnit unit, int cores, int hostUnits) {}
+  public record Options(int self, CapacityUnit unit, int cores, int hostUnits) {}
 
   public NodeCapacity(Options options, PageCaches caches, LongSupplier cpuNanos, LongSupplier nanoTime) {
     this.options = options;
@@ -53,26 +57,36 @@ public final class NodeCapacity implements MeterBinder {
 
   private synchronized void resize(Topology topology) {
     Map<Integer, Double> units = new HashMap<>();
+    Set<Integer> exempt = new HashSet<>();
     for (Table table : topology.tables()) {
       Serverless serverless = table.serverless();
       if (serverless != null && serverless.phase() != Serverless.Phase.SUSPENDED) {
-        // Clients wait for a wake, a suspend or a change of writers, so these run at full speed.
-        boolean settled = serverless.phase() == Serverless.Phase.ACTIVE && table.layout().pending().isEmpty();
-        units.put(table.id(),
-            settled
-                ? serverless.scaling().desired().halfUnits() / 2.0
-                : 0);
+        units.put(table.id(), serverless.scaling().desired().halfUnits() / 2.0);
+        if (serverless.phase() != Serverless.Phase.ACTIVE || !table.layout().pending().isEmpty()
+            || isPrewarming(table)) {
+          exempt.add(table.id());
+        }
       }
     }
-    resize(units);
+    resize(units, exempt);
   }
 
-  /** Sets the units of all tables, by id; 0 is no limit. */
-  synchronized void resize(Map<Integer, Double> units) {
+  private boolean isPrewarming(Table table) {
+    return table.layout().followers().contains(options.self)
+        && !table.layout().readyReaders().contains(options.self);
+  }
+
+  /**
+   * Sets the units of all tables, by id; 0 is no limit.
+   *
+   * @param exempt tables that wake, suspend or move. Clients wait for that work, and it is no reason to grow
+   */
+  synchronized void resize(Map<Integer, Double> units, Set<Integer> exempt) {
     charge();
     tables.keySet().retainAll(units.keySet());
     units
         .forEach((id, size) -> tables.computeIfAbsent(id, _ -> new TableCapacity(options.unit)).resize(size));
+    exempt.forEach(id -> Objects.requireNonNull(tables.get(id)).exempt());
     anyLimited = reservedUnits() > 0;
   }
 

@@ -14,6 +14,7 @@ final class TableCapacity {
   private final CacheDemand cache = new CacheDemand();
   private volatile double units;
   private volatile boolean exhausted;
+  private boolean exempt;
   private double weight;
   private LoadSample sample = LoadSample.getDefaultInstance();
   private long sampleNanos;
@@ -33,8 +34,16 @@ final class TableCapacity {
 
   void resize(double newUnits) {
     units = newUnits;
+    exempt = false;
     budget.resize(newUnits * unit.cores());
     exhausted = budget.isExhausted();
+  }
+
+  /** Until the next {@link #resize}, CPU time is neither limited nor reported. */
+  void exempt() {
+    exempt = true;
+    budget.resize(0);
+    exhausted = false;
   }
 
   /** Returns the table's recent work. It is never 0, so idle tables share the background work equally. */
@@ -45,7 +54,7 @@ final class TableCapacity {
   }
 
   void charge(double cpuNanosPerWeight, long elapsedNanos) {
-    double cpuNanos = cpuNanosPerWeight * weight;
+    double cpuNanos = exempt ? 0 : cpuNanosPerWeight * weight;
     sampleNanos += elapsedNanos;
     usedNanos += cpuNanos;
     throttledUnitNanos += exhausted ? units * elapsedNanos : 0;

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A unit is a tenth of a core, and a command takes 1 ms of simulated CPU time. */
@@ -26,7 +27,7 @@ class ThrottleTest {
 
   private final FakeNode node = new FakeNode();
   private final NodeCapacity capacity = new NodeCapacity(
-      new NodeCapacity.Options(new CapacityUnit(0.1, 1000), 2, 0), node,
+      new NodeCapacity.Options(1, new CapacityUnit(0.1, 1000), 2, 0), node,
       () -> node.cpuMs * MS, () -> node.nowMs * MS);
   private final PeerService.Session session = new Throttle((_, _, _) -> node, capacity, node).connected(1,
       Runnable::run, () -> true);
@@ -84,6 +85,15 @@ class ThrottleTest {
   }
 
   @Test
+  void theWorkOfAWakeIsNeitherThrottledNorReported() {
+    capacity.resize(Map.of(LIMITED, 1.0), Set.of(LIMITED));
+    assertThat(saturate(LIMITED, 1000)).isEqualTo(1000);
+    resize(1);
+    assertThat(sample(LIMITED).getDemandUnits()).isZero();
+    assertThat(capacity.isExhausted(LIMITED)).isFalse();
+  }
+
+  @Test
   void aClosedConnectionDropsItsDelayedRequests() {
     exhaust();
     send(LIMITED, 1);
@@ -111,7 +121,7 @@ class ThrottleTest {
   }
 
   private void resize(double units) {
-    capacity.resize(Map.of(LIMITED, units, UNLIMITED, 0.0));
+    capacity.resize(Map.of(LIMITED, units, UNLIMITED, 0.0), Set.of());
   }
 
   private void exhaust() {
