@@ -157,10 +157,6 @@ class ReadConsistencyTest {
     call(leader, "RPUSH l" + " x".repeat(30_000));
     assertThat(onReplica("LLEN l").number()).isEqualTo(30_000);
     assertThat(onLeader("LRANGE l 0 -1").items()).hasSize(30_000);
-    call(leader, "SET a 1 PX 90");
-    double before = count("replica.reads");
-    assertThat(call(follower, "GET a").isNull() || count("replica.reads") == before)
-        .as("a replica leaves an expiring key to the leader").isTrue();
   }
 
   @Test

@@ -7,15 +7,13 @@ import io.pika.node.engine.task.SlotTask;
 import io.pika.node.history.Position;
 import io.pika.node.store.Attempt;
 import io.pika.node.store.Batch;
-import io.pika.node.store.ExpiryProbe;
-import io.pika.node.store.Store;
+import io.pika.node.store.SlotProbe;
 import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.api.TooMuchWorkException;
-import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.StripedLocks;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.KeyFinder;
@@ -84,12 +82,6 @@ public final class ReplicaBatch {
     this.owner = owner;
   }
 
-  /** The last record of a slot whose lock the caller holds. */
-  public static Position position(Store store, int table, int slot) {
-    SlotState state = store.slots().state(table, slot);
-    return new Position(state.epoch(), state.index());
-  }
-
   /** Continues with the next read. Safe on an event loop. */
   public Status run() {
     return attempt(executor.store()::batch);
@@ -121,8 +113,8 @@ public final class ReplicaBatch {
         if (!owner.follows(read.slot)) {
           return Status.UNAVAILABLE;
         }
-        if (position(executor.store(), table, read.slot).compareTo(read.minimum) < 0) {
-          return executor.store().slots().state(table, read.slot).whenRecordApplied(owner::advanced)
+        if (SlotProbe.position(executor.store(), table, read.slot).compareTo(read.minimum) < 0) {
+          return SlotProbe.whenRecordApplied(executor.store(), table, read.slot, owner::advanced)
               ? Status.BEHIND
               : Status.UNAVAILABLE;
         }
@@ -145,7 +137,7 @@ public final class ReplicaBatch {
           break;
         }
         replyBytes += ReplySize.of(reply);
-        owner.answered(position(executor.store(), table, read.slot), reply);
+        owner.answered(SlotProbe.position(executor.store(), table, read.slot), reply);
       }
       return Status.ENDED;
     } catch (TooMuchWorkException tooLong) {
@@ -185,7 +177,7 @@ public final class ReplicaBatch {
 
   private boolean isExpiring(Read read, Batch batch) {
     for (int position : KeyFinder.keyPositions(read.request)) {
-      if (ExpiryProbe.expiresBy(batch, table, read.slot, read.request.arg(position),
+      if (SlotProbe.expiresBy(batch, table, read.slot, read.request.arg(position),
           batch.nowMs() + EXPIRY_MARGIN_MS)) {
         return true;
       }

@@ -1,6 +1,5 @@
 package io.pika.node.server.replica;
 
-import io.pika.node.engine.executor.ReplicaBatch;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.TaskReply;
 import io.pika.node.engine.spi.Verdict;
@@ -10,6 +9,7 @@ import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.TaskOwner;
 import io.pika.node.history.Position;
 import io.pika.node.readrouting.ReadFrames;
+import io.pika.node.store.SlotProbe;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.Upstream;
@@ -52,7 +52,7 @@ final class LeaderBarrier implements TaskOwner, TaskReply {
 
   private KeyHandler readPosition(int index) {
     return (_, keys) -> {
-      positions[index] = ReplicaBatch.position(executor.store(), keys.table(), keys.slot());
+      positions[index] = SlotProbe.position(executor.store(), keys.table(), keys.slot());
       return Reply.OK;
     };
   }
