@@ -169,7 +169,8 @@ public final class Waits {
     private final List<byte[]> keys;
     private final int protocol;
     private final ReplySink sink;
-    private volatile byte[] ticket;
+    /** Replaced after a lost connection, because the leader cancels the old one when it notices. */
+private volatile byte[] ticket;
     private final boolean reads;
     private final boolean serverless;
     private final Runnable onTableChange = this::again;
@@ -340,11 +341,13 @@ public final class Waits {
     private void done(String what, PeerOutcome outcome) {
       boolean replayed = isReplay();
       Reply reply = settle(outcome);
-      if (reply == null) {
+      if (reads && Outcomes.isLost(outcome)) {
+ ticket = newTicket();
+}
+if (reply == null) {
         later();
       } else if (replayed && isNil(reply) && !isCancelled()) {
         reply.release();
-        // The old ticket is cancelled when the leader notices that its connection is gone.
         ticket = newTicket();
         again();
       } else {
