@@ -7,6 +7,7 @@ import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WatchLog;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * the running command.
  */
 public final class InternalKeys {
+  /** A key's first byte. */
+  public static final byte PREFIX = Layout.INTERNAL;
   /** A key's second byte. */
   public static final byte WATCHES = 0;
   public static final byte REPLY = 1;
@@ -54,8 +57,8 @@ public final class InternalKeys {
     view.isRearranged |= entries.moves() != moves;
   }
 
-  /** Deletes the matching entries of one page. Returns the start of the next page, or {@link Layout#INTERNAL_TO} at the end. */
-  public byte[] deleteIf(byte[] from, BiPredicate<byte[], byte[]> obsolete) {
+  /** Deletes the matching entries of one page. The first page starts at {@link #PREFIX}. Returns the start of the next, if any. */
+  public Optional<byte[]> deleteIf(byte[] from, BiPredicate<byte[], byte[]> obsolete) {
     SlotState slot = view.state();
     try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, batch.reader(slot), from,
         Layout.INTERNAL_TO)) {
@@ -63,7 +66,7 @@ public final class InternalKeys {
       long bytes = 0;
       for (int rows = 0; cursor.next(); rows++) {
         if (rows == PAGE_ROWS || bytes >= PAGE_BYTES) {
-          return cursor.key();
+          return Optional.of(cursor.key());
         }
         bytes += cursor.value().length;
         if (obsolete.test(cursor.key(), cursor.value())) {
@@ -71,6 +74,6 @@ public final class InternalKeys {
         }
       }
     }
-    return Layout.INTERNAL_TO;
+    return Optional.empty();
   }
 }

@@ -170,7 +170,7 @@ public final class Waits {
     private final int protocol;
     private final ReplySink sink;
     /** Replaced after a lost connection, because the leader cancels the old one when it notices. */
-private volatile byte[] ticket;
+    private volatile byte[] ticket;
     private final boolean reads;
     private final boolean serverless;
     private final Runnable onTableChange = this::again;
@@ -342,9 +342,9 @@ private volatile byte[] ticket;
       boolean replayed = isReplay();
       Reply reply = settle(outcome);
       if (reads && Outcomes.isLost(outcome)) {
- ticket = newTicket();
-}
-if (reply == null) {
+        ticket = newTicket();
+      }
+      if (reply == null) {
         later();
       } else if (replayed && isNil(reply) && !isCancelled()) {
         reply.release();

@@ -40,7 +40,7 @@ class ExactlyOnceIT {
   void everyCommandIsAppliedOnceWithoutAnErrorOrADisconnect() throws Exception {
     List<Fault> faults = new ArrayList<>(Collections.nCopies(Sizes.of(1, 20), Fault.KILL));
     faults.addAll(Collections.nCopies(Sizes.of(1, 50), Fault.RELOCATE));
-faults.addAll(Collections.nCopies(Sizes.of(0, 3), Fault.PAUSE));
+    faults.addAll(Collections.nCopies(Sizes.of(0, 3), Fault.PAUSE));
     faults.addAll(Collections.nCopies(Sizes.of(10, 100), Fault.DISCONNECT));
     Collections.shuffle(faults, new Random(Sizes.seed("ExactlyOnceIT")));
     cluster.createTable("load", Map.of("slots", 4));
@@ -60,7 +60,7 @@ faults.addAll(Collections.nCopies(Sizes.of(0, 3), Fault.PAUSE));
     Member writer = cluster.compute("load").orElseThrow();
     switch (fault) {
       case RELOCATE -> relocateWithOpenTransactions(load);
-case KILL -> cluster.pool().destroy(writer);
+      case KILL -> cluster.pool().destroy(writer);
       case DISCONNECT -> network.disconnect(cluster.gateway(), writer);
       case PAUSE -> {
         writer.process().freeze();
@@ -71,27 +71,28 @@ case KILL -> cluster.pool().destroy(writer);
   }
 
   private void relocateWithOpenTransactions(ExactLoad load) throws Exception {
-try (RespConnection unchanged = cluster.connect("load"); RespConnection changed = cluster.connect("load")) {
-// In the slot of a busy counter.
-unchanged.call("WATCH", "{counter}quiet");
-changed.call("WATCH", "{counter}restored");
-changed.call("SET", "{counter}restored", "1");
-changed.call("DEL", "{counter}restored");
-for (RespConnection client : List.of(unchanged, changed)) {
-client.call("MULTI");
-client.call("INCR", "{counter}quiet");
-}
-long epoch = cluster.epoch("load");
-cluster.api().post("/tables/load/relocate", Map.of()).good();
-ServerlessCluster.await("the table has moved", () -> cluster.epoch("load") > epoch);
-load.awaitProgress();
+    try (RespConnection unchanged = cluster.connect("load");
+        RespConnection changed = cluster.connect("load")) {
+      // In the slot of a busy counter.
+      unchanged.call("WATCH", "{counter}quiet");
+      changed.call("WATCH", "{counter}restored");
+      changed.call("SET", "{counter}restored", "1");
+      changed.call("DEL", "{counter}restored");
+      for (RespConnection client : List.of(unchanged, changed)) {
+        client.call("MULTI");
+        client.call("INCR", "{counter}quiet");
+      }
+      long epoch = cluster.epoch("load");
+      cluster.api().post("/tables/load/relocate", Map.of()).good();
+      ServerlessCluster.await("the table has moved", () -> cluster.epoch("load") > epoch);
+      load.awaitProgress();
 
-assertThat(changed.call("EXEC").isNull()).isTrue();
-assertThat(unchanged.call("EXEC").items()).hasSize(1);
-}
-}
+      assertThat(changed.call("EXEC").isNull()).isTrue();
+      assertThat(unchanged.call("EXEC").items()).hasSize(1);
+    }
+  }
 
-private long replays() {
+  private long replays() {
     return cluster.gateway().says("/metrics").lines()
         .filter(line -> line.startsWith("pika_gateway_replays_total"))
         .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ')))).sum();

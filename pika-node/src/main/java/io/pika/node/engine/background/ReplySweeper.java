@@ -7,11 +7,10 @@ import io.pika.node.engine.spi.NotLeaderException;
 import io.pika.node.store.InternalKeys;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.TableGoneException;
-import io.pika.node.store.format.Layout;
 import io.pika.proxy.protocol.RefusalException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -70,13 +69,13 @@ public final class ReplySweeper implements AutoCloseable {
     int table = due.slot().table();
     LongAccumulator firstExpiryMs = new LongAccumulator(Math::min, Long.MAX_VALUE);
     LongAdder keptBytes = new LongAdder();
-    byte[] next = Layout.INTERNAL_FROM;
-    while (!Arrays.equals(next, Layout.INTERNAL_TO) && stopped.getCount() > 0) {
-      byte[] from = next;
+    Optional<byte[]> next = Optional.of(new byte[]{InternalKeys.PREFIX});
+    while (next.isPresent() && stopped.getCount() > 0) {
+      byte[] from = next.get();
       next = executor.oneSlot().run(table, due.slot().slot(), due.epoch(), (batch, _) -> {
         InternalKeys keys = new InternalKeys(batch, table, due.slot().slot());
         if (keys.isJustWatched(due.epoch())) {
-          return Layout.INTERNAL_TO;
+          return Optional.empty();
         }
         return keys.deleteIf(from, (key, value) -> {
           long expiryMs = executor.replies().expiresAtMs(table, due.epoch(), key, value);

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.pika.node.engine.task.Tagged;
 import io.pika.node.store.InternalKeys;
-import io.pika.node.store.format.Layout;
 import io.pika.proxy.peer.RequestTag;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
@@ -35,7 +34,8 @@ final class StoredReply {
   private StoredReply() {}
 
   static byte[] key(RequestTag tag) {
-    return ByteBuffer.allocate(KEY_BYTES).put(Layout.INTERNAL).put(InternalKeys.REPLY).putLong(tag.session())
+    return ByteBuffer.allocate(KEY_BYTES).put(InternalKeys.PREFIX).put(InternalKeys.REPLY)
+        .putLong(tag.session())
         .putInt(tag.cell()).putShort((short) tag.part()).array();
   }
 
