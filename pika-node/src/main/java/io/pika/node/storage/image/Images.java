@@ -13,6 +13,7 @@ import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.format.Block;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -50,6 +51,12 @@ public final class Images {
   /** An estimate of the uncompressed size of the live entries. */
   public static long liveBytes(Image image) {
     return image.getIndexCount() == 0 ? image.getLiveBytes() : image.getRawBytes();
+  }
+
+  /** The live bytes without the stored replies: what quotas and bills count. */
+  public static long dataBytes(Image image) {
+    return Math.max(0,
+        liveBytes(image) - image.getReplyBytesMap().values().stream().mapToLong(Long::longValue).sum());
   }
 
   public static long keys(List<SlotCheckpoint> slots) {
@@ -92,12 +99,14 @@ public final class Images {
       added = writer.finish();
     }
     long liveBytes = estimateLiveBytes(blocks, source, added);
+    Map<Integer, Long> replyBytes = changes.replies.measure(source.getImage().getReplyBytesMap(),
+        new ImageReader(blocks, stack(added, source.getImage())));
     return current -> {
       if (current.getWalEnd() != source.getImage().getWalEnd()) {
         throw new IllegalStateException("the image has advanced since the fold started");
       }
       return assemble(Image.newBuilder().setWalEnd(source.getWalEnd()).setTimeMs(source.getTimeMs())
-          .addAllSlots(source.getSlotsList()), stack(added, current), liveBytes);
+          .addAllSlots(source.getSlotsList()).putAllReplyBytes(replyBytes), stack(added, current), liveBytes);
     };
   }
 

@@ -17,6 +17,7 @@ public final class SortedChanges implements AutoCloseable {
 
   private record Run(Change first, ByteBuffer rest) {}
 
+  final ReplyBytes replies = new ReplyBytes();
   private final BlockStore blocks;
   private final List<Change> unsorted = new ArrayList<>();
   private final List<Spool> spools = new ArrayList<>();
@@ -110,6 +111,7 @@ public final class SortedChanges implements AutoCloseable {
       if (unsorted.size() == MAX_RUN_CHANGES) {
         writeRun();
       }
+      replies.changed(slot, key, value);
       unsorted.add(new Change(slot, ++sequence, type, key, value));
     }
   }

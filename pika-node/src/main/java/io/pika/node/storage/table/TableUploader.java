@@ -138,7 +138,7 @@ public final class TableUploader {
       jobs.startDue(policy);
     }
     stalled = isTailFull(head);
-    liveBytes = Images.liveBytes(head.getImage()) + head.getWalEnd() - head.getImage().getWalEnd();
+    liveBytes = Images.dataBytes(head.getImage()) + head.getWalEnd() - head.getImage().getWalEnd();
     unfoldedEnd = head.getDeltasCount() == 0 ? 0 : head.getWalEnd();
     table.pinIfSuspended(head);
     retention.advance(windowStartMs);
