@@ -6,6 +6,7 @@ import io.pika.core.grpc.ComputeCaller;
 import io.pika.core.grpc.ComputeKeys;
 import io.pika.core.grpc.ComputeRules;
 import io.pika.core.grpc.RefusalCounters;
+import io.pika.core.model.Table;
 import io.pika.core.rpc.ReadsProto.PinRequest;
 import io.pika.core.rpc.StorageReadsGrpc;
 import io.pika.core.rpc.WalCommand;
@@ -30,7 +31,8 @@ public final class ServiceRules {
         .filter(StorageReadsGrpc.getPinMethod(), ServiceRules::ownPin)
         .allow(StorageReadsGrpc.getGetHotSetMethod(),
             (caller, request) -> mayRead(caller, request.getTable()))
-        .allow(StorageReadsGrpc.getSaveHotSetMethod(), (caller, request) -> caller.runs(request.getTable()));
+        .allow(StorageReadsGrpc.getSaveHotSetMethod(),
+            (caller, request) -> maySaveHotSet(caller, request.getTable()));
     return new CallerCheck<>(secret,
         text -> keys.verify(text).map(credential -> new ServiceCaller(credential, topology)), rules,
         refusals);
@@ -41,6 +43,12 @@ public final class ServiceRules {
     return mayRead(caller, request.getTable())
         ? Optional.of(request.toBuilder().setNode(caller.credential().node()).build())
         : Optional.empty();
+  }
+
+  private static boolean maySaveHotSet(ServiceCaller caller, int id) {
+    Table table = caller.topology().table(id);
+    return caller.runs(id)
+        && (table == null || !table.layout().followers().contains(caller.credential().node()));
   }
 
   private static boolean mayRead(ServiceCaller caller, int table) {

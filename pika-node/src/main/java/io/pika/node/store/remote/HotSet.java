@@ -46,7 +46,9 @@ final class HotSet {
   }
 
   private static void write(ByteBuffer out, Item item) {
-    if (item.from.length + item.to.length <= Math.min(MAX_KEY_BYTES, out.remaining() - 3 * Character.BYTES)) {
+    boolean internal = item.from[0] == Layout.INTERNAL && (item.isKey() || item.to[0] == Layout.INTERNAL);
+    if (!internal && item.from.length + item.to.length <= Math.min(MAX_KEY_BYTES,
+        out.remaining() - 3 * Character.BYTES)) {
       out.putChar((char) item.slot).putChar((char) item.from.length).put(item.from)
           .putChar((char) item.to.length).put(item.to);
     }
