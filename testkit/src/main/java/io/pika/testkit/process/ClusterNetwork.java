@@ -21,6 +21,9 @@ import java.util.stream.Collectors;
  * 127.1.<i>who connects</i>.<i>to whom</i>, where the proxy listens.
  */
 public final class ClusterNetwork implements AutoCloseable {
+  /** The number of the managers' hosts file. It names no node, and keeps their lookups from the system's resolver. */
+  static final int MANAGERS = 0;
+
   private final List<Link> links = new ArrayList<>();
 
   /** @param from who connects */
@@ -45,6 +48,7 @@ public final class ClusterNetwork implements AutoCloseable {
 
   /** Puts itself between processes that do not run yet. */
   ClusterNetwork(Path dir, List<Member> managers, List<Member> nodes) {
+    write(hostsFile(dir, MANAGERS), List.of("127.0.0.1 localhost " + ownHost()));
     for (int from = 1; from <= nodes.size(); from++) {
       Member node = nodes.get(from - 1);
       node.set("advertise-host", host(from));

@@ -191,6 +191,9 @@ public final class TestCluster implements AutoCloseable {
       List<String> jvm = new ArrayList<>(TestJvm.arguments(dir));
       jvm.add("-Xmx" + managerHeapMb + "m");
       jvm.addAll(startCaches().arguments(MANAGER));
+      if (breakable) {
+        jvm.add(ClusterNetwork.hostsArgument(dir, ClusterNetwork.MANAGERS));
+      }
       return new Member(name, MANAGER, dir.resolve(name), jvm, settings,
           URI.create("http://127.0.0.1:" + rest + "/ready"));
     }
