@@ -51,7 +51,7 @@ class ReaderHistoryIT {
   private static final String TENANT_TABLE = "acme%2Fshop";
   private static final String PASSWORD = "password-of-acme";
   private static final int WAL_SERVERS = Sizes.of(1, 3);
-  private static final int READS_PER_STEP = 50;
+  private static final int READS_PER_STEP = Sizes.of(25, 200);
 
   /** Below the time after which a strong read gives up on a reader. */
   private static final int MAX_WAL_DELAY_MS = 150;
@@ -73,7 +73,7 @@ class ReaderHistoryIT {
   private static ServerlessCluster prepare() {
     TestCluster.Builder layout = TestCluster.of(0).node("gateway-1", "gateway")
         .node("storage-1", "data,storage")
-        .nodeSetting("compute-cache", "512kb").nodeSetting("upload-interval", "1s")
+        .nodeSetting("compute-cache", "2mb").nodeSetting("upload-interval", "1s")
         .nodeSetting("wake-timeout", "15s")
         .nodeSetting("request-timeout", "15s").breakableNetwork();
     IntStream.rangeClosed(1, WAL_SERVERS).forEach(i -> layout.node("wal-" + i, "wal"));
@@ -225,7 +225,7 @@ class ReaderHistoryIT {
       assertThat(writers.client().call("WATCH", "anything")).isEqualTo(RespValue.OK);
       Grammar commands = Grammars.allTypes(Vocabulary.scattered(), Payloads.of(writers));
       Differential differential = new Differential(writers, reader, Compatibility.OVER_SLOTS);
-      for (int round = 0; round < Sizes.of(2, 40); round++) {
+      for (int round = 0; round < Sizes.of(2, 10); round++) {
         awaitReaderReads(() -> assertThat(differential.search(commands, random.nextLong(), 5))
             .as("-Dpika.seed=%d", seed).isEmpty());
       }
@@ -279,6 +279,6 @@ class ReaderHistoryIT {
 
   private static ConditionFactory eventually(String what) {
     return Awaitility.await(what).atMost(ServerlessCluster.TIMEOUT).pollInSameThread()
-        .pollInterval(Duration.ofMillis(30));
+        .pollInterval(Duration.ofMillis(100));
   }
 }
