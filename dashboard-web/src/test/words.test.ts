@@ -1,13 +1,19 @@
 import { describe, expect, it } from 'vitest';
+import { elasticEn } from '../main/console/words/elastic-en';
+import { elasticZh } from '../main/console/words/elastic-zh';
 import { en } from '../main/console/words/en';
 import { fill } from '../main/console/words/words';
 import { zh } from '../main/console/words/zh';
 
-const SOURCES = import.meta.glob<string>(['../main/console/**/*.{ts,tsx}', '!**/words/{en,zh}.ts'], { query: '?raw', import: 'default', eager: true });
+const SOURCES = import.meta.glob<string>(['../main/console/**/*.{ts,tsx}', '!**/words/*{en,zh}.ts'], { query: '?raw', import: 'default', eager: true });
 
 const placeholders = (text: string) => [...new Set([...text.matchAll(/\{(\w+)/g)].map((match) => match[1]))].sort();
 
-describe('the dictionaries', () => {
+it('no key is in two dictionaries', () => {
+  expect(Object.keys(elasticEn).filter((key) => key in en)).toEqual([]);
+});
+
+describe.each<Record<'en' | 'zh', Record<string, string>>>([{ en, zh }, { en: elasticEn, zh: elasticZh }])('the dictionaries %#', ({ en, zh }) => {
   it('have the same keys, in order, and none twice', () => {
     expect(Object.keys(zh)).toEqual(Object.keys(en));
     expect(Object.keys(en)).toEqual([...Object.keys(en)].sort());
@@ -15,7 +21,7 @@ describe('the dictionaries', () => {
 
   it('write the same values into both texts', () => {
     for (const [key, text] of Object.entries(en)) {
-      expect([key, placeholders(zh[key as keyof typeof en])]).toEqual([key, placeholders(text)]);
+      expect([key, placeholders(zh[key] ?? '')]).toEqual([key, placeholders(text)]);
     }
   });
 

@@ -12,6 +12,8 @@ import { LoginPage } from './pages/login';
 import { NodePage } from './pages/node';
 import { NodesPage } from './pages/nodes';
 import { OverviewPage } from './pages/overview';
+import { RegionsPage } from './pages/regions';
+import { RevisionsPage } from './pages/revisions';
 import { ServerlessPage } from './pages/serverless';
 import { SettingsPage } from './pages/settings';
 import { NewTablePage } from './pages/table-new';
@@ -37,6 +39,8 @@ const PLACES: { path: string; icon: IconName; title: Key }[] = [
   { path: 'nodes', icon: 'nodes', title: 'nodes' },
   { path: 'tables', icon: 'tables', title: 'tables' },
   { path: 'serverless', icon: 'serverless', title: 'serverless' },
+  { path: 'revisions', icon: 'revisions', title: 'revisions' },
+  { path: 'regions', icon: 'regions', title: 'regions' },
   { path: 'tenants', icon: 'tenants', title: 'tenants' },
   { path: 'usage', icon: 'usage', title: 'usage' },
   { path: 'backups', icon: 'backups', title: 'backups' },
@@ -102,6 +106,8 @@ function pageOf(first: string | undefined, rest: string[], tenant?: string): Com
     case 'nodes': return name ? <NodePage key={name} id={Number(name)} /> : <NodesPage />;
     case 'tables': return !name ? <TablesPage /> : name === 'new' && !view ? <NewTablePage /> : <TablePage key={name} name={name} view={view ?? 'slots'} />;
     case 'serverless': return name === 'new' ? <NewTablePage initialKind="serverless" /> : <ServerlessPage />;
+    case 'revisions': return <RevisionsPage />;
+    case 'regions': return <RegionsPage />;
     case 'tenants': return !name ? <TenantsPage /> : view === 'new-table' ? <NewTablePage initialKind="serverless" tenant={name} /> : <TenantPage name={name} view={view} />;
     case 'usage': return <Page title={t('usage')}><UsagePanel tenant={tenant} /></Page>;
     case 'backups': return <BackupsPage />;

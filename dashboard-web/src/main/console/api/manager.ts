@@ -1,4 +1,5 @@
 /** Every route that the console uses, and the only place that knows their paths. */
+import type { Bounds, RaftGroup, ReadConsistency, Regions, Rollout, RolloutScope, Scaling } from './elastic';
 import type { KeyRange } from './ranges';
 import { path, request, type Query } from './request';
 import type { Backup, BackupPolicy, BackupStatus, Branch, NewBranch, Recovery, Restore, Timeline } from './restore';
@@ -32,6 +33,7 @@ export const cluster = {
   failover: () => get<Failover>('/failover'),
   releaseFailover: () => post('/failover/release'),
   history: (query: Query) => get<History>('/history', query),
+  raftGroups: () => get<{ groups: RaftGroup[] }>('/raft/groups').then((answer) => answer.groups),
   rebalancePlan: () => post<Plan>('/rebalance', {}, DRY_RUN),
   rebalance: () => post<Job>('/rebalance', {}),
 };
@@ -80,6 +82,27 @@ export const serverless = {
   suspend: (table: string) => post<Activation>(`/tables${path(table)}/suspend`, undefined, WAIT),
   wake: (table: string) => post<Activation>(`/tables${path(table)}/wake`, undefined, WAIT),
   setSuspendAfter: (table: string, suspendAfter: string, seen?: Seen) => put<Table>(`/tables${path(table)}/suspend-after`, { suspendAfter }, seen),
+  scaling: (table: string) => get<Scaling>(`/tables${path(table)}/scaling`),
+  setScaling: (table: string, bounds: Bounds) => put<Scaling>(`/tables${path(table)}/scaling`, bounds),
+  setReadConsistency: (table: string, readConsistency: ReadConsistency) => put<Table>(`/tables${path(table)}/read-consistency`, { readConsistency }),
+  relocate: (table: string, move: { from?: number; to?: number }) => post<Activation>(`/tables${path(table)}/relocate`, move, WAIT),
+};
+
+export const revisions = {
+  status: () => get<Rollout>('/revisions'),
+  add: (name: string, image: string) => post<Rollout>('/revisions', { name, image }),
+  remove: (revision: string) => remove<Rollout>(`/revisions${path(revision)}`),
+  rollOut: (revision: string, scope: RolloutScope) => post<Rollout>(`/revisions${path(revision)}/rollout`, scope),
+  rollBack: (revision: string) => post<Rollout>(`/revisions${path(revision)}/rollback`),
+};
+
+export const regions = {
+  status: () => get<Regions>('/regions'),
+  name: (local: string) => put<Regions>('/regions', { local }),
+  put: (region: string, remote: { gateways: string[]; tls: boolean }) => put<Regions>(`/regions${path(region)}`, remote),
+  remove: (region: string) => remove<Regions>(`/regions${path(region)}`),
+  setHome: (pattern: string, region: string) => put<Regions>(`/region-homes${path(pattern)}`, { region }),
+  removeHome: (pattern: string) => remove<Regions>(`/region-homes${path(pattern)}`),
 };
 
 export const branches = {

@@ -1,4 +1,5 @@
 /** Response types for serverless tables, their services and the feature level. The OpenAPI document describes the fields. */
+import type { Layout } from './elastic';
 
 export type Phase = 'suspended' | 'waking' | 'active' | 'suspending';
 export type NodeRole = 'data' | 'gateway' | 'compute' | 'wal' | 'storage';
@@ -21,7 +22,7 @@ export interface Tiering {
   downloadedBytes?: number;
 }
 
-export interface ServerlessTable extends UploadLag {
+export interface ServerlessTable extends UploadLag, Layout {
   state: Phase;
   epoch: number;
   error: string;
@@ -42,7 +43,7 @@ export interface Pool extends Record<ComputeState, number> {
   target: number;
   max: number;
   error: string;
-  nodes: { id: number; name: string; state: ComputeState; table?: string; tables?: string[] }[];
+  nodes: { id: number; name: string; state: ComputeState; table?: string; tables?: string[]; revision?: string }[];
 }
 
 export interface WalGroup {

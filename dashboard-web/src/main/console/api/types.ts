@@ -70,6 +70,9 @@ export interface SlotRange {
   to: number;
   /** Missing where it is only planned. */
   epoch?: number;
+  /** Of a raft table. */
+  group?: number;
+  term?: number;
   leader: number;
   replicas: number[];
   learners?: number[];
@@ -85,6 +88,7 @@ export interface Table {
   state: 'creating' | 'ready' | 'dropping';
   blocked: boolean;
   crossSlot: 'refuse' | 'serve';
+  log?: 'binlog' | 'raft' | 'wal';
   partition?: 'hash' | 'range';
   replicas: number;
   acks: string;
@@ -113,6 +117,7 @@ export interface NewTable {
   password?: string;
   replicas?: number;
   acks?: string;
+  log?: 'binlog' | 'raft';
   serverless?: boolean;
   suspendAfter?: string;
   retention?: string;
@@ -224,7 +229,7 @@ export interface Failover {
   waiting: { table: string; tableId: number; from: number; to: number; why: string }[];
 }
 
-export type SeriesName = 'operations' | 'p50' | 'p99' | 'memory' | 'disk' | 'connections' | 'keys';
+export type SeriesName = 'operations' | 'p50' | 'p99' | 'memory' | 'disk' | 'connections' | 'keys' | 'capacity' | 'load' | 'readers' | 'writers';
 
 export interface History {
   stepSeconds: number;

@@ -1,5 +1,5 @@
 /** The cluster as this page knows it, and how it changes with what the manager tells. Pure. */
-import type { Alert, Cluster, Job, Node, Occurrence, Table } from '../api/types';
+import type { Alert, Cluster, Job, Node, Occurrence, SeriesName, Table } from '../api/types';
 
 export interface Picture {
   cluster?: Cluster;
@@ -17,7 +17,7 @@ export interface Picture {
   samples: Sample[];
 }
 
-export interface Sample {
+export interface Sample extends Partial<Record<SeriesName, number>> {
   atMs: number;
   operations: number;
   p50?: number;

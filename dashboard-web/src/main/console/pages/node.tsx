@@ -18,7 +18,7 @@ import { Roles } from '../ui/serverless';
 import { say, t } from '../words/words';
 import { NodeBadge } from './nodes';
 
-type Asking = 'drain' | 'remove' | null;
+type Asking = 'drain' | 'drain-compute' | 'remove' | null;
 
 export function NodePage({ id }: { id: number }) {
   const now = useStore(picture);
@@ -33,7 +33,7 @@ export function NodePage({ id }: { id: number }) {
       <For role="operator">
         {node.draining
           ? <Button busy={state.busy} onClick={() => void undrain()}>{t('node.undrain')}</Button>
-          : !hasRole(node, 'compute') && <Button onClick={() => setAsking('drain')}>{t('node.drain')}</Button>}
+          : <Button onClick={() => setAsking(hasRole(node, 'compute') ? 'drain-compute' : 'drain')}>{t('node.drain')}</Button>}
         {node.state === 'dead' && <For role="admin"><Button kind="danger" onClick={() => setAsking('remove')}>{t('node.remove')}</Button></For>}
       </For>
     </>}>
@@ -44,6 +44,7 @@ export function NodePage({ id }: { id: number }) {
         <Card title={t('hotKeys')}><HotKeys nodes={[id]} /></Card>
       </div>
       <Card title={t('slowLog')}><SlowLog nodes={[id]} /></Card>
+      {asking === 'drain-compute' && <Confirm title={t('node.drainOf', { id })} text={t('layout.drainText')} order={() => api.drain(id)} action={t('node.drain')} onClose={close} />}
       {asking === 'drain' && <Planned title={t('node.drainOf', { id })} text={t('node.drainText')} plan={() => api.drainPlan(id)} order={() => api.drain(id)} action={t('node.drain')} onClose={close} />}
       {asking === 'remove' && <Confirm title={t('node.removeOf', { id })} text={t('node.removeText')} action={t('node.remove')} order={() => api.remove(id)} onClose={close} />}
     </Page>

@@ -9,6 +9,7 @@ import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { Badge, Bar, Button, Dot, For, Page, Quiet, Switch } from '../ui/parts';
 import { Planned } from '../ui/plan';
+import { RaftGroups } from '../ui/raft';
 import { Link, to } from '../ui/route';
 import { Rows } from '../ui/rows';
 import { Roles } from '../ui/serverless';
@@ -40,6 +41,7 @@ export function NodesPage() {
         </div>
       )}
       {balancing && <Planned title={t('rebalance')} text={t('rebalance.text')} plan={cluster.rebalancePlan} order={cluster.rebalance} action={t('rebalance')} onClose={() => setBalancing(false)} />}
+      <RaftGroups />
     </Page>
   );
 }

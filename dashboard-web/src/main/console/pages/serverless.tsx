@@ -76,6 +76,7 @@ function PoolCard({ pool }: { pool: Pool }) {
         <Rows label={t('pool')} items={pool.nodes} keyOf={(node) => node.id} atOnce={8} columns={[
           { title: t('node'), cell: nodeCell },
           { title: t('state'), cell: (node) => <Badge tone={TONES[node.state]}>{t(`compute.${node.state}`)}</Badge> },
+          { title: t('revision'), wide: true, cell: (node) => node.revision ?? '–' },
           { title: t('table'), cell: ({ table, tables = [] }) => (table
             ? <><Link to={to.table(table)}>{table}</Link> {tables.length > 1 && <small title={tables.join(', ')}>+{tables.length - 1}</small>}</>
             : '–') },

@@ -9,6 +9,7 @@ import { useStore } from '../live/store';
 import { useOrder } from '../ui/orders';
 import { Button, Card, Page, Select, Switch, Text, Trouble } from '../ui/parts';
 import { PlacementPreview } from '../ui/placement';
+import { RaftReplicas } from '../ui/raft';
 import { RetentionField } from '../ui/restore';
 import { go, to } from '../ui/route';
 import { useOwnTenant } from '../ui/scope';
@@ -33,9 +34,12 @@ export function NewTablePage({ initialKind = 'classic', tenant }: { initialKind?
   const [slots, setSlots] = useState(DEFAULT_SLOTS[kind]);
   const [replicas, setReplicas] = useState('1');
   const [acks, setAcks] = useState('0');
+  const [log, setLog] = useState<'binlog' | 'raft'>('binlog');
+  const [voters, setVoters] = useState('3');
   const [crossSlot, setCrossSlot] = useState<Table['crossSlot']>('refuse');
   const serverless = kind === 'serverless';
-  const ofKind = serverless ? { serverless, suspendAfter, retention } : { replicas: Number(replicas), acks };
+  const replication = log === 'raft' ? { log, replicas: Number(voters) } : { replicas: Number(replicas), acks };
+  const ofKind = serverless ? { serverless, suspendAfter, retention } : replication;
   const table: NewTable = { name, slots: Number(slots), ...ofKind, crossSlot, ...(password ? { password } : {}) };
   const [create, state] = useOrder(() => api.create(table), (job) => go(to.table(job.table ?? name)));
   const wrong = name !== '' && name !== prefix && !NAME.test(name);
@@ -54,8 +58,11 @@ export function NewTablePage({ initialKind = 'classic', tenant }: { initialKind?
               hint={password ? t('table.passwordHint') : own || name.includes('/') ? t('tenant.tablePasswordHint') : t('table.openHint')} />
             <Select label={t('slots')} value={slots} onChange={setSlots} hint={serverless ? t('serverless.slotsHint') : t('table.slotsHint')}
               choices={SLOTS.filter((count) => !serverless || count <= MAX_SERVERLESS_SLOTS).map((count) => ({ value: String(count), text: say.whole(count) }))} />
+            {!serverless && <Select label={t('log')} value={log} onChange={setLog} hint={t(`log.${log}`)}
+              choices={[{ value: 'binlog', text: 'binlog' }, { value: 'raft', text: 'raft' }]} />}
             {serverless
               ? <><SuspendAfterField value={suspendAfter} onInput={setSuspendAfter} /><RetentionField value={retention} onInput={setRetention} /></>
+              : log === 'raft' ? <RaftReplicas value={voters} onChange={setVoters} />
               : <ReplicationFields replicas={replicas} acks={acks} most={nodes.length} onReplicas={setReplicas} onAcks={setAcks} />}
             {!(serverless && slots === '1') && <CrossSlot value={crossSlot} onChange={setCrossSlot} />}
             <Trouble error={state.error} />

@@ -13,6 +13,7 @@ import { Confirm } from '../ui/dialog';
 import { LimitsCard, TABLE_LIMITS } from '../ui/limits';
 import { useOrder } from '../ui/orders';
 import { Button, Card, For, Quiet, Text, Trouble } from '../ui/parts';
+import { RaftReplicas } from '../ui/raft';
 import { go, to } from '../ui/route';
 import { ClusterWide } from '../ui/scope';
 import { t } from '../words/words';
@@ -71,7 +72,9 @@ function Replication({ table }: { table: Table }) {
   return (
     <Card title={t('replication')}>
       <form onSubmit={(event) => { event.preventDefault(); void change(); }}>
-        <ReplicationFields replicas={replicas} acks={acks} most={nodes.length} onReplicas={setReplicas} onAcks={setAcks} />
+        {table.log === 'raft'
+          ? <RaftReplicas value={replicas} onChange={setReplicas} />
+          : <ReplicationFields replicas={replicas} acks={acks} most={nodes.length} onReplicas={setReplicas} onAcks={setAcks} />}
         <Trouble error={state.error} />
         <footer><Button kind="main" type="submit" busy={state.busy} disabled={same}>{t('change')}</Button></footer>
       </form>

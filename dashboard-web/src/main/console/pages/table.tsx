@@ -14,6 +14,7 @@ import { isUnderWay, JobLine } from '../ui/job-line';
 import { BigKeys, HotKeysOf } from '../ui/key-lists';
 import { Answer, Button, Card, For, may, Page, Select, Text } from '../ui/parts';
 import { Planned } from '../ui/plan';
+import { RaftGroups } from '../ui/raft';
 import { LineageNote } from '../ui/restore';
 import { Link, to } from '../ui/route';
 import { ClusterWide, useOwnTenant } from '../ui/scope';
@@ -24,6 +25,7 @@ import { say, t, type Key } from '../words/words';
 import { TableBackups } from './table-backups';
 import { TableBranches } from './table-branches';
 import { TableRanges } from './table-ranges';
+import { TableScaling } from './table-scaling';
 import { ServerlessOverview } from './table-serverless';
 import { TableSettings } from './table-settings';
 import { OwnTableOverview } from './table-tenant';
@@ -31,7 +33,8 @@ import { TableUsers } from './table-users';
 import { acksText, TableBadge } from './tables';
 
 const VIEWS: { view: string; title: Key }[] = [
-  { view: 'slots', title: 'slots' }, { view: 'load', title: 'load' }, { view: 'branches', title: 'branches' }, { view: 'backups', title: 'backups' },
+  { view: 'slots', title: 'slots' }, { view: 'load', title: 'load' }, { view: 'scaling', title: 'scaling' },
+  { view: 'branches', title: 'branches' }, { view: 'backups', title: 'backups' },
   { view: 'usage', title: 'usage' }, { view: 'users', title: 'users' }, { view: 'settings', title: 'settings' },
 ];
 
@@ -48,7 +51,7 @@ export function TablePage({ name, view }: { name: string; view: string }) {
       {tenant && <p class="hint">{t('tenant')} <Link to={to.tenant(tenant)}>{tenant}</Link> · {t('database')} {table.database}</p>}
       {table?.lineage && <LineageNote lineage={table.lineage} />}
       <nav class="tabs" aria-label={t('table.views')}>
-        {VIEWS.filter((each) => each.view !== 'branches' || table?.serverless).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t((own || table?.serverless) && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
+        {VIEWS.filter((each) => !['branches', 'scaling'].includes(each.view) || table?.serverless).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t((own || table?.serverless) && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
       </nav>
       {!table ? <Answer asked={asked}>{() => null}</Answer> : viewOf(table, view, own)}
     </Page>
@@ -56,6 +59,7 @@ export function TablePage({ name, view }: { name: string; view: string }) {
 }
 
 function viewOf(table: Table, view: string, own?: string) {
+  if (view === 'scaling' && table.serverless) return <TableScaling table={table} serverless={table.serverless} />;
   switch (view) {
     case 'load': return <><Histories about={{ table: table.name }} kinds={['operations', 'latency']} /><ClusterWide><Card title={t('hotKeys')}><HotKeysOf table={table.name} /></Card><Card title={t('bigKeys')}><BigKeys table={table.name} /></Card></ClusterWide></>;
     case 'branches': return <TableBranches table={table} />;
@@ -84,6 +88,7 @@ function SlotsView({ table }: { table: Table }) {
       <dl class="facts">
         <div><dt>{t('slots')}</dt><dd>{say.whole(table.slots)}</dd></div>
         <div><dt>{t('replicas')}</dt><dd>{table.replicas}</dd></div>
+        {table.log && <div><dt>{t('log')}</dt><dd>{table.log}</dd></div>}
         <div><dt>{t('acks')}</dt><dd>{acksText(table.acks)}</dd></div>
         <div><dt>{t('operations')}</dt><dd>{say.short(table.operationsPerSecond)}</dd></div>
         <div><dt>{t('keyCount')}</dt><dd>{say.short(table.keys)}</dd></div>
@@ -99,6 +104,7 @@ function SlotsView({ table }: { table: Table }) {
         </Card>
         <For role="operator">{drawn && <MoveForm table={table} drawn={drawn} nodes={now.nodes} selection={selection} onSelect={setSelection} />}</For>
       </div>
+      {table.log === 'raft' && <RaftGroups only={slots.value?.ranges.map((range) => range.group) ?? []} />}
     </>
   );
 }

@@ -12,6 +12,8 @@ export interface Line {
   /** Of the style sheet. */
   colour: string;
   filled?: boolean;
+  /** Each value holds until the next one. */
+  stepped?: boolean;
 }
 
 interface Props {
@@ -63,7 +65,7 @@ function optionsOf({ lines, format, binary, barSeconds }: Pick<Props, 'lines' | 
   const axis = { stroke: colour('ink-3'), font: '11px Inter, system-ui, sans-serif', grid: { stroke: colour('line'), width: 1 }, ticks: { show: false } };
   return {
     width, height,
-    padding: [8, 16, 0, 0],
+    padding: [8, 26, 0, 0],
     cursor: { y: false, points: { size: 7 }, drag: { x: false, y: false } },
     legend: { live: true },
     scales: { x: barSeconds ? { range: (_, first, last) => [first, last + barSeconds] } : {}, y: { range: (_, low, high) => [Math.min(0, low ?? 0), Math.max(1, (high ?? 1) * 1.12)] } },
@@ -76,6 +78,7 @@ function optionsOf({ lines, format, binary, barSeconds }: Pick<Props, 'lines' | 
       ...lines.map((line) => ({
         label: line.title, stroke: colour(line.colour), width: 1.75, points: { show: false }, spanGaps: false,
         ...(line.filled ? { fill: colour(`${line.colour}-soft`) } : {}),
+        ...(line.stepped ? { paths: uPlot.paths.stepped?.({ align: 1 }) } : {}),
         ...(barSeconds ? { paths: uPlot.paths.bars?.({ align: 1, size: [0.8] }), fill: colour(line.colour), width: 0 } : {}),
         value: (_: uPlot, value: number | null) => (value === null ? '–' : format(value)),
       })),

@@ -23,13 +23,13 @@ interface About {
 }
 
 /** With what this page saw itself, for managers that keep no history. */
-export function useHistory(about: About, span: Span) {
+export function useHistory(about: About, span: Span, names = ALL) {
   const samples = useStore(picture).samples;
   const seconds = SPANS[span];
   const asked = useAsked(() => {
     const to = Date.now();
     return cluster.history({
-      series: ALL.join(), ...about, from: new Date(to - seconds * 1000).toISOString(), to: new Date(to).toISOString(), points: POINTS,
+      series: names.join(), ...about, from: new Date(to - seconds * 1000).toISOString(), to: new Date(to).toISOString(), points: POINTS,
     });
   }, [about.node, about.table, span], Math.max(10_000, (seconds * 1000) / POINTS));
   // What this page saw itself is of the whole cluster.
@@ -45,7 +45,7 @@ interface Kind {
   binary?: boolean;
 }
 
-const KINDS: Record<'operations' | 'latency' | 'memory' | 'disk', Kind> = {
+const KINDS: Record<'operations' | 'latency' | 'memory' | 'disk' | 'capacity' | 'compute', Kind> = {
   operations: { title: 'operations', names: ['operations'], lines: () => [{ title: t('operations'), colour: 'accent', filled: true }], format: say.short },
   latency: {
     title: 'latency', names: ['p50', 'p99'], format: say.micros,
@@ -53,11 +53,19 @@ const KINDS: Record<'operations' | 'latency' | 'memory' | 'disk', Kind> = {
   },
   memory: { title: 'memory', names: ['memory'], format: say.bytes, binary: true, lines: () => [{ title: t('memory'), colour: 'accent', filled: true }] },
   disk: { title: 'disk', names: ['disk'], format: say.bytes, binary: true, lines: () => [{ title: t('disk'), colour: 'accent', filled: true }] },
+  capacity: {
+    title: 'scaling.chart', names: ['load', 'capacity'], format: say.decimal,
+    lines: () => [{ title: t('load'), colour: 'accent', filled: true }, { title: t('scaling.capacity'), colour: 'second', stepped: true }],
+  },
+  compute: {
+    title: 'layout', names: ['writers', 'readers'], format: say.decimal, binary: true,
+    lines: () => [{ title: t('dimension.writers'), colour: 'accent', filled: true, stepped: true }, { title: t('dimension.readers'), colour: 'second', stepped: true }],
+  },
 };
 
-export function Histories({ about = {}, kinds = ['operations', 'latency'] }: { about?: About; kinds?: (keyof typeof KINDS)[] }) {
-  const [span, setSpan] = useState<Span>('1h');
-  const { asked, own, sinceMs } = useHistory(about, span);
+export function Histories({ about = {}, kinds = ['operations', 'latency'], initialSpan = '1h' }: { about?: About; kinds?: (keyof typeof KINDS)[]; initialSpan?: Span }) {
+  const [span, setSpan] = useState<Span>(initialSpan);
+  const { asked, own, sinceMs } = useHistory(about, span, kinds.flatMap((kind) => KINDS[kind].names));
   const only = asked.error?.isMissingRoute;
   return (
     <Card title={t('history')} class="histories" aside={

@@ -5,6 +5,8 @@ const PATHS = {
   nodes: 'M4 5h16v5H4zM4 14h16v5H4zM8 7.5h.01M8 16.5h.01',
   tables: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
   serverless: 'M13 3L5 13.500h6L10 21l9-11h-6z',
+  revisions: 'M12 3l9 5-9 5-9-5zM3 12l9 5 9-5M3 16l9 5 9-5',
+  regions: 'M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0h18M12 3c-5 5-5 13 0 18c5-5 5-13 0-18',
   backups: 'M3 4h18v5H3zM5 9v11h14V9M10 13h4',
   tenants: 'M4 21V4h10v17M14 10h6v11M2 21h20M8 8h2M8 12h2M8 16h2',
   usage: 'M4 20h16M7 16v-5M12 16V5M17 16V9',

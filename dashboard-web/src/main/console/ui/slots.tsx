@@ -128,7 +128,8 @@ function sayingOf(picture: SlotPicture, slot: number): string {
   }
   if (marks.moving) words.push(t('slots.learners', { nodes: range.learners!.join(', ') }));
   if (picture.hot.has(slot)) words.push(t('slots.hot'));
-  if (range.epoch !== undefined) words.push(t('slots.epoch', { epoch: range.epoch }));
+  if (range.term !== undefined) words.push(t('raft.slotTerm', { term: range.term }));
+  else if (range.epoch !== undefined) words.push(t('slots.epoch', { epoch: range.epoch }));
   return words.join(' · ');
 }
 

@@ -1,14 +1,16 @@
 /** What the console says, in the language that was chosen. A change of language draws everything anew, so this needs no hook. */
 import * as numbers from '../derive/numbers';
 import { Store } from '../live/store';
+import { elasticEn } from './elastic-en';
+import { elasticZh } from './elastic-zh';
 import { en } from './en';
 import { zh } from './zh';
 
-export type Key = keyof typeof en;
+export type Key = keyof typeof en | keyof typeof elasticEn;
 export type Values = Record<string, string | number>;
 export type Language = 'en' | 'zh';
 
-const DICTIONARIES: Record<Language, Record<Key, string>> = { en, zh };
+const DICTIONARIES: Record<Language, Record<Key, string>> = { en: { ...en, ...elasticEn }, zh: { ...zh, ...elasticZh } };
 const STORED = 'pika.language';
 
 export const language = new Store<Language>(initial());
@@ -35,7 +37,7 @@ export function t(key: Key, values: Values = {}): string {
 
 /** For words that come from the manager: its own text where the dictionary does not know them. */
 export function tOr(key: string, otherwise: string, values: Values = {}): string {
-  return key in en ? t(key as Key, values) : otherwise;
+  return key in DICTIONARIES.en ? t(key as Key, values) : otherwise;
 }
 
 /** `{name}` is a value; `{name|node|nodes}` a number with the word for one or for many. */
@@ -51,6 +53,7 @@ export function fill(template: string, values: Values, languageTag: string): str
 export const say = {
   whole: (value?: number) => numbers.whole(value, tag()),
   short: (value?: number) => numbers.short(value, tag()),
+  decimal: (value: number) => value.toLocaleString(tag(), { maximumFractionDigits: 2 }),
   percent: (part: number) => numbers.percent(part, tag()),
   bytes: (value?: number) => numbers.bytes(value, tag()),
   micros: (value?: number) => numbers.micros(value, tag()),

@@ -2,9 +2,9 @@
  * Chinese. One word for each of GLOSSARY.md: node 节点, table 表, slot 槽, leader 主副本, follower 从副本, replica 副本, epoch 纪元,
  * job 任务, manager 管理器, placement 分布, zone 可用区, account 账号, user 用户, token 令牌, role 角色.
  */
-import type { Key } from './words';
+import type { en } from './en';
 
-export const zh: Record<Key, string> = {
+export const zh: Record<keyof typeof en, string> = {
   'about': '关于',
   'about.api': 'REST API 及其全部接口',
   'about.cli': '控制台能做的，./pika 都能做：./pika --help',

@@ -37,6 +37,11 @@ final class ServerlessConsoleIT {
       branch(page, cluster);
       backUpAndRestore(page, cluster);
       finalizeUpgrade(page);
+      var elastic = new ElasticConsole(page, cluster);
+      elastic.editRegions();
+      elastic.rollOutAndBack();
+      elastic.relocateAndScale("copy");
+      elastic.createRaftTable();
       chromium.assertNoComplaints();
     }
   }
