@@ -26,7 +26,7 @@ enum ResourceKind {
         return wanted.propertyStream()
             .allMatch(field -> contains(actual.path(field.getKey()), field.getValue()));
       }
-      return wanted.isNumber() && actual.isNumber()
+      return (wanted.isNumber() && actual.isNumber())
           ? wanted.decimalValue().compareTo(actual.decimalValue()) == 0
           : wanted.equals(actual);
     }

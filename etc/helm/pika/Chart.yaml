@@ -1,0 +1,7 @@
+apiVersion: v2
+name: pika
+description: Pika Serverless, a Redis-compatible database with elastic compute
+type: application
+version: 0.1.0
+appVersion: 0.1.0-SNAPSHOT
+kubeVersion: ">=1.29.0-0"

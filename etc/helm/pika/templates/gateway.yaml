@@ -1,0 +1,28 @@
+{{- $context := dict "root" $ "role" "gateway" }}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{ include "pika.labels" $context }}
+  annotations: {{ toJson .Values.gateway.service.annotations }}
+spec:
+  type: {{ .Values.gateway.service.type }}
+  {{- if ne .Values.gateway.service.type "ClusterIP" }}
+  # Allow lists and login limits need the client's own address.
+  externalTrafficPolicy: Local
+  {{- end }}
+  selector: {{ include "pika.labels" $context }}
+  ports:
+    - {name: redis, port: {{ .Values.gateway.service.port }}, targetPort: redis}
+---
+apiVersion: apps/v1
+kind: Deployment
+{{ include "pika.metadata" $context }}
+spec:
+  # The manager sets replicas. A value here would reset it at every upgrade.
+  strategy:
+    rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
+  selector:
+    matchLabels: {{ include "pika.labels" $context }}
+  template:
+    {{- include "pika.pod" $context | nindent 4 }}
