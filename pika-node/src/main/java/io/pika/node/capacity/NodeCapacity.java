@@ -8,7 +8,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.CapacityReport;
 import io.pika.core.topology.Topology;
-import io.pika.node.store.api.PageCaches;
+import io.pika.node.store.PageCaches;
 import io.pika.proxy.peer.PeerRequest;
 import java.util.HashMap;
 import java.util.HashSet;

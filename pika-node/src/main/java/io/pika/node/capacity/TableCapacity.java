@@ -73,6 +73,7 @@ final class TableCapacity {
           .setWritesPerSecond(workload.writes.sumThenReset() / seconds)
           .setCacheBytes(stats.cacheBytes()).setCacheUnits(cache.next(stats, seconds) / unit.cacheBytes())
           .build();
+      workload.beginSample();
       sampleNanos = 0;
       usedNanos = 0;
       throttledUnitNanos = 0;

@@ -11,7 +11,6 @@ import io.pika.node.log.SpareBuffers;
 import io.pika.node.log.disk.Disk;
 import io.pika.node.log.disk.RealDisk;
 import io.pika.node.store.api.ChangeListener;
-import io.pika.node.store.api.PageCaches;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreException.Kind;
 import io.pika.node.store.api.StoreIdentity;
@@ -314,7 +313,7 @@ public final class Store implements AutoCloseable {
 
   /** Only for a store from {@link #openRemote}. */
   public PageCaches pageCaches() {
-    return (RemoteEngine) engine();
+    return new RemotePageCaches((RemoteEngine) engine());
   }
 
   public StorageEngine engine() {

@@ -1,6 +1,5 @@
 package io.pika.node.store.remote;
 
-import io.pika.node.store.api.PageCaches;
 import io.pika.node.store.api.RemoteStats;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.engine.EngineBatch;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Slot headers and the store's own keys are held in memory. An iterator without a slot prefix sees only those, which is enough to list
  * tables and slots. Slot data can be written only by the flusher; see {@link RemoteBatch}.
  */
-public final class RemoteEngine implements StorageEngine, RemoteReader, PageCaches {
+public final class RemoteEngine implements StorageEngine, RemoteReader {
   private static final long ROUND_TRIP_NANOS = 500_000;
   private static final int PREFIX_BYTES = Layout.prefix(0, 0).length;
 
@@ -44,15 +43,13 @@ public final class RemoteEngine implements StorageEngine, RemoteReader, PageCach
     return cacheBudget;
   }
 
-  @Override
-  public void limit(int table, long bytes) {
+  public void limitCache(int table, long bytes) {
     RemoteTable remote = attached.get(table);
     if (remote != null) {
       cacheBudget.cap(remote.cache, bytes);
     }
   }
 
-  @Override
   public RemoteStats stats(int table) {
     RemoteTable remote = attached.get(table);
     return remote == null ? RemoteStats.NONE : remote.stats();
