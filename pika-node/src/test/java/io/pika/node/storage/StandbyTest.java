@@ -231,6 +231,16 @@ class StandbyTest {
     assertThat(standbys.isFresh(TABLE, 0)).isFalse();
   }
 
+  @Test
+  void droppedTableTakesNoRoomInTheWriteBuffer() throws Exception {
+    Standby standby = open(0, LAST_SLOT);
+    store.dropTable(TABLE);
+    write(5);
+
+    await(() -> standby.failure() != null);
+    assertThat(store.stats().tierBytes()).isZero();
+  }
+
   private Standby open(int from, int to) {
     Standby standby = standbys.open(table, from, to);
     await(standby::isReady);

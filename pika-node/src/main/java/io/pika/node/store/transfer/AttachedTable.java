@@ -127,6 +127,9 @@ public final class AttachedTable implements AutoCloseable {
   private void applyRun(SlotState slot, ByteBuffer records, long base) throws StorageException {
     store.locks().lockAfterWaiters(store.locks().stripe(slot.table(), slot.slot()));
     try {
+      if (slot.isGone()) {
+        throw StorageException.broken("the table was dropped");
+      }
       store.markDirty(slot);
       for (int i = 0; i < MAX_RECORDS_PER_LOCK && records.hasRemaining()
           && RecordHeader.peek(records).slot() == slot.slot(); i++) {
