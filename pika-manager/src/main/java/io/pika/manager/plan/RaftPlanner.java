@@ -68,7 +68,7 @@ final class RaftPlanner {
     return raft.closed() ? switchGroups(range, target) : close(range, target);
   }
 
-  /** A former member keeps its copy for as long as a new one may need it, unless its node is being removed. */
+  /** A former member keeps its copy for as long as a new one may need it, unless its node is down and being removed. */
   private SlotRange withoutFormerMembers(SlotRange range) {
     RaftPlacement raft = range.asRaft();
     List<Integer> members = raft.group().members();
@@ -77,7 +77,9 @@ final class RaftPlanner {
     }
     return range.inRaft(range.epoch(), range.leader(),
         range.replicas().stream()
-            .filter(node -> members.contains(node) || (!raft.pending().isEmpty() && stays(node))).toList(),
+            .filter(node -> members.contains(node)
+                || (!raft.pending().isEmpty() && (stays(node) || observations.of(node).isAlive())))
+            .toList(),
         raft);
   }
 
@@ -93,14 +95,14 @@ final class RaftPlanner {
         && leader(target).isPresent() ? range.with(raft.asClosed()).decidedAt(0) : range;
   }
 
-  /** Needs a majority that has stored the final contents. A member that is slower copies them, or finds that it has them. */
+  /** Needs a majority that has stored the final contents. Also waits for the healthy members that stay, which would have to copy them. */
   private SlotRange switchGroups(SlotRange range, RaftGroup target) {
     RaftPlacement raft = range.asRaft();
     List<Integer> sealed = reports.members(raft.group(), report -> report.getSealedVersion() >= range.since())
         .stream().filter(raft::isHeldBy).toList();
-    boolean awaitsLeader = leader(target).filter(leader -> raft.isHeldBy(leader.node())
-        && !sealed.contains(leader.node()) && isInSync(raft.group(), leader.node())).isPresent();
-    if (sealed.size() < raft.group().majority() || awaitsLeader) {
+    boolean awaitsMember = target.members().stream()
+        .anyMatch(node -> raft.isHeldBy(node) && !sealed.contains(node) && isInSync(raft.group(), node));
+    if (sealed.size() < raft.group().majority() || awaitsMember) {
       return range;
     }
     List<Integer> pending = target.members().stream().filter(node -> !sealed.contains(node)).toList();

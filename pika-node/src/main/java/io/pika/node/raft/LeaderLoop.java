@@ -100,7 +100,7 @@ final class LeaderLoop implements Runnable {
       if (node != 0 && System.nanoTime() - nextTransferNanos >= 0) {
         transfer(node, term, shipper);
       } else {
-        shipper.awaitWork(LEADING_TICK);
+        term.awaitWork(LEADING_TICK);
       }
     }
   }

@@ -4,6 +4,8 @@ import io.pika.core.model.RaftEpoch;
 import io.pika.core.model.SlotRange;
 import io.pika.node.engine.spi.Followers.Kept;
 import io.pika.node.log.LogSearch.Slot;
+import io.pika.node.log.LogSignal;
+import io.pika.node.log.RecordHeader;
 import io.pika.proxy.protocol.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +34,8 @@ final class LeaderTerm {
 
   private final long number;
   private final LongSupplier nanoTime;
-  private final Runnable wakeShipper;
+  private final LogSignal work = new LogSignal();
+  private volatile boolean woken;
   /** Every range that the group has had in this term. */
   private final Set<LedRange> ranges = ConcurrentHashMap.newKeySet();
   private List<Waiter> waiters = new ArrayList<>();
@@ -53,10 +56,9 @@ final class LeaderTerm {
   /** No command in a slot that is closed at this topology version has a record after this position of the node log. */
   record Fence(long version, long position) {}
 
-  LeaderTerm(long number, long logEnd, LongSupplier nanoTime, Runnable wakeShipper) {
+  LeaderTerm(long number, long logEnd, LongSupplier nanoTime) {
     this.number = number;
     this.nanoTime = nanoTime;
-    this.wakeShipper = wakeShipper;
     committedPosition = logEnd;
     leaseEndNanos = nanoTime.getAsLong();
   }
@@ -88,6 +90,12 @@ final class LeaderTerm {
         .forEach(slot -> action.accept(new Slot(range.table, slot), range.epoch)));
   }
 
+  boolean hasWritten(RecordHeader record) {
+    return ranges.stream()
+        .anyMatch(range -> range.table == record.table() && range.epoch == record.position().epoch()
+            && range.from <= record.slot() && record.slot() <= range.to);
+  }
+
   boolean isServing() { return !paused && !ended; }
 
   boolean hasEnded() {
@@ -99,8 +107,18 @@ final class LeaderTerm {
     return !ended && position <= committedPosition && leaseEndNanos - nanoTime.getAsLong() > 0;
   }
 
-  boolean hasWaiters() {
-    return hasWaiters;
+  /** Tells the shipper that there is work. */
+  void wake() {
+    if (!woken) {
+      woken = true;
+      work.tell();
+    }
+  }
+
+  /** Appends do not end the wait, since most may be of other tables. Records without a reply, such as expiries, go after the timeout. */
+  void awaitWork(Duration timeout) throws InterruptedException {
+    work.await(() -> woken || hasWaiters, timeout.toNanos());
+    woken = false;
   }
 
   boolean needsLease() {
@@ -115,7 +133,7 @@ final class LeaderTerm {
         next = () -> then.settled(error);
       } else {
         waiters.add(new Waiter(position, nanoTime.getAsLong(), then));
-        next = hasWaiters ? () -> {} : wakeShipper;
+        next = this::wake;
         hasWaiters = true;
       }
     }
@@ -140,7 +158,7 @@ final class LeaderTerm {
 
   void fence(Fence next) {
     fence = next;
-    wakeShipper.run();
+    wake();
   }
 
   void pause() {
@@ -168,7 +186,7 @@ final class LeaderTerm {
   void end() {
     ended = true;
     settle(_ -> true, DEPOSED);
-    wakeShipper.run();
+    wake();
   }
 
   private void settle(Predicate<Waiter> isDue, Reply.@Nullable Err error) {

@@ -40,6 +40,10 @@ final class RaftFollowers implements Followers {
       return binlog.mustHave(table, slot, position);
     }
     LeaderTerm term = node.term(range, range.epoch());
+    if (term != null && position > term.committedPosition() && position != Long.MAX_VALUE) {
+      // The commit need not wait for the node log's own sync.
+      term.wake();
+    }
     return term == null || !term.isConfirmed(position);
   }
 

@@ -175,7 +175,7 @@ final class TableStateMachine extends HostedStateMachine {
         return null;
       }
       NodeLog log = context.node().store().log();
-      LeaderTerm term = new LeaderTerm(number, log.endPosition(), System::nanoTime, log::wakeReaders);
+      LeaderTerm term = new LeaderTerm(number, log.endPosition(), System::nanoTime);
       openTerm = term;
       context.node().topology().whileUnchanged(() -> {
         term.include(context.layout());

@@ -1,5 +1,6 @@
 package io.pika.node.raft;
 
+import io.pika.core.model.RaftEpoch;
 import io.pika.core.model.SlotRange;
 import io.pika.node.log.LogCursor;
 import io.pika.node.log.NodeLog;
@@ -8,7 +9,6 @@ import io.pika.node.wal.server.CommitWait;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -34,11 +34,6 @@ final class TermShipper implements AutoCloseable {
     log.hold(this, cursor.position());
   }
 
-  void awaitWork(Duration timeout) throws InterruptedException {
-    log.awaitAppend(() -> cursor.position() < log.endPosition() || term.hasWaiters() || term.hasEnded()
-        || term.fence().version() > fenceVersion, timeout.toNanos());
-  }
-
   /** Commits the next batch, if there is a reason to. After an exception the term must end. */
   void ship() throws IOException, InterruptedException {
     ByteBuffer records = readBatch();
@@ -55,6 +50,9 @@ final class TermShipper implements AutoCloseable {
     if (fences) {
       // Followers learn of a commit with the next entry, and clients wait until they have applied the fence.
       var _ = member.commit(RaftEntry.filler());
+    }
+    if (records.remaining() >= BATCH_BYTES) {
+      term.wake();
     }
     term.advance(cursor.position());
     log.hold(this, cursor.position());
@@ -85,11 +83,19 @@ final class TermShipper implements AutoCloseable {
     return ByteBuffer.wrap(records.toByteArray());
   }
 
-  private void collect(ByteBuffer frame, ByteArrayOutputStream records) {
+  private void collect(ByteBuffer frame, ByteArrayOutputStream records) throws IOException {
     while (frame.hasRemaining()) {
       RecordHeader header = RecordHeader.peek(frame);
-      SlotRange range = context.rangeOf(header.table(), header.slot());
-      if (range != null && header.position().epoch() == term.epochOf(range)) {
+      long epoch = header.position().epoch();
+      SlotRange range = RaftEpoch.isRaft(epoch)
+          ? GroupLayout.rangeOf(context.node().topology(), header.table(), header.slot())
+          : null;
+      if (range != null && RaftEpoch.generation(epoch) < RaftEpoch.generation(range.epoch())
+          && term.hasWritten(header)) {
+        throw new IOException("a later leader has moved or split a slot that has uncommitted records here");
+      }
+      if (range != null && range.asRaft().group().id() == context.group().id()
+          && epoch == term.epochOf(range)) {
         records.write(frame.array(), frame.arrayOffset() + frame.position(), header.bytes());
       }
       frame.position(frame.position() + header.bytes());

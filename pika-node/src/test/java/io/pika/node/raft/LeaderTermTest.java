@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class LeaderTermTest {
   private final AtomicLong nanos = new AtomicLong();
-  private final LeaderTerm term = new LeaderTerm(1, 100, nanos::get, () -> {});
+  private final LeaderTerm term = new LeaderTerm(1, 100, nanos::get);
   private final List<String> replies = new ArrayList<>();
 
   private void await(long position) {

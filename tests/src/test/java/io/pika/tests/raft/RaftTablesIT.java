@@ -17,6 +17,7 @@ import io.pika.tests.faults.FaultTally;
 import io.pika.tests.faults.HistoryLoad;
 import io.pika.tests.serverless.ClusterPerClass;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The history test injects 3 faults; 104 with {@code -Dpika.full=true}, or {@code -Dpika.faults=N}. */
+/** The history test injects 3 faults; 104 with {@code -Dpika.full=true}, or {@code -Dpika.faults=N}. {@code -Dpika.seconds=N} ends it earlier. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RaftTablesIT {
   private static final String COPIED = "pika_raft_slots_copied_total";
@@ -207,7 +208,7 @@ final class RaftTablesIT {
     HistoryLoad load = new HistoryLoad(cluster.processes, cluster.processes.nodes(), "history", random,
         "STRONG");
     try (load) {
-      for (int i = 0; i < Integer.getInteger("pika.faults", Sizes.of(3, 104)); i++) {
+      for (int i = 0; i < Integer.getInteger("pika.faults", Sizes.of(3, 104)) && hasTime(); i++) {
         if (kinds.isEmpty()) {
           kinds.addAll(List.of(RaftFaults.Kind.values()));
           Collections.shuffle(kinds, random);
@@ -222,6 +223,11 @@ final class RaftTablesIT {
     }
     check(load);
     tally.write(Path.of("target/raft-faults.md"), load.found());
+  }
+
+  private static boolean hasTime() {
+    return ManagementFactory.getRuntimeMXBean().getUptime() / 1000 < Long.getLong("pika.seconds",
+        Long.MAX_VALUE);
   }
 
   /** Last, because a node leaves the cluster. */

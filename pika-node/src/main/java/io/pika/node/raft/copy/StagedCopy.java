@@ -1,6 +1,7 @@
 package io.pika.node.raft.copy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.pika.core.rpc.SlotCopyHeader;
 import io.pika.core.rpc.SlotCopyPart;
 import io.pika.node.copy.Chunk;
@@ -90,8 +91,8 @@ record StagedCopy(Path directory) {
       if (rebuild != null) {
         fill(new CopyTarget(rebuild), header, in);
       }
-    } catch (CopyException damaged) {
-      throw new IOException(file() + " is damaged: " + damaged.getMessage(), damaged);
+    } catch (CopyException | InvalidProtocolBufferException damaged) {
+      throw new IOException(file() + " is damaged; replace this node: " + damaged.getMessage(), damaged);
     }
     Files.delete(file());
   }
@@ -102,7 +103,7 @@ record StagedCopy(Path directory) {
     do {
       part = SlotCopyPart.parseDelimitedFrom(in);
       if (part == null) {
-        throw new IOException(file() + " is truncated");
+        throw new IOException(file() + " is truncated; replace this node");
       }
       target.take(chunk(part));
     } while (!target.complete());
