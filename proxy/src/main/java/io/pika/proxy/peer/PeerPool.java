@@ -126,7 +126,9 @@ public final class PeerPool implements Upstream, AutoCloseable {
   /** In all slots that the request names. */
   private boolean isReplaced(int leader, PeerRequest request) {
     Table table = request.epoch() == 0 ? null : topology.table(request.table());
-    if (table == null || request.slotFrom() >= table.slots()) {
+    // A departing writer still sends its last replies. The change that removes it is checked again.
+    if (table == null || request.slotFrom() >= table.slots()
+        || table.layout().departing(leader).isPresent()) {
       return false;
     }
     SlotRange range = table.range(request.slotFrom());
