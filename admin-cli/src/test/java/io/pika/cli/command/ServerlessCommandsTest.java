@@ -57,6 +57,19 @@ final class ServerlessCommandsTest {
   }
 
   @Test
+  void scaleSendsOnlyTheGivenBounds() {
+    manager.answer("PUT /tables/shop/scaling", 200, """
+        {"min": {"units": 0.5, "readers": 2, "writers": 1}, "max": {"units": 8.0, "readers": 2, "writers": 1},
+         "desired": {"units": 1.5, "readers": 2, "writers": 1}, "reason": "",
+         "load": {"usedUnits": 1, "demandUnits": 1, "readShare": 0.9, "cacheBytes": 0, "connections": 3}}""");
+    assertThat(run("table scale shop --units 1-")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("table scale shop --units 0.5-8 --readers 2")).isZero();
+    assertThat(manager.asked.getFirst()).contains("\"min\":{\"units\":0.5,\"readers\":2}",
+        "\"max\":{\"units\":8,\"readers\":2}");
+    assertThat(out.toString()).contains("1.5 (0.5 to 8.0)", "90 %");
+  }
+
+  @Test
   void conflictingOptionsSendNothing() {
     assertThat(run("table create shop --suspend-after 1m")).isEqualTo(ExitCode.USAGE);
     assertThat(run("table set shop --suspend-after 1m --dry-run")).isEqualTo(ExitCode.USAGE);
