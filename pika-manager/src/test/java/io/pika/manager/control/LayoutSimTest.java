@@ -176,9 +176,11 @@ final class LayoutSimTest {
   }
 
   private static void fillPools(ServerlessSim sim, int idle) throws Exception {
-    for (String revision : List.of(Rollout.BASE, "v2")) {
-      while (sim.term().serverless().pool().idle().stream()
-          .filter(node -> sim.node(node).info.profile().revision().equals(revision)).count() < idle) {
+    for (String revision : sim.state().cluster().rollout().reachable("")) {
+      long present = sim.term().serverless().pool().idle().stream()
+          .filter(node -> sim.node(node).info.profile().revision().equals(revision)).count();
+      // Counted once, because the manager may remove surplus spares.
+      for (long i = present; i < idle; i++) {
         sim.startCompute(revision, "");
       }
     }
