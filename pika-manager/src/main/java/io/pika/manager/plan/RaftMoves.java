@@ -4,7 +4,6 @@ import io.pika.core.model.RaftGroup;
 import io.pika.core.model.RaftPlacement;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Placement.Candidate;
-import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.TableRecord;
@@ -13,6 +12,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Begins the moves that give a raft table its number of replicas, on nodes that stay. {@link RaftPlanner} completes them. */
 final class RaftMoves {
@@ -44,7 +44,7 @@ final class RaftMoves {
     for (SlotRange range : table.ranges()) {
       RaftPlacement raft = range.asRaft();
       List<Integer> kept = raft.group().members().stream()
-          .filter(node -> state.node(node) instanceof NodeRecord known && !known.leaving())
+          .filter(node -> Stream.ofNullable(state.node(node)).anyMatch(known -> !known.leaving()))
           .sorted(Comparator.comparing(node -> !(observations.of(node).isAlive() && raft.isHeldBy(node))))
           .limit(size).toList();
       if (raft.next() != null || (kept.size() == size && raft.group().members().size() == size)) {

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -185,7 +186,7 @@ final class Assignment implements TableRole {
     LOG.info("table {}, epoch {}: drained and released in {} ms", writer.table(), writer.epoch(),
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started));
     // The report can end this process and start another, which must not compete with the target's first requests.
-    pauseWhile(() -> current instanceof Serverless state && !state.layout().pending().isEmpty(),
+    pauseWhile(() -> Stream.ofNullable(current).anyMatch(state -> !state.layout().pending().isEmpty()),
         MAX_RELEASE_WAIT);
     pause(TICK);
     pauseWhile(() -> hasOpenRequests() || isPublishing(), MAX_STREAMING_AT_HANDOVER);
@@ -310,8 +311,8 @@ final class Assignment implements TableRole {
       long count = parts.activity().applyAsLong(writer.table());
       if (state.phase() == Serverless.Phase.WAKING || state.layout().pending().contains(parts.self())) {
         reports.send(Reports.of(ComputeEvent.COMPUTE_SERVING));
-      } else if (state.layout().handover() instanceof Handover handover) {
-        prepare(open, handover);
+      } else if (state.layout().handover() != null) {
+        prepare(open, state.layout().handover());
       } else if (count != activity || hasOpenRequests()) {
         activity = count;
         activeAt = System.nanoTime();

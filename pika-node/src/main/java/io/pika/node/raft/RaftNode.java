@@ -97,7 +97,7 @@ public final class RaftNode implements RaftTerms, MeterBinder, AutoCloseable {
       return;
     }
     Map<RaftGroup, GroupLayout> layouts = GroupLayout.all(options.topology(), options.self());
-    for (GroupRunner runner : groups.values()) {
+    for (GroupRunner runner : List.copyOf(groups.values())) {
       GroupLayout layout = layouts.remove(runner.group());
       if (layout != null) {
         runner.follow(layout);
@@ -132,7 +132,7 @@ public final class RaftNode implements RaftTerms, MeterBinder, AutoCloseable {
     try {
       while (!closed.await(SWEEP_SECONDS, TimeUnit.SECONDS)) {
         donor.endIdleCopies();
-        for (GroupRunner runner : retired) {
+        for (GroupRunner runner : List.copyOf(retired)) {
           if (runner.awaitStopped(Duration.ZERO)) {
             retired.remove(runner);
           }

@@ -31,7 +31,7 @@ public final class Standby {
   private static final Duration RETRY = Duration.ofMillis(100);
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofMillis(200);
 
-  /** @param ms since it last had every record that it knew of; 0 if it has them and the WAL answers */
+  /** The time counts from when it last had every record that it knew of. It is 0 if it has them and the WAL answers */
   public record Lag(long bytes, long ms) {}
 
   private final Standbys.Parts parts;

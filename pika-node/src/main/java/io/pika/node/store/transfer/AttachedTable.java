@@ -35,7 +35,7 @@ public final class AttachedTable implements AutoCloseable {
   private final Prewarmer prewarmer;
   private volatile List<SlotState> slots;
 
-  /** @param to inclusive */
+  /** A slot range, including both ends. */
   public record Slots(int table, int from, int to) {
     public boolean contains(Slots other) {
       return table == other.table && from <= other.from && other.to <= to;
