@@ -49,6 +49,14 @@ public final class OtherNodes {
     this.topology = topology;
     this.upstream = upstream;
     topology.listen(this::forget);
+    topology.listen(this::connectAsTarget);
+  }
+
+  /** A handover target connects early: its first notifications are dropped if connecting takes longer than their deadline. */
+  private void connectAsTarget(TopologyChange change) {
+    if (change.tables().stream().anyMatch(table -> table.layout().target(self).isPresent())) {
+      topology.nodes().stream().filter(ClientGate::takesClients).forEach(node -> upstream.expect(node.id()));
+    }
   }
 
   /** Whether the topology has none. */
