@@ -41,6 +41,7 @@ public final class BenchMain implements Runnable {
     bench.addSubcommand(new ServerlessCommand(surroundings));
     bench.addSubcommand(new TieringCommand(surroundings));
     bench.addSubcommand(new TenantsCommand(surroundings));
+    bench.addSubcommand(new ElasticCommand(surroundings));
     bench.addSubcommand(new LargeCommand(surroundings));
     bench.addSubcommand(new WriteCommand(surroundings));
     bench.addSubcommand(new PiecesCommand(surroundings));

@@ -172,6 +172,10 @@ public final class PikaServers implements AutoCloseable {
     return IntStream.rangeClosed(1, 3).mapToLong(node -> metric(metrics(node), series)).sum();
   }
 
+  public long gatewayMetric(String series) {
+    return metric(metrics(0), series);
+  }
+
   private String metrics(int node) {
     try (InputStream metrics = URI.create("http://127.0.0.1:" + ports.admin(node) + "/metrics").toURL()
         .openStream()) {
