@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.Optional;
 import org.awaitility.Awaitility;
 
-/** A node's counters of replica reads. */
+/** A node's counters of replica reads and cache misses. */
 enum ReadCounter {
   ANSWERED("pika_replica_reads_total"), SERVED("pika_replica_reads_served_total"),
   HOT("pika_replica_hot_reads_total"),
-  FALLBACKS("pika_replica_read_fallbacks_total"), BARRIERS("pika_read_barriers_total");
+  FALLBACKS("pika_replica_read_fallbacks_total"), BARRIERS("pika_read_barriers_total"),
+  CACHE_MISSES("pika_compute_cache_misses_total");
 
   private final String metric;
 
