@@ -72,11 +72,11 @@ public final class ElasticTable implements AutoCloseable {
   /** The longest INCR in milliseconds, from the request to relocate until the old writer has left. */
   public double relocate() throws IOException, InterruptedException {
     activations.settle();
-    String source = writerName();
+    int source = nodes().findFirst().orElseThrow().get("node").asInt();
     return longestWriteMs(() -> CompletableFuture.runAsync(() -> {
       api.post(path + "/relocate?wait=15", Map.of()).good();
       await("the old writer has left",
-          () -> nodes().noneMatch(node -> node.get("name").asString().equals(source)));
+          () -> nodes().noneMatch(node -> node.get("node").asInt() == source));
     }));
   }
 
