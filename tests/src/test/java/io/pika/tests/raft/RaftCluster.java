@@ -38,6 +38,8 @@ final class RaftCluster implements AutoCloseable {
     processes.manager().set("heartbeat-interval", "250ms");
     processes.manager().set("default-table", "false");
     processes.manager().set("min-nodes", "3");
+    // A move to a node that is slow to restart would be given up.
+    processes.manager().set("node-dead-after", "5m");
   }
 
   void start() {

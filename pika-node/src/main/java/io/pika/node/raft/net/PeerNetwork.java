@@ -62,12 +62,18 @@ public final class PeerNetwork implements RaftNetwork, AutoCloseable {
   public byte[] call(int node, Frame request, Duration timeout) throws IOException {
     Queue<Connection> pool = idle.computeIfAbsent(node, _ -> new ArrayBlockingQueue<>(MAX_IDLE_PER_NODE));
     Connection connection = pool.poll();
-    while (connection == null || connection.lost) {
-      connection = pool.isEmpty() ? connect(node) : pool.poll();
+    while (connection != null && (connection.lost || connection.stream.isCompletedExceptionally())) {
+      connection = pool.poll();
+    }
+    if (connection == null) {
+      connection = connect(node);
     }
     boolean pooled = false;
     try {
-      Frame reply = connection.exchange(request).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      long deadline = System.nanoTime() + timeout.toNanos();
+      PeerStream stream = connection.stream.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      Frame reply = connection.exchange(stream, request).get(deadline - System.nanoTime(),
+          TimeUnit.NANOSECONDS);
       pooled = pool.offer(connection);
       return reply.result();
     } catch (ExecutionException lost) {
@@ -77,6 +83,8 @@ public final class PeerNetwork implements RaftNetwork, AutoCloseable {
       closeAll(pool);
       throw new IOException("no answer within " + timeout.toSeconds() + " s", silent);
     } catch (InterruptedException stopping) {
+      // Each election round interrupts its calls. A handshake that takes longer than a round must still finish.
+      pooled = !connection.stream.isDone() && pool.offer(connection);
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();
     } finally {
@@ -120,15 +128,13 @@ public final class PeerNetwork implements RaftNetwork, AutoCloseable {
     private volatile CompletableFuture<Frame> reply = new CompletableFuture<>();
     private volatile boolean lost;
 
-    Future<Frame> exchange(Frame request) {
+    Future<Frame> exchange(PeerStream open, Frame request) {
       reply = new CompletableFuture<>();
       if (lost) {
         closed();
       }
-      return stream.thenCompose(open -> {
-        send(open, request);
-        return reply;
-      });
+      send(open, request);
+      return reply;
     }
 
     @Override
