@@ -3,7 +3,9 @@ package io.pika.manager.state;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.ComputeSize;
 import io.pika.core.model.Limits;
+import io.pika.core.model.Scaling;
 import io.pika.core.model.StoredUser;
 import java.time.Instant;
 import java.util.List;
@@ -122,6 +124,12 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
         facts.put("suspendAfterMs", Long.toString(table.asServerless().suspendAfterMs()));
         facts.put("readConsistency", table.details().readConsistency().word());
         facts.put("retentionMs", Long.toString(table.asServerless().retentionMs()));
+        Scaling scaling = table.asServerless().scaling();
+        if (!scaling.max().equals(ComputeSize.DEFAULT)) {
+          facts.put("units", scaling.min().halfUnits() / 2.0 + "-" + scaling.max().halfUnits() / 2.0);
+          facts.put("readers", scaling.min().readers() + "-" + scaling.max().readers());
+          facts.put("writers", scaling.min().writers() + "-" + scaling.max().writers());
+        }
       }
       Lineage lineage = table.details().lineage();
       if (lineage != null) {

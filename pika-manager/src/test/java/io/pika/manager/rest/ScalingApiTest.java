@@ -38,6 +38,11 @@ final class ScalingApiTest {
   }
 
   @Test
+  void theAuditLogHasTheNewBounds() throws Exception {
+    assertThat(cluster.get("/audit").toString()).contains("0.5-8.0");
+  }
+
+  @Test
   void badBoundsChangeNothing() throws Exception {
     JsonNode before = cluster.get(SCALING);
     for (String max : List.of("{'units':1.25}", "{'units':'2'}", "{'units':0}", "{'units':-1}",

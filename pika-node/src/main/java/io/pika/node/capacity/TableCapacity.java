@@ -67,10 +67,14 @@ final class TableCapacity {
     if (sampleNanos >= MIN_SAMPLE_NANOS) {
       double seconds = sampleNanos / 1e9;
       double usedUnits = usedNanos / sampleNanos / unit.cores();
+      long reads = workload.reads.sumThenReset();
+      long writes = workload.writes.sumThenReset();
+      // Without new requests, the CPU time belongs to earlier ones, so their mix is kept.
+      double kept = reads + writes == 0 ? 0.5 : 0;
       sample = LoadSample.newBuilder().setUsedUnits(usedUnits)
           .setDemandUnits(usedUnits + throttledUnitNanos / sampleNanos)
-          .setReadsPerSecond(workload.reads.sumThenReset() / seconds)
-          .setWritesPerSecond(workload.writes.sumThenReset() / seconds)
+          .setReadsPerSecond(reads / seconds + kept * sample.getReadsPerSecond())
+          .setWritesPerSecond(writes / seconds + kept * sample.getWritesPerSecond())
           .setCacheBytes(stats.cacheBytes()).setCacheUnits(cache.next(stats, seconds) / unit.cacheBytes())
           .build();
       workload.beginSample();

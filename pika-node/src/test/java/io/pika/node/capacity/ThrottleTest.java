@@ -94,6 +94,14 @@ class ThrottleTest {
   }
 
   @Test
+  void aReadThatOutlastsItsSampleStillCountsAsARead() {
+    exhaust();
+    assertThat(sample(LIMITED).getReadsPerSecond()).isEqualTo(1);
+    node.advance(1000);
+    assertThat(sample(LIMITED).getReadsPerSecond()).isPositive();
+  }
+
+  @Test
   void aClosedConnectionDropsItsDelayedRequests() {
     exhaust();
     send(LIMITED, 1);

@@ -31,18 +31,18 @@ public record ComputeLoad(List<LoadSample> writers, List<LoadSample> readers, in
   }
 
   /**
-   * Two things do not count as read demand, because more readers would not lower them: what a reader spends on following the WAL, and the
-   * reads that reach a writer although there are readers.
+   * What a reader spends on following the WAL is no read demand, because more readers would not lower it. Reads that reach a writer although
+   * there are readers need that writer. Half of them also count as read demand, or the last reader would be removed and added again.
    */
   public Demand demand() {
     double writerCpu = sum(writers, LoadSample::getDemandUnits);
     double writes = sum(writers, LoadSample::getWritesPerSecond);
-    double movable = readers.isEmpty()
-        ? writerCpu * share(sum(writers, LoadSample::getReadsPerSecond), WRITER_WRITE_COST * writes)
-        : 0;
+    double writerReadCpu = writerCpu
+        * share(sum(writers, LoadSample::getReadsPerSecond), WRITER_WRITE_COST * writes);
     double readerCpu = sum(readers,
         reader -> reader.getDemandUnits() * share(reader.getReadsPerSecond(), READER_WRITE_COST * writes));
-    return new Demand(movable + readerCpu, writerCpu - movable,
+    return new Demand(readers.isEmpty() ? writerReadCpu : readerCpu + writerReadCpu / 2,
+        readers.isEmpty() ? writerCpu - writerReadCpu : writerCpu,
         all(LoadSample::getDemandUnits).max().orElse(0),
         all(LoadSample::getCacheUnits).max().orElse(0), connections / CONNECTIONS_PER_UNIT);
   }

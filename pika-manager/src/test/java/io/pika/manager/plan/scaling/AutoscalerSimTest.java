@@ -31,6 +31,7 @@ class AutoscalerSimTest {
   private double readShare = 0.8;
   private double cacheUnits;
   private int connections;
+  private boolean readersServe = true;
   private int now;
   private int throttledSeconds;
 
@@ -84,6 +85,12 @@ class AutoscalerSimTest {
     resizes.clear();
     run(HOUR, _ -> load);
     assertThat(reversals()).isZero();
+  }
+
+  @Test
+  void readsThatStayOnTheWriterDoNotMakeReadersFlap() {
+    readersServe = false;
+    aSteadyLoadOnAThresholdDoesNotFlap(6);
   }
 
   @Test
@@ -150,8 +157,8 @@ class AutoscalerSimTest {
   private ComputeLoad measure(double offered) {
     double reads = offered * readShare;
     double writes = (offered - reads) / 3;
-    double writerReads = serving.readers() == 0 ? reads / serving.writers() : 0;
-    double readerReads = reads / Math.max(1, serving.readers());
+    double writerReads = serving.readers() == 0 || !readersServe ? reads / serving.writers() : 0;
+    double readerReads = readersServe ? reads / Math.max(1, serving.readers()) : 0;
     LoadSample writer = sample(writerReads + 3 * writes / serving.writers(), writerReads,
         writes / serving.writers());
     ComputeLoad load = new ComputeLoad(Collections.nCopies(serving.writers(), writer),
