@@ -74,7 +74,9 @@ final class Reconciliation {
           api.call("PUT " + kind.route() + update.path(), kind.subject(view), update.body());
         }
       }
-      status.put("appliedVersion", version(updates(bound())));
+      // Only a pass that changed nothing counts. Otherwise someone else's concurrent change would be taken for the result.
+      String after = version(updates(bound()));
+      status.put("appliedVersion", after.equals(version(updates)) ? after : "");
     }
     resource.report("ready", "");
   }
