@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Repeats a checked step on one connection in the background. Its first failure fails the test. */
 final class RepeatingClient implements AutoCloseable {
   interface Step {
-    /** @param round from 1 */
+    /** Rounds count from 1. */
     void run(RespConnection client, long round) throws IOException;
   }
 
