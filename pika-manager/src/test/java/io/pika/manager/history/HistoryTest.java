@@ -87,8 +87,10 @@ final class HistoryTest {
         history.add(at, figures(1, 1));
       }
     }
+    int rowBytes = 25 + Float.BYTES * Series.COUNT;
     byte[] written = disk.content("history-10s");
-    assertThat(written.length + disk.content("history-10s.old").length).isLessThan(2 * 360 * 60);
+    assertThat(written.length + disk.content("history-10s.old").length)
+        .isLessThanOrEqualTo(2 * 360 * rowBytes);
     byte[] torn = Arrays.copyOf(written, written.length - 3);
     disk.content("history-10s", torn);
     long now = BEGUN + 5 * HOUR;
