@@ -141,7 +141,8 @@ class ReplicationTest {
     lead(1, 1, Acks.of(1));
     RespConnection client = cluster.connect(1);
     RespConnection waits = cluster.connect(1);
-    assertThat(client.call("SET", "{a}kept", "1")).hasToString("OK");
+    // The follower may need longer than acks-timeout to connect.
+    Awaitility.await().untilAsserted(() -> assertThat(client.call("SET", "{a}kept", "1")).hasToString("OK"));
     waits.send("BLPOP", "{a}list", "0");
     waits.flush();
     cluster.stop(2);
