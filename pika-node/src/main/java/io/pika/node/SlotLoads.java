@@ -74,9 +74,13 @@ final class SlotLoads {
       readings.put(term, reading);
     }
     long keys = store.keysAbout(table.id(), slot, slot);
+    // The cached reading may be from when the range was still empty.
+    long bytesPerKey = table.keyRanges() != null && keys > 0 && reading.bytesPerKey == 0
+        ? sampler.bytesPerKey(table.id(), slot, ThreadLocalRandom.current())
+        : reading.bytesPerKey;
     return SlotLoad.newBuilder().setSlot(slot).setEpoch(term.epoch).setKeys(keys)
         .setBytes(
-            table.keyRanges() == null ? store.fileBytes(table.id(), slot, slot) : keys * reading.bytesPerKey)
+            table.keyRanges() == null ? store.fileBytes(table.id(), slot, slot) : keys * bytesPerKey)
         .setOpsPerSecond(reading.opsPerSecond).build();
   }
 
