@@ -51,7 +51,7 @@ spec:
                 log: {type: string, maxLength: 6, enum: [binlog, raft], description: Replication of a classic table. Used at creation only.}
                 replicas: {type: integer, minimum: 1}
                 acks: {type: string, pattern: "^([0-9]|majority)$"}
-                crossSlot: {type: string, enum: [refuse, serve]}
+                crossSlot: {type: string, enum: [atomic, refuse, serve]}
                 readConsistency: {type: string, enum: [strong, session, eventual]}
                 suspendAfter: {type: string, maxLength: 32, description: "Idle time such as 5m, or never."}
                 retention: {type: string, maxLength: 32, description: "How far back a branch can start, such as 7d."}

@@ -259,7 +259,7 @@ paths:
                 log: {type: string, enum: [binlog, raft], default: binlog, description: "raft takes 3 (its default) or 5 replicas and acks majority, and excludes serverless and partition range"}
                 partition: {type: string, enum: [hash, range], default: hash, description: "range excludes slots, serverless and crossSlot serve"}
                 splitAt: {type: array, items: {type: string}, description: 'The keys at which ranges start; \xNN stands for a byte'}
-                crossSlot: {type: string, enum: [refuse, serve], default: refuse, description: Policy for commands whose keys span slots}
+                crossSlot: {type: string, enum: [atomic, refuse, serve], default: atomic, description: "Policy for commands whose keys span slots. At feature level 1 the default is refuse."}
                 replicas: {type: integer, minimum: 1, maximum: 7, default: 1, description: "Replicas per slot, including the leader"}
                 acks: {type: string, pattern: "^([0-9]|majority)$", default: "0", description: "Followers that must acknowledge a write: a number, or majority"}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
@@ -324,10 +324,10 @@ paths:
   /api/v1/tables/{table}/cross-slot:
     parameters: [{$ref: "#/components/parameters/table"}]
     put:
-      summary: Allow or refuse non-atomic cross-slot commands
+      summary: Set the policy for commands, transactions and scripts whose keys span slots
       x-role: operator
       parameters: [{$ref: "#/components/parameters/wait"}, {$ref: "#/components/parameters/key"}, {$ref: "#/components/parameters/match"}]
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [crossSlot], properties: {crossSlot: {type: string, enum: [refuse, serve]}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [crossSlot], properties: {crossSlot: {type: string, enum: [atomic, refuse, serve]}}}}}}
       responses: {"200": {$ref: "#/components/responses/Job"}, "202": {$ref: "#/components/responses/Job"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tables/{table}/replication:
     parameters: [{$ref: "#/components/parameters/table"}]
@@ -1357,7 +1357,7 @@ components:
         keyRanges: {type: integer, description: The number of ranges of a range table}
         rangeChange: {type: string, enum: [none, split-copy, split-commit, merge-prepare, merge-copy, merge-retire, merge-roll-back]}
         balancing: {$ref: "#/components/schemas/Balancing"}
-        crossSlot: {type: string, enum: [refuse, serve], description: Policy for commands whose keys span slots}
+        crossSlot: {type: string, enum: [atomic, refuse, serve], description: Policy for commands whose keys span slots}
         replicas: {type: integer, description: Configured replicas per slot}
         acks: {type: string, description: "Followers that must acknowledge a write: a number, or majority"}
         password: {type: boolean, description: Whether a password is set}

@@ -39,8 +39,8 @@ final class TableCommands implements Runnable {
       Column.computed("nodes", TableCommands::leaders),
       Column.of("created", "createdAt"), Column.computed("serverless", ServerlessTable::state));
   private static final String NAME_HELP = "Name of the table, such as shop or acme/shop.";
-  private static final String CROSS_SLOT_HELP = "Policy for commands with keys in different slots: refuse, like Redis Cluster, or serve, slot by slot and"
-      + " not atomically. Default: refuse.";
+  private static final String CROSS_SLOT_HELP = "Policy for commands with keys in different slots: atomic, like a single Redis; refuse, like Redis Cluster;"
+      + " or serve, slot by slot and not atomically. New tables are atomic (refuse until an upgrade is finalized).";
 
   private static final String ACKS_HELP = "Followers that must acknowledge a write before the reply: a number, or majority (of all replicas,"
       + " counting the leader). Default: 0.";
@@ -54,7 +54,7 @@ final class TableCommands implements Runnable {
 
   /** As the API writes them. */
   enum CrossSlotChoice {
-    refuse, serve
+    atomic, refuse, serve
   }
 
   private final Surroundings surroundings;
@@ -406,7 +406,7 @@ final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "cross-slot", mixinStandardHelpOptions = true, description = "Allow or reject commands whose keys are in different slots.")
+  @Command(name = "cross-slot", mixinStandardHelpOptions = true, description = "Set the policy for commands, transactions and scripts whose keys are in different slots.")
   int crossSlot(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin WaitOptions wait,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
       @Parameters(paramLabel = "WHAT", description = CROSS_SLOT_HELP) CrossSlotChoice crossSlot)
@@ -414,8 +414,8 @@ final class TableCommands implements Runnable {
     ManagerApi api = manager.api(surroundings);
     wait.finish(api, output.screen(surroundings),
         api.order("PUT", path(name) + "/cross-slot", Map.of("crossSlot", crossSlot.name())),
-        "table " + name + (crossSlot == CrossSlotChoice.serve ? " serves" : " refuses")
-            + " commands over several slots");
+        "table " + name + (crossSlot == CrossSlotChoice.refuse ? " refuses" : " serves")
+            + " commands over several slots" + (crossSlot == CrossSlotChoice.atomic ? " atomically" : ""));
     return ExitCode.OK;
   }
 

@@ -7,7 +7,7 @@ package io.pika.core.model;
 public final class FeatureLevel {
   /** Classic tables. A process that reports no level supports only this one. */
   public static final int CLASSIC = 1;
-  /** Node roles, serverless tables, tenants, and version 1 of the WAL and object formats. */
+  /** Node roles, serverless tables, tenants, cross-slot transactions, and version 1 of the WAL and object formats. */
   public static final int SERVERLESS = 2;
 
   /** The lowest level this build supports. */

@@ -96,6 +96,7 @@ public final class TopologyCodec {
         .setSlots(table.slots()).setState(encode(table.state())).setBlocked(table.blocked())
         .setPasswordHash(table.passwordHash())
         .setServesCrossSlot(table.crossSlot() == CrossSlot.SERVE)
+        .setAtomicCrossSlot(table.crossSlot() == CrossSlot.ATOMIC)
         .setAcks(table.acks().followers()).setAcksMajority(table.acks().majority())
         .setComing(table.coming());
     table.ranges().forEach(range -> entry.addRanges(encode(range)));
@@ -116,14 +117,20 @@ public final class TopologyCodec {
 
   public static Table decode(TableEntry entry) {
     return new Table(entry.getId(), entry.getName(), entry.getSlots(), decode(entry.getState()),
-        entry.getBlocked(), entry.getPasswordHash(),
-        entry.getServesCrossSlot() ? CrossSlot.SERVE : CrossSlot.REFUSE,
+        entry.getBlocked(), entry.getPasswordHash(), crossSlot(entry),
         new Acks(entry.getAcksMajority() ? 0 : entry.getAcks(), entry.getAcksMajority()),
         entry.getRangesList().stream().map(TopologyCodec::decode).toList(), entry.getComing(),
         entry.hasServerless() ? ServerlessCodec.decode(entry.getServerless()) : null,
         entry.hasTenancy() ? TenantCodec.decode(entry.getTenancy()) : Tenancy.DEFAULT,
         entry.getKeyRanges().isEmpty() ? null : KeyRanges.decode(entry.getKeyRanges().toByteArray()),
         ReadConsistency.of(entry.getReadConsistency()).orElse(ReadConsistency.STRONG));
+  }
+
+  private static CrossSlot crossSlot(TableEntry entry) {
+    if (entry.getAtomicCrossSlot()) {
+      return CrossSlot.ATOMIC;
+    }
+    return entry.getServesCrossSlot() ? CrossSlot.SERVE : CrossSlot.REFUSE;
   }
 
   private static SlotRangeEntry encode(SlotRange range) {

@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body of a request to create a table.
  *
+ * @param crossSlot null: the default at the cluster's feature level
  * @param suspendAfterMs null for a classic table; 0: never
  * @param keyRanges null for a hash table
  */
-record NewTable(String name, int slots, @Nullable String password, CrossSlot crossSlot,
+record NewTable(String name, int slots, @Nullable String password, @Nullable CrossSlot crossSlot,
     Replication replication,
     @Nullable Long suspendAfterMs, long retentionMs, @Nullable KeyRanges keyRanges) {
   private static final int DEFAULT_CLASSIC_SLOTS = 64;
@@ -35,7 +36,8 @@ record NewTable(String name, int slots, @Nullable String password, CrossSlot cro
         ? keyRanges.slots()
         : body.integer("slots", serverless ? 1 : DEFAULT_CLASSIC_SLOTS);
     String password = body.optionalText("password");
-    CrossSlot crossSlot = TablesApi.crossSlot(body.optionalText("crossSlot"));
+    String mode = body.optionalText("crossSlot");
+    CrossSlot crossSlot = mode == null ? null : TablesApi.crossSlot(mode);
     Replication replication = RaftApi.replication(body);
     if (replication.isRaft() && (serverless || keyRanges != null)) {
       throw ApiError
@@ -62,31 +64,38 @@ record NewTable(String name, int slots, @Nullable String password, CrossSlot cro
   }
 
   Request.Order order(Term term, String passwordHash, Origin origin) {
+    CrossSlot mode = crossSlot == null ? CrossSlot.defaultAt(term.state().config().featureLevel()) : crossSlot;
     if (keyRanges != null) {
       return new Request.CreateRangeTable(
-          new Request.CreateTable(name, slots, passwordHash, crossSlot, replication, origin), keyRanges,
+          new Request.CreateTable(name, slots, passwordHash, mode, replication, origin), keyRanges,
           origin);
     }
     return suspendAfterMs == null
-        ? new Request.CreateTable(name, slots, passwordHash, crossSlot, replication, origin)
-        : new Request.CreateServerlessTable(name, slots, passwordHash, crossSlot, suspendAfterMs, retentionMs,
+        ? new Request.CreateTable(name, slots, passwordHash, mode, replication, origin)
+        : new Request.CreateServerlessTable(name, slots, passwordHash, mode, suspendAfterMs, retentionMs,
             term.serverless().backends(), origin);
   }
 
   /** Compares everything except the password's value. */
   boolean hasSettingsOf(TableRecord table) {
     return table.slots() == slots && Objects.equals(keyRanges, table.keyRanges())
-        && table.crossSlot() == crossSlot && table.replication().equals(replication)
+        && accepts(table.crossSlot()) && table.replication().equals(replication)
         && table.passwordHash().isEmpty() == (password == null) && table.details().lineage() == null
         && (!table.isServerless() || table.asServerless().retentionMs() == retentionMs)
         && Objects.equals(suspendAfterMs,
             table.isServerless() ? table.asServerless().suspendAfterMs() : null);
   }
 
+  /** A request without a mode matches the default of either level, so that it can be repeated after an upgrade. */
+  private boolean accepts(CrossSlot existing) {
+    return crossSlot == null ? existing != CrossSlot.SERVE : existing == crossSlot;
+  }
+
   /** Tells requests with the same idempotency key apart. Stored with the job, so it has no secret and its form is fixed. */
   String fingerprint() {
     return "create " + name + " " + slots + " " + (password == null ? "open" : "password")
-        + (crossSlot == CrossSlot.REFUSE ? "" : " cross-slot")
+        + (crossSlot == CrossSlot.SERVE ? " cross-slot" : "")
+        + (crossSlot == CrossSlot.ATOMIC ? " atomic" : "")
         + (replication.equals(Replication.NONE)
             ? ""
             : " replicas " + replication.replicas() + " acks " + Views.acks(replication.acks()))

@@ -326,16 +326,13 @@ final class TablesApi {
     return Acks.of(Integer.parseInt(word));
   }
 
-  static CrossSlot crossSlot(@Nullable String word) {
-    if (word == null) {
-      return CrossSlot.REFUSE;
-    }
+  static CrossSlot crossSlot(String word) {
     for (CrossSlot each : CrossSlot.values()) {
       if (Views.word(each).equals(word)) {
         return each;
       }
     }
-    throw ApiError.badRequest("invalid_field", "crossSlot is neither refuse nor serve", "");
+    throw ApiError.badRequest("invalid_field", "crossSlot must be atomic, refuse or serve", "");
   }
 
   private static void block(Call call) throws InterruptedException {

@@ -120,6 +120,10 @@ public final class Decider {
     if (create.slots() < 1 || create.slots() > Table.MAX_SLOTS) {
       return rejected(invalidSlots(create.slots()));
     }
+    Refusal tooNew = FeatureLevels.refusal(state, create.crossSlot());
+    if (tooNew != null) {
+      return rejected(tooNew);
+    }
     Refusal impossible = refusal(state, create.replication());
     if (impossible != null) {
       return rejected(impossible);
@@ -188,8 +192,8 @@ public final class Decider {
     changes.add(new Change.ClusterPut(state.cluster().withDefaultTable()));
     if (state.table(0) == null && state.table(Names.DEFAULT_TABLE) == null) {
       changes.addAll(accept(state, 0,
-          new Request.CreateTable(Names.DEFAULT_TABLE, DEFAULT_TABLE_SLOTS, "", CrossSlot.REFUSE,
-              Replication.NONE, Origin.MANAGER),
+          new Request.CreateTable(Names.DEFAULT_TABLE, DEFAULT_TABLE_SLOTS, "",
+              CrossSlot.defaultAt(state.config().featureLevel()), Replication.NONE, Origin.MANAGER),
           nowMs)
           .changes());
     }
@@ -221,11 +225,19 @@ public final class Decider {
       case Request.DoubleSlots twice -> Doubling.order(state, table, twice, nowMs);
       case Request.ChangeRanges change -> RangeTables.order(state, table, change, nowMs);
       case Request.SetBalancing set -> RangeTables.setPolicy(state, table, set, nowMs);
-      case Request.SetCrossSlot set when set.crossSlot() == CrossSlot.SERVE && table.keyRanges() != null ->
-        rejected(RangeTables.noCrossSlot());
-      case Request.SetCrossSlot set -> changed(state, JobKind.SET_CROSS_SLOT,
-          table.withCrossSlot(set.crossSlot(), version), set.origin(), nowMs);
+      case Request.SetCrossSlot set -> setCrossSlot(state, table, set, nowMs);
     };
+  }
+
+  private static Decision setCrossSlot(StateView state, TableRecord table, Request.SetCrossSlot set,
+      long nowMs) {
+    Refusal refusal = set.crossSlot() == CrossSlot.SERVE && table.keyRanges() != null
+        ? RangeTables.noCrossSlot()
+        : FeatureLevels.refusal(state, set.crossSlot());
+    return refusal != null
+        ? rejected(refusal)
+        : changed(state, JobKind.SET_CROSS_SLOT, table.withCrossSlot(set.crossSlot(), state.nextVersion()),
+            set.origin(), nowMs);
   }
 
   private static Decision rename(StateView state, TableRecord table, Request.RenameTable rename, long nowMs) {

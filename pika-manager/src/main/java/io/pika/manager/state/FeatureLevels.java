@@ -1,6 +1,7 @@
 package io.pika.manager.state;
 
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeProfile;
 import java.util.ArrayList;
@@ -16,6 +17,12 @@ public final class FeatureLevels {
         feature + " need feature level " + FeatureLevel.SERVERLESS + "; this cluster is at level "
             + FeatureLevel.CLASSIC,
         "upgrade every manager and node, then run ./pika upgrade finalize");
+  }
+
+  static @Nullable Refusal refusal(StateView state, CrossSlot mode) {
+    return mode == CrossSlot.ATOMIC && state.config().featureLevel() < FeatureLevel.SERVERLESS
+        ? notFinalized("cross-slot transactions")
+        : null;
   }
 
   static @Nullable Refusal refusal(StateView state, Request.RegisterNode node) {

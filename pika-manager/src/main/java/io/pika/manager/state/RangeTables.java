@@ -26,7 +26,7 @@ public final class RangeTables {
   }
 
   public static Refusal noCrossSlot() {
-    return unsupported("cross-slot serve", "give related keys the same prefix, ending in a hash tag");
+    return unsupported("cross-slot serve", "use cross-slot atomic");
   }
 
   public static Refusal noBackups() {

@@ -133,7 +133,7 @@ public final class TenantTables {
     if (existing != null) {
       return new Decision.Accepted(List.of(), existing.id());
     }
-    Decision decision = Decider.decide(state, new Request.CreateServerlessTable(name, 1, "", CrossSlot.REFUSE,
+    Decision decision = Decider.decide(state, new Request.CreateServerlessTable(name, 1, "", CrossSlot.ATOMIC,
         DATABASE_SUSPEND_AFTER.toMillis(), Serverless.DEFAULT_RETENTION_MS, create.backends(),
         JobRecord.Origin.MANAGER), nowMs);
     return decision instanceof Decision.Accepted accepted

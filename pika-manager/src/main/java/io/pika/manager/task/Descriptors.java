@@ -48,6 +48,7 @@ public final class Descriptors {
     TableDescriptor.Builder descriptor = TableDescriptor.newBuilder().setFormatVersion(FORMAT_VERSION)
         .setClusterId(clusterId).setTable(table.id()).setName(table.name()).setSlots(table.slots())
         .setPasswordHash(table.passwordHash()).setServesCrossSlot(table.crossSlot() == CrossSlot.SERVE)
+        .setAtomicCrossSlot(table.crossSlot() == CrossSlot.ATOMIC)
         .setBlocked(table.blocked()).setReplicas(table.replication().replicas())
         .setAckFollowers(acks.followers()).setAckMajority(acks.majority())
         .setRaft(table.replication().isRaft());
@@ -126,6 +127,9 @@ public final class Descriptors {
   }
 
   private static CrossSlot crossSlot(TableDescriptor table) {
+    if (table.getAtomicCrossSlot()) {
+      return CrossSlot.ATOMIC;
+    }
     return table.getServesCrossSlot() ? CrossSlot.SERVE : CrossSlot.REFUSE;
   }
 }

@@ -48,8 +48,8 @@ final class AuditTest {
         "change-attachments user ann of table shop {ann=on ~app:* +@read} -> {ann=on ~*}",
         "change-attachments user ann of table shop {} -> {ann=on ~app:* +@read}",
         "set-password table shop {password=set} -> {job=3, password=another}",
-        "set-cross-slot table shop {crossSlot=refuse} -> {crossSlot=serve, job=2}",
-        "create-table table shop {} -> {acks=0, blocked=false, crossSlot=refuse, job=1, name=shop, password=set,"
+        "set-cross-slot table shop {crossSlot=atomic} -> {crossSlot=serve, job=2}",
+        "create-table table shop {} -> {acks=0, blocked=false, crossSlot=atomic, job=1, name=shop, password=set,"
             + " replicas=1, slots=4, state=creating}");
     JsonNode newest = all.json().path("entries").get(0);
     assertThat(newest.path("by").asString()).isEqualTo("token of_admin");

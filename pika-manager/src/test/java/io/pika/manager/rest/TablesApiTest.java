@@ -56,7 +56,7 @@ final class TablesApiTest {
     assertThat(post(TABLES + "/store/block?wait=20", "").status()).isEqualTo(200);
     assertThat(get(TABLES + "/store").json().path("blocked").asBoolean()).isTrue();
     assertThat(post(TABLES + "/store/unblock?wait=20", "{}").status()).isEqualTo(200);
-    assertThat(shown.json().path("crossSlot").asString()).isEqualTo("refuse");
+    assertThat(shown.json().path("crossSlot").asString()).isEqualTo("atomic");
     assertThat(server.call(token, "PUT", TABLES + "/store/cross-slot?wait=20", "{\"crossSlot\":\"serve\"}")
         .status()).isEqualTo(200);
     assertThat(get(TABLES + "/store").json().path("crossSlot").asString()).isEqualTo("serve");
