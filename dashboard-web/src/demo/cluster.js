@@ -54,7 +54,7 @@ export function makeCluster({ nodes: nodeCount, slots, startedMs }) {
       for (const range of ranges) range.inStep = range.inStep?.filter((node) => node !== 5);
     }
     return {
-      id, name, slots: count, state: 'ready', blocked: name === 'metrics', crossSlot: 'refuse', replicas, acks,
+      id, name, slots: count, state: 'ready', blocked: name === 'metrics', crossSlot: 'atomic', crossSlotShare: 0.02, replicas, acks,
       password: id !== 0, createdAt: iso(86400 * (id + 2)), version: 400 + id, share, ranges,
     };
   }

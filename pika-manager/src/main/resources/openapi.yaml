@@ -1368,6 +1368,8 @@ components:
         operationsPerSecond: {type: number, description: Latest command rate; 0 unless the table is among a node's 100 busiest}
         latencyP50Us: {type: integer, description: "Median latency in microseconds; 0 without traffic"}
         latencyP99Us: {type: integer}
+        crossSlotPerSecond: {type: number, description: Latest rate of cross-slot transactions}
+        crossSlotShare: {type: number, description: "crossSlotPerSecond divided by operationsPerSecond, from 0 to 1"}
         keys: {type: integer, description: Latest key count; absent until reported}
         bytes: {type: integer, description: Approximate disk size of one replica; absent until reported}
         aloneRecords: {type: integer, description: Writes that only the leader has because no follower is in sync; replicated tables only}

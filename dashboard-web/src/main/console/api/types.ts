@@ -24,6 +24,7 @@ export interface Cluster {
   clusterId: string;
   createdAt: string;
   softwareVersion: string;
+  featureLevel?: number;
   topologyVersion: number;
   tables: number;
   slots: number;
@@ -87,7 +88,8 @@ export interface Table {
   slots: number;
   state: 'creating' | 'ready' | 'dropping';
   blocked: boolean;
-  crossSlot: 'refuse' | 'serve';
+  crossSlot: 'atomic' | 'refuse' | 'serve';
+  crossSlotShare?: number;
   log?: 'binlog' | 'raft' | 'wal';
   partition?: 'hash' | 'range';
   replicas: number;
@@ -121,7 +123,7 @@ export interface NewTable {
   serverless?: boolean;
   suspendAfter?: string;
   retention?: string;
-  crossSlot: Table['crossSlot'];
+  crossSlot?: Table['crossSlot'];
 }
 
 export interface User {

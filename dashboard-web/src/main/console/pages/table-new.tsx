@@ -6,6 +6,7 @@ import { DEFAULT_RETENTION } from '../derive/restore';
 import { DEFAULT_SUSPEND_AFTER, hasRole, isSuspendAfter, MAX_SERVERLESS_SLOTS } from '../derive/serverless';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
+import { CrossSlot } from '../ui/cross-slot';
 import { useOrder } from '../ui/orders';
 import { Button, Card, Page, Select, Switch, Text, Trouble } from '../ui/parts';
 import { PlacementPreview } from '../ui/placement';
@@ -24,7 +25,8 @@ type Kind = keyof typeof DEFAULT_SLOTS;
 
 export function NewTablePage({ initialKind = 'classic', tenant }: { initialKind?: Kind; tenant?: string }) {
   const own = useOwnTenant();
-  const nodes = useStore(picture).nodes.filter((node) => hasRole(node, 'data') && node.state === 'alive' && !node.draining && !node.leaving);
+  const now = useStore(picture);
+  const nodes = now.nodes.filter((node) => hasRole(node, 'data') && node.state === 'alive' && !node.draining && !node.leaving);
   const prefix = tenant && !own ? `${tenant}/` : '';
   const [name, setName] = useState(prefix);
   const [password, setPassword] = useState('');
@@ -36,11 +38,13 @@ export function NewTablePage({ initialKind = 'classic', tenant }: { initialKind?
   const [acks, setAcks] = useState('0');
   const [log, setLog] = useState<'binlog' | 'raft'>('binlog');
   const [voters, setVoters] = useState('3');
-  const [crossSlot, setCrossSlot] = useState<Table['crossSlot']>('refuse');
+  // Sent only once chosen: the manager's default is refuse until an upgrade is finalized.
+  const [crossSlot, setCrossSlot] = useState<Table['crossSlot']>();
+  const defaultCrossSlot = now.cluster?.featureLevel === 1 ? 'refuse' : 'atomic';
   const serverless = kind === 'serverless';
   const replication = log === 'raft' ? { log, replicas: Number(voters) } : { replicas: Number(replicas), acks };
   const ofKind = serverless ? { serverless, suspendAfter, retention } : replication;
-  const table: NewTable = { name, slots: Number(slots), ...ofKind, crossSlot, ...(password ? { password } : {}) };
+  const table: NewTable = { name, slots: Number(slots), ...ofKind, ...(crossSlot ? { crossSlot } : {}), ...(password ? { password } : {}) };
   const [create, state] = useOrder(() => api.create(table), (job) => go(to.table(job.table ?? name)));
   const wrong = name !== '' && name !== prefix && !NAME.test(name);
   return (
@@ -64,7 +68,7 @@ export function NewTablePage({ initialKind = 'classic', tenant }: { initialKind?
               ? <><SuspendAfterField value={suspendAfter} onInput={setSuspendAfter} /><RetentionField value={retention} onInput={setRetention} /></>
               : log === 'raft' ? <RaftReplicas value={voters} onChange={setVoters} />
               : <ReplicationFields replicas={replicas} acks={acks} most={nodes.length} onReplicas={setReplicas} onAcks={setAcks} />}
-            {!(serverless && slots === '1') && <CrossSlot value={crossSlot} onChange={setCrossSlot} />}
+            {!(serverless && slots === '1') && <CrossSlot value={crossSlot ?? defaultCrossSlot} onChange={setCrossSlot} />}
             <Trouble error={state.error} />
             <footer><Button kind="main" type="submit" busy={state.busy} disabled={!NAME.test(name) || (serverless && !isSuspendAfter(suspendAfter))}>{t('table.create')}</Button></footer>
           </form>
@@ -98,15 +102,5 @@ export function ReplicationFields({ replicas, acks, most, onReplicas, onAcks }: 
         choices={Array.from({ length: possible }, (_, i) => ({ value: String(i + 1), text: t('replicas.count', { count: i + 1 }) }))} />
       <Select label={t('acks')} value={acks} onChange={onAcks} hint={t('acks.hint')} choices={choices} />
     </>
-  );
-}
-
-export function CrossSlot({ value, onChange }: { value: Table['crossSlot']; onChange: (value: Table['crossSlot']) => void }) {
-  return (
-    <div class="field">
-      <span class="label">{t('crossSlot')}</span>
-      <Switch label={t('crossSlot')} value={value} onChange={onChange} choices={[{ value: 'refuse', text: t('crossSlot.refuse') }, { value: 'serve', text: t('crossSlot.serve') }]} />
-      <p class="hint">{value === 'refuse' ? t('crossSlot.refuseHint') : t('crossSlot.serveHint')}</p>
-    </div>
   );
 }

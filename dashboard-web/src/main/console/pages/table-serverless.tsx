@@ -7,6 +7,7 @@ import { isSuspendAfter } from '../derive/serverless';
 import { tenantOf } from '../derive/tenants';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
+import { CrossSlotShare } from '../ui/cross-slot';
 import { isUnderWay, JobLine } from '../ui/job-line';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, For, Trouble } from '../ui/parts';
@@ -31,6 +32,7 @@ export function ServerlessOverview({ table, serverless }: Props) {
         <div><dt>{t('type')}</dt><dd>{t('serverless')}</dd></div>
         <div><dt>{t('slots')}</dt><dd>{say.whole(table.slots)}</dd></div>
         <div><dt>{t('operations')}</dt><dd>{say.short(table.operationsPerSecond)}</dd></div>
+        <CrossSlotShare table={table} />
         <div><dt>{t('keyCount')}</dt><dd>{say.short(table.keys)}</dd></div>
       </dl>
       {running.length > 0 && <Card>{running.map((job) => <JobLine key={job.id} job={job} />)}</Card>}

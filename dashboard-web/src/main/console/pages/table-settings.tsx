@@ -9,6 +9,7 @@ import { hasRole } from '../derive/serverless';
 import { localName, tenantOf } from '../derive/tenants';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
+import { CrossSlot } from '../ui/cross-slot';
 import { Confirm } from '../ui/dialog';
 import { LimitsCard, TABLE_LIMITS } from '../ui/limits';
 import { useOrder } from '../ui/orders';
@@ -17,7 +18,7 @@ import { RaftReplicas } from '../ui/raft';
 import { go, to } from '../ui/route';
 import { ClusterWide } from '../ui/scope';
 import { t } from '../words/words';
-import { CrossSlot, ReplicationFields } from './table-new';
+import { ReplicationFields } from './table-new';
 import { SuspendAfterSetting } from './table-serverless';
 
 export function TableSettings({ table }: { table: Table }) {

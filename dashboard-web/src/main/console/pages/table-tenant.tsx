@@ -2,6 +2,7 @@
 import { tenants as api } from '../api/manager';
 import type { Table } from '../api/types';
 import { useAsked } from '../live/asked';
+import { CrossSlotShare } from '../ui/cross-slot';
 import { ErrorNotice } from '../ui/serverless';
 import { say, t } from '../words/words';
 import { Compute, Connection } from './table-serverless';
@@ -15,6 +16,7 @@ export function OwnTableOverview({ table, tenant }: { table: Table; tenant: stri
         <div><dt>{t('type')}</dt><dd>{table.serverless ? t('serverless') : t('table.classic')}</dd></div>
         <div><dt>{t('database')}</dt><dd>{table.database}</dd></div>
         <div><dt>{t('operations')}</dt><dd>{say.short(table.operationsPerSecond)}</dd></div>
+        <CrossSlotShare table={table} />
         <div><dt>{t('keyCount')}</dt><dd>{say.short(table.keys)}</dd></div>
         <div><dt>{t('size')}</dt><dd>{say.bytes(table.bytes)}</dd></div>
       </dl>

@@ -8,6 +8,7 @@ import { tenantOf } from '../derive/tenants';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
+import { CrossSlotShare } from '../ui/cross-slot';
 import { GrafanaLink } from '../ui/grafana';
 import { Histories } from '../ui/history';
 import { isUnderWay, JobLine } from '../ui/job-line';
@@ -91,6 +92,7 @@ function SlotsView({ table }: { table: Table }) {
         {table.log && <div><dt>{t('log')}</dt><dd>{table.log}</dd></div>}
         <div><dt>{t('acks')}</dt><dd>{acksText(table.acks)}</dd></div>
         <div><dt>{t('operations')}</dt><dd>{say.short(table.operationsPerSecond)}</dd></div>
+        <CrossSlotShare table={table} />
         <div><dt>{t('keyCount')}</dt><dd>{say.short(table.keys)}</dd></div>
         <div><dt>{t('size')}</dt><dd>{say.bytes(table.bytes)}</dd></div>
       </dl>

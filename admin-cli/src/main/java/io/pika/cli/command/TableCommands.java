@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -200,6 +201,9 @@ final class TableCommands implements Runnable {
         Column.of("password", "password"), Column.of("cross-slot", "crossSlot"),
         Column.of("created", "createdAt"),
         Column.computed("placed on", TableCommands::placement)));
+    if (table.path("crossSlotPerSecond").asDouble(0) > 0) {
+      fields.add(Column.computed("transactions", TableCommands::crossSlotLoad));
+    }
     if (table.has("serverless")) {
       fields.addAll(ServerlessOutput.tableFields());
       table.asObject().set("restoreWindow", new ServerlessTable(api, name).restoreWindow());
@@ -220,6 +224,11 @@ final class TableCommands implements Runnable {
     }
     output.screen(surroundings).card(table, fields);
     return ExitCode.OK;
+  }
+
+  private static String crossSlotLoad(JsonNode table) {
+    return String.format(Locale.ROOT, "%.1f/s across slots, %.1f %% of commands",
+        table.path("crossSlotPerSecond").asDouble(), 100 * table.path("crossSlotShare").asDouble());
   }
 
   @Command(name = "limits", mixinStandardHelpOptions = true, description = {

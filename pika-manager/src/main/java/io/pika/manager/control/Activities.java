@@ -62,8 +62,9 @@ public final class Activities {
     long intervalMs = heartbeat.getLoad().getIntervalMs();
     Map<Integer, Activity> tables = new HashMap<>();
     heartbeat.getLoad().getTablesList().forEach(
-        table -> tables.put(table.getTable(), Activity.of(table.getLatencyList(), intervalMs)));
-    nodes.put(node, new Heard(Activity.of(heartbeat.getLoad().getLatencyList(), intervalMs), tables,
+        table -> tables.put(table.getTable(),
+            Activity.of(table.getLatencyList(), table.getCrossSlotTransactions(), intervalMs)));
+    nodes.put(node, new Heard(Activity.of(heartbeat.getLoad().getLatencyList(), 0, intervalMs), tables,
         nanoTime.getAsLong()));
     alone.put(node, alone(heartbeat));
     if (heartbeat.getSizesCount() > 0) {

@@ -19,7 +19,7 @@ record CallerViews(Term term, Caller caller) {
   private static final Set<String> TABLE_FIELDS = Set.of("tenant", "database", "limits", "slots", "state",
       "blocked",
       "crossSlot", "replicas", "acks", "password", "createdAt", "etag", "operationsPerSecond", "latencyP50Us",
-      "latencyP99Us", "keys", "bytes", "serverless");
+      "latencyP99Us", "crossSlotPerSecond", "crossSlotShare", "keys", "bytes", "serverless");
   private static final Set<String> SERVERLESS_FIELDS = Set.of("state", "suspendAfter", "suspendAfterMs",
       "retention", "retentionMs", "url", "readConsistency");
   private static final Set<String> JOB_FIELDS = Set.of("kind", "status", "createdAt", "finishedAt", "steps",

@@ -64,7 +64,9 @@ record NewTable(String name, int slots, @Nullable String password, @Nullable Cro
   }
 
   Request.Order order(Term term, String passwordHash, Origin origin) {
-    CrossSlot mode = crossSlot == null ? CrossSlot.defaultAt(term.state().config().featureLevel()) : crossSlot;
+    CrossSlot mode = crossSlot == null
+        ? CrossSlot.defaultAt(term.state().config().featureLevel())
+        : crossSlot;
     if (keyRanges != null) {
       return new Request.CreateRangeTable(
           new Request.CreateTable(name, slots, passwordHash, mode, replication, origin), keyRanges,

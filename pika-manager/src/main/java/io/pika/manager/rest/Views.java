@@ -52,7 +52,10 @@ final class Views {
     led.remove(SlotRange.NO_LEADER);
     ArrayNode leaders = json.putArray("leaders");
     led.forEach((node, slots) -> leaders.addObject().put("node", node).put("slots", slots));
-    put(json, term.reports().activities().table(table.id()));
+    Activity activity = term.reports().activities().table(table.id());
+    put(json, activity);
+    json.put("crossSlotPerSecond", Math.round(activity.crossSlotPerSecond() * 10) / 10.0)
+        .put("crossSlotShare", Math.round(activity.crossSlotShare() * 1000) / 1000.0);
     if (table.isReplicated()) {
       Activities.Alone alone = term.reports().activities().alone(table.id());
       json.put("aloneRecords", alone.records()).put("aloneBytes", alone.bytes()).put("aloneMs", alone.ms());

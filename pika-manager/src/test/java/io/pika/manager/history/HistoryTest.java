@@ -21,7 +21,7 @@ final class HistoryTest {
   private final FakeDisk disk = new FakeDisk();
 
   private static Map<Subject, Figures> figures(double perSecond, double keys) {
-    return Map.of(Subject.CLUSTER, new Figures(new Activity(perSecond, List.of(0L, 10L)), 1, 2, 3, keys));
+    return Map.of(Subject.CLUSTER, new Figures(new Activity(perSecond, List.of(0L, 10L), 0), 1, 2, 3, keys));
   }
 
   private static double[] values(Curve curve, Series series) {

@@ -97,12 +97,15 @@ final class EventsTest {
     server.term().heard(1, HeartbeatRequest.newBuilder().setNodeId(1).setStartedAtMs(1)
         .setAppliedVersion(Long.MAX_VALUE)
         .setLoad(Load.newBuilder().setIntervalMs(500).addAllLatency(List.of(0L, 99L, 0L, 1L))
-            .addTables(TableLoad.newBuilder().setTable(table).addAllLatency(List.of(0L, 50L))))
+            .addTables(TableLoad.newBuilder().setTable(table).addAllLatency(List.of(0L, 50L))
+                .setCrossSlotTransactions(10)))
         .addSizes(TableSize.newBuilder().setTable(table).setKeys(7).setBytes(700)).build());
     try (BufferedReader in = open()) {
       JsonNode node = await(in, "node", any -> any.path("operationsPerSecond").asDouble() == 200);
       assertThat(node.path("latencyP50Us").asInt()).isBetween(10, 25);
       JsonNode busy = await(in, "table", any -> any.path("operationsPerSecond").asDouble() == 100);
+      assertThat(busy.path("crossSlotPerSecond").asDouble()).isEqualTo(20);
+      assertThat(busy.path("crossSlotShare").asDouble()).isEqualTo(0.2);
       assertThat(busy.path("keys").asInt()).isEqualTo(7);
       assertThat(busy.path("bytes").asInt()).isEqualTo(700);
       assertThat(busy.path("ranges").size()).isEqualTo(1);

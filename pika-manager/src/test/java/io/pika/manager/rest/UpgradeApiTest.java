@@ -3,17 +3,46 @@ package io.pika.manager.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.Request;
 import io.pika.manager.state.Role;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 final class UpgradeApiTest {
   private static final String FINALIZE = "/api/v1/upgrade/finalize";
+  private static final String TABLES = "/api/v1/tables";
+
+  @Test
+  void tablesAreAtomicOnlyFromLevelTwoAndOlderOnesKeepTheirMode() throws Exception {
+    try (RestTestServer server = new RestTestServer()) {
+      String admin = server.token(Role.ADMIN);
+      String atomic = "{\"crossSlot\":\"atomic\"}";
+      Function<String, CrossSlot> mode = name -> Objects.requireNonNull(server.term().state().table(name))
+          .crossSlot();
+      server.term().state().evolve(new Change.ConfigPut(ClusterConfig.CLASSIC));
+      server.call(admin, "POST", TABLES, "{\"name\":\"old\"}");
+      assertThat(List.of(server.call(admin, "PUT", TABLES + "/old/cross-slot", atomic),
+          server.call(admin, "POST", TABLES, "{\"name\":\"early\",\"crossSlot\":\"atomic\"}")))
+          .extracting(answer -> answer.json().get("code").asString()).containsOnly("upgrade_not_finalized");
+
+      server.call(admin, "POST", FINALIZE, "");
+      server.call(admin, "POST", TABLES, "{\"name\":\"new\"}");
+      assertThat(mode.apply("new")).isEqualTo(CrossSlot.ATOMIC);
+      assertThat(server.call(admin, "POST", TABLES, "{\"name\":\"old\"}").status()).as("a repeated creation")
+          .isEqualTo(202);
+      assertThat(mode.apply("old")).isEqualTo(CrossSlot.REFUSE);
+      server.call(admin, "PUT", TABLES + "/old/cross-slot", atomic);
+      assertThat(mode.apply("old")).isEqualTo(CrossSlot.ATOMIC);
+    }
+  }
 
   @Test
   void anAdministratorFinalizesOnceEveryNodeSupportsTheLevel() throws Exception {

@@ -47,6 +47,8 @@ public final class TableMetrics implements MultiCollector {
   public MetricSnapshots collect() {
     CounterSnapshot.Builder commands = CounterSnapshot.builder().name("pika_table_commands")
         .help("Commands from this node's clients, for its 100 busiest tables");
+    CounterSnapshot.Builder crossSlot = CounterSnapshot.builder().name("pika_table_cross_slot_transactions")
+        .help("Cross-slot transactions of this node's clients, by table");
     GaugeSnapshot.Builder keys = gauge("pika_table_keys", "Keys in slots that this node leads");
     GaugeSnapshot.Builder bytes = gauge("pika_table_bytes",
         "Approximate disk size of the slots that this node leads, by table");
@@ -57,7 +59,11 @@ public final class TableMetrics implements MultiCollector {
     GaugeSnapshot.Builder seconds = gauge("pika_table_alone_seconds",
         "Age of the oldest record that only the leader has, by table");
     Map<Integer, Long> done = new HashMap<>();
-    statistics.forEachTable((table, counters) -> done.put(table, counters.totalCalls()));
+    Map<Integer, Long> transactions = new HashMap<>();
+    statistics.forEachTable((table, counters) -> {
+      done.put(table, counters.totalCalls());
+      transactions.put(table, counters.crossSlotTransactions.sum());
+    });
     Map<Integer, Facts> known = facts.get();
     for (int id : shown(done, known)) {
       Table table = topology.table(id);
@@ -66,6 +72,8 @@ public final class TableMetrics implements MultiCollector {
         Facts here = known.getOrDefault(id, Facts.NONE);
         commands.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder().labels(label)
             .value(done.getOrDefault(id, 0L)).build());
+        crossSlot.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder().labels(label)
+            .value(transactions.getOrDefault(id, 0L)).build());
         keys.dataPoint(point(label, here.keys));
         bytes.dataPoint(point(label, here.bytes));
         records.dataPoint(point(label, here.aloneRecords));
@@ -73,7 +81,8 @@ public final class TableMetrics implements MultiCollector {
         seconds.dataPoint(point(label, here.aloneMs / 1e3));
       }
     }
-    return MetricSnapshots.of(commands.build(), keys.build(), bytes.build(), records.build(),
+    return MetricSnapshots.of(commands.build(), crossSlot.build(), keys.build(), bytes.build(),
+        records.build(),
         aloneBytes.build(), seconds.build());
   }
 

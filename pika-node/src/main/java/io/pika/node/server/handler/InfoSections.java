@@ -163,6 +163,7 @@ public final class InfoSections {
         .put("sync_full", 0).put("sync_partial_ok", 0).put("sync_partial_err", 0);
     lines.put("total_commands_processed", counters.totalCalls())
         .put("total_error_replies", counters.totalErrors())
+        .put("total_cross_slot_transactions", counters.crossSlotTransactions.sum())
         .put("evicted_keys", 0).put("pubsub_channels", subscriptions.size(table, ChannelKind.CHANNEL))
         .put("pubsub_patterns", subscriptions.size(table, ChannelKind.PATTERN))
         .put("pubsubshard_channels", subscriptions.size(table, ChannelKind.SHARD));

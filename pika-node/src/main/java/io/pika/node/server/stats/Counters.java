@@ -47,6 +47,8 @@ public final class Counters {
   }
 
   public final Traffic traffic = new Traffic();
+  /** Commands, transactions and scripts that ran as cross-slot transactions. A restart is not counted again. */
+  public final LongAdder crossSlotTransactions = new LongAdder();
   private final Of whose;
   /** Of a table; commands share it. */
   private final LatencyHistogram together = new LatencyHistogram();
@@ -118,6 +120,7 @@ public final class Counters {
     known = Known.NONE;
     errors.clear();
     traffic.reset();
+    crossSlotTransactions.reset();
   }
 
   public void forEach(BiConsumer<Command, OfCommand> visitor) {

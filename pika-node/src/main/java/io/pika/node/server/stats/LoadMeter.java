@@ -22,9 +22,13 @@ public final class LoadMeter {
   private final LongSupplier nanoTime;
   private long askedNanos;
   private long[] node = {};
-  private Map<Integer, long[]> tables = Map.of();
+  private Map<Integer, Totals> tables = Map.of();
 
-  private record Busy(int table, long commands, long[] latency) {}
+  private record Busy(int table, long commands, long[] latency, long crossSlot) {}
+
+  private record Totals(long[] latency, long crossSlot) {
+    static final Totals NONE = new Totals(new long[0], 0);
+  }
 
   public LoadMeter(Statistics statistics, LongSupplier nanoTime) {
     this.statistics = statistics;
@@ -41,7 +45,8 @@ public final class LoadMeter {
     addCounts(since(node, here), load::addLatency);
     node = here;
     busiest().forEach(busy -> {
-      TableLoad.Builder table = TableLoad.newBuilder().setTable(busy.table);
+      TableLoad.Builder table = TableLoad.newBuilder().setTable(busy.table)
+          .setCrossSlotTransactions(busy.crossSlot);
       addCounts(busy.latency, table::addLatency);
       load.addTables(table);
     });
@@ -49,15 +54,16 @@ public final class LoadMeter {
   }
 
   private List<Busy> busiest() {
-    Map<Integer, long[]> now = new HashMap<>();
+    Map<Integer, Totals> now = new HashMap<>();
     List<Busy> busy = new ArrayList<>();
     statistics.forEachTable((table, counters) -> {
-      long[] counts = counters.latency();
-      now.put(table, counts);
-      long[] latency = since(tables.get(table), counts);
+      Totals totals = new Totals(counters.latency(), counters.crossSlotTransactions.sum());
+      Totals before = tables.getOrDefault(table, Totals.NONE);
+      now.put(table, totals);
+      long[] latency = since(before.latency, totals.latency);
       long commands = sum(latency);
       if (commands > 0) {
-        busy.add(new Busy(table, commands, latency));
+        busy.add(new Busy(table, commands, latency, Math.max(0, totals.crossSlot - before.crossSlot)));
       }
     });
     tables = now;

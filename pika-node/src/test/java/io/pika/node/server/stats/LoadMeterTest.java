@@ -32,6 +32,15 @@ final class LoadMeterTest {
   }
 
   @Test
+  void crossSlotTransactionsAreReportedOnce() {
+    for (int transactions : new int[]{3, 2, 0}) {
+      statistics.ran(1, Command.RENAME, 5, 100);
+      statistics.of(1).crossSlotTransactions.add(transactions);
+      assertThat(meter.next().getTables(0).getCrossSlotTransactions()).isEqualTo(transactions);
+    }
+  }
+
+  @Test
   void ofTenThousandTablesItTellsOfTheBusiestOnly() {
     for (int table = 1; table <= 10_000; table++) {
       statistics.ran(table, Command.GET, table, 20L * table);
