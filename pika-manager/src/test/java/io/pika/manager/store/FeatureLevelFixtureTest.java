@@ -21,6 +21,7 @@ import io.pika.core.model.Serverless.Activation;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.TableDescriptor;
+import io.pika.core.topology.TopologyCodec;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.JobRecord;
@@ -110,5 +111,19 @@ final class FeatureLevelFixtureTest {
     assertThat(table.getBlocked()).isTrue();
     assertThat(Descriptors.attachments(table, AttachmentKind.USER))
         .extracting(user -> user.getName() + "=" + user.getContent().toStringUtf8()).containsExactly("ann=x");
+  }
+
+  @Test
+  void theAtomicModeIsReadFromARecordAndFromADescriptor() {
+    TableRecord table = Records.table(Bytes
+        .of("""
+            {"id":7,"n":"shop","s":4,"st":"READY","b":false,"p":"","x":"ATOMIC","r":[[0,3,4,2]],"at":5,"v":6,"a":{}}"""));
+    assertThat(Records.table(Records.write(table))).isEqualTo(table);
+    assertThat(TopologyCodec.decode(TopologyCodec.encode(table.table())).crossSlot())
+        .isEqualTo(CrossSlot.ATOMIC);
+    assertThat(Descriptors.classic(Descriptors.parse(ByteString.fromHex("08014801a80101"))).crossSlot())
+        .isEqualTo(CrossSlot.ATOMIC);
+    assertThat(Descriptors.classic(Descriptors.parse(ByteString.fromHex("08014801"))).crossSlot())
+        .isEqualTo(CrossSlot.REFUSE);
   }
 }

@@ -1,5 +1,6 @@
 package io.pika.testkit.process;
 
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.NodeRole;
 import io.pika.core.settings.NodeMemory;
 import io.pika.testkit.wire.RespConnection;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -351,7 +353,12 @@ public final class TestCluster implements AutoCloseable {
 
   /** The same, of a table that serves commands over several slots. */
   public void createCrossSlotTable(String name, int slots) {
-    api().post("/tables", Map.of("name", name, "slots", slots, "crossSlot", "serve")).good();
+    createTable(name, slots, CrossSlot.SERVE);
+  }
+
+  public void createTable(String name, int slots, CrossSlot mode) {
+    api().post("/tables",
+        Map.of("name", name, "slots", slots, "crossSlot", mode.name().toLowerCase(Locale.ROOT))).good();
     awaitTable(name, "");
   }
 

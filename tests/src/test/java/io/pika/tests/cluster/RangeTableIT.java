@@ -78,6 +78,8 @@ final class RangeTableIT {
       assertThat(RangeTable.texts(client.call("PKRSCANRANGE", "string", "g100055", "g100053").items().get(1)))
           .isEqualTo(keys.subList(153, 156).reversed());
       assertThat(client.call("EVAL", "return redis.call('GET', 'a100001')", "1", "b").text()).isEqualTo("v");
+      assertThat(client.call("RENAME", "a100001", "z")).isEqualTo(RespValue.OK);
+      pika("table", "cross-slot", "ordered", "refuse");
       assertThat(client.call("RENAME", "a{x}", "z{x}").text()).startsWith("CROSSSLOT");
     }
   }

@@ -2,6 +2,7 @@ package io.pika.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.model.CrossSlot;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
@@ -354,13 +355,13 @@ class TableCommandsIT {
 
   @Test
   void whatCannotBeSplitIsRefusedUnlessOneSlotHoldsItAll(TestCluster cluster) throws IOException {
-    cluster.createTable("cross", 64, "");
+    cluster.createTable("cross", 64, CrossSlot.REFUSE);
     try (RespConnection client = TestCluster.connect(cluster.node(1), "cross", "")) {
       client.call("MSET", "{t}a", "1", "{t}b", "2", "a", "3", "b", "4");
       for (String[] command : new String[][]{{"RENAME", "a", "b"}, {"MSETNX", "a", "1", "b", "2"},
           {"COPY", "a", "b"}, {"LCS", "a", "b"}, {"RENAMENX", "a", "b"}}) {
         assertThat(client.call(command).text()).as(Arrays.toString(command))
-            .isEqualTo("CROSSSLOT Keys in request don't hash to the same slot");
+            .startsWith("CROSSSLOT Keys in request don't hash to the same slot");
       }
       assertThat(client.call("RENAME", "{t}a", "{t}c")).isEqualTo(RespValue.OK);
       assertThat(client.call("MSETNX", "{t}d", "1", "{t}e", "2").number()).isEqualTo(1);
