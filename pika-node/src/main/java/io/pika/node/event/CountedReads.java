@@ -1,5 +1,6 @@
 package io.pika.node.event;
 
+import io.pika.core.model.Partitioner;
 import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.store.SlotStatistics;
 import io.pika.node.store.Store;
@@ -25,6 +26,10 @@ public final class CountedReads extends WrappedKeySpace {
   public static UnaryOperator<KeyHandler> in(Store store) {
     SlotStatistics statistics = new SlotStatistics(store);
     return handler -> (args, keys) -> {
+      if (keys.slot() == Partitioner.SEVERAL) {
+        // The counters belong to slots, which a transaction's coordinator need not have.
+        return handler.run(args, keys);
+      }
       CountedReads counted = new CountedReads(keys);
       Reply reply = handler.run(args, counted);
       statistics.countLookups(keys, counted.hits, counted.misses);

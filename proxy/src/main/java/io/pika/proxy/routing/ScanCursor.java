@@ -13,7 +13,7 @@ import io.pika.core.model.FeatureLevel;
  *
  * Both forms are equal for slots 0 to 31, and no other cursor is valid in both. A scan therefore survives a change of the feature level.
  */
-enum ScanCursor {
+public enum ScanCursor {
   /** Clients see the nodes' form, because older nodes fill the zero bits with a longer token. */
   WIDE, COMPACT;
 
@@ -22,16 +22,16 @@ enum ScanCursor {
   private static final int EXACT_BITS = 53;
   private static final long HIGH_SLOT_BITS = (1L << SLOT_SHIFT) - (1L << TOKEN_BITS);
 
-  static ScanCursor at(int featureLevel) {
+  public static ScanCursor at(int featureLevel) {
     return featureLevel >= FeatureLevel.SERVERLESS ? COMPACT : WIDE;
   }
 
-  long toClient(long cursor) {
+  public long toClient(long cursor) {
     return this == WIDE ? cursor : cursor % (1L << EXACT_BITS) | (cursor >>> EXACT_BITS) << TOKEN_BITS;
   }
 
   /** Leaves negative numbers unchanged. */
-  long fromClient(long cursor) {
+  public long fromClient(long cursor) {
     if (this == WIDE || cursor >>> EXACT_BITS != 0) {
       return cursor;
     }

@@ -20,7 +20,7 @@ final class TableScan {
   private static final int MOST_SLOTS = 1024;
   /** Keys that one SCAN looks at, whatever COUNT says: it is a hint, and the reply is held in memory. */
   static final int MOST_KEYS = 100_000;
-  private static final long MOST_BYTES = 8 << 20;
+  static final long MOST_BYTES = 8 << 20;
 
   private final Store store;
   private final ObjIntConsumer<RangeTask> requireLed;

@@ -1,5 +1,6 @@
 package io.pika.node.store.api;
 
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,16 @@ public interface KeySpace {
 
   /** Looks at up to {@code limit} keys after the given one (null: from the first). */
   ScanPage scan(byte @Nullable [] after, KeyFilter filter, int limit);
+
+  /** The slots that it spans, in the order of SCAN. Only a cross-slot transaction has several. */
+  default List<Integer> slots() {
+    return List.of(slot());
+  }
+
+  /** Like {@link #scan}, within one of {@link #slots}. */
+  default ScanPage scanSlot(int slot, byte @Nullable [] after, KeyFilter filter, int limit) {
+    return scan(after, filter, limit);
+  }
 
   /**
    * Walks over the keys of a range, of which it looks at up to {@code limit}.

@@ -1,5 +1,6 @@
 package io.pika.node.store.api;
 
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,16 @@ public abstract class WrappedKeySpace implements KeySpace {
   @Override
   public long keys() {
     return keys.keys();
+  }
+
+  @Override
+  public List<Integer> slots() {
+    return keys.slots();
+  }
+
+  @Override
+  public ScanPage scanSlot(int slot, byte @Nullable [] after, KeyFilter filter, int limit) {
+    return keys.scanSlot(slot, after, filter, limit);
   }
 
   @Override

@@ -5,10 +5,14 @@ import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.collection.SortedSetLayout;
 import io.pika.node.type.Presence;
 import io.pika.node.type.Refusals;
 import io.pika.node.type.hash.Hashes;
+import io.pika.node.type.list.OpenList;
+import io.pika.node.type.rank.OrderBounds;
 import io.pika.node.type.set.Sets;
 import io.pika.node.type.string.StringEncoding;
 import io.pika.node.type.zset.SortedSets;
@@ -108,8 +112,17 @@ public final class AnyKey {
     return true;
   }
 
+  /** Element names that enclose a list or a sorted set's order, without the tombstones of earlier pops. Null for other types. */
+  public static @Nullable KeyRange ends(Entry entry) {
+    if (entry.type() == Entry.ZSET) {
+      OrderBounds bounds = new OrderBounds(SortedSetLayout.ORDER, entry.head().own());
+      return new KeyRange(bounds.from(), bounds.to(), KeyRange.Order.UP);
+    }
+    return entry.type() == Entry.LIST ? OpenList.ends(entry.head()) : null;
+  }
+
   /** The entry of a new collection with copies of all elements. */
-  private static Entry copied(KeySpace keys, Entry entry) {
+  public static Entry copied(KeySpace keys, Entry entry) {
     CollectionHead head = entry.head();
     Cleanup cleanup = head.cleanup();
     if (cleanup instanceof Cleanup.ExpiringFields(long dueMs, long latestMs, long count, long index)) {

@@ -1,8 +1,10 @@
 package io.pika.node.type.list;
 
+import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyRange;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.BulkDelete;
 import io.pika.node.type.CollectionKey;
@@ -74,6 +76,13 @@ public final class OpenList {
   /** An empty list that takes the place of whatever the key has. */
   public static OpenList make(KeySpace keys, byte[] key, ListSpacing spacing) {
     return new OpenList(keys, key, spacing, CollectionKey.make(keys, key, Entry.LIST));
+  }
+
+  /** The names of a stored list's first and last element. */
+  public static KeyRange ends(CollectionHead head) {
+    ByteBuffer own = ByteBuffer.wrap(head.own());
+    return new KeyRange(ListNames.element(own.getLong()), ListNames.element(own.getLong()),
+        KeyRange.Order.UP);
   }
 
   /** Writes the head; a list without elements goes. */
