@@ -79,7 +79,7 @@ public final class HandlersTarget implements Target {
     return handler.run(new Args(request, 1), keys);
   }
 
-  static byte[] encoded(Reply reply, int protocol) {
+  public static byte[] encoded(Reply reply, int protocol) {
     ByteBuf out = Unpooled.buffer();
     if (reply instanceof Reply.InPieces(PieceSource source)) {
       boolean more = true;

@@ -8,10 +8,10 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Of the checks before a handler, those that cannot be left out: there is such a command, and its arity fits. */
-final class RequestChecks {
+public final class RequestChecks {
   private RequestChecks() {}
 
-  static @Nullable Reply refusal(Request request) {
+  public static @Nullable Reply refusal(Request request) {
     Command command = request.command();
     if (command == null) {
       throw new IllegalStateException("no such command: " + request.text(0));
