@@ -18,9 +18,11 @@ public final class Compatibility {
       .partingIn(Compatibility::staleError)
       .partingIn(Compatibility::newerSyntax);
 
+  /** For commands of all types on a table that must behave like one server: CROSSSLOT is a difference. */
+  public static final Judgement ONE_SERVER = JUDGEMENT.allowing(Compatibility::dumpOfCollection);
+
   /** The same for a table of several slots: where keys meet that do not lie together, there is no common way on. */
-  public static final Judgement OVER_SLOTS = JUDGEMENT.allowing(Compatibility::dumpOfCollection)
-      .partingAt("-CROSSSLOT ");
+  public static final Judgement OVER_SLOTS = ONE_SERVER.partingAt("-CROSSSLOT ");
 
   private static final Set<String> FORGET_THE_FORM = Set.of("APPEND", "SETRANGE", "INCRBYFLOAT", "COPY",
       "SETBIT", "BITFIELD", "BITOP", "PFADD", "PFCOUNT", "PFMERGE",

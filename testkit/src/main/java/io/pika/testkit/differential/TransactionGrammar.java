@@ -9,7 +9,7 @@ import static io.pika.testkit.differential.Piece.word;
 
 import java.util.List;
 
-/** Transactions around other commands. For targets that have sessions, and keys that lie in one slot. */
+/** Transactions around other commands. For targets that have sessions. */
 public final class TransactionGrammar {
   /**
    * The replies of most are compared by rules of their own, which do not look into the array of an EXEC. SET and RESTORE

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 
 /** A running client program. The job queues in tests/apps read numbers and print their squares. */
 final class Application implements AutoCloseable {
@@ -26,7 +26,8 @@ final class Application implements AutoCloseable {
   Application(Path log, String url, String... command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).directory(DIRECTORY.toFile())
         .redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.environment().keySet().removeIf(name -> name.startsWith("CELERY_") || name.startsWith("REDIS"));
+    builder.environment().keySet()
+        .removeIf(name -> name.startsWith("CELERY_") || name.startsWith("RQ_") || name.startsWith("REDIS"));
     builder.environment().putAll(Map.of("REDIS_URL", url, "PYTHONDONTWRITEBYTECODE", "1"));
     this.log = log;
     this.process = builder.start();
@@ -37,15 +38,17 @@ final class Application implements AutoCloseable {
         directory -> Files.isExecutable(Path.of(directory, program))), program + " is not installed");
   }
 
-  static Optional<String> pythonWithCelery() {
+  /** Skips the test if no interpreter has the module. */
+  static String pythonWith(String module) {
     return Stream.of("/usr/bin/python3", "python3").filter(python -> {
       try {
-        return new ProcessBuilder(python, "-c", "import celery, redis").start().onExit().join()
+        return new ProcessBuilder(python, "-c", "import redis, " + module).start().onExit().join()
             .exitValue() == 0;
       } catch (IOException notInstalled) {
         return false;
       }
-    }).findFirst();
+    }).findFirst()
+        .orElseGet(() -> Assumptions.abort("install python3-redis and python3-" + module.replace('_', '-')));
   }
 
   void assertSquares(int number) throws IOException {

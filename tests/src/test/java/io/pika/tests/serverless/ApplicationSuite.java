@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.testkit.process.FreePort;
+import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
@@ -15,12 +16,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.Executable;
 
-/** Client libraries, job queues and tools against a one-slot table, through the gateway. {@link GatewayIT} runs it for each kind of table. */
+/** Client libraries, job queues and tools against a table. {@link GatewayIT} and {@link ShardedTableIT} run it for each kind of table. */
 public final class ApplicationSuite {
   private final ServerlessCluster cluster;
   private final String table;
@@ -30,19 +30,34 @@ public final class ApplicationSuite {
   private final boolean serverless;
 
   ApplicationSuite(ServerlessCluster cluster, String table, String password, Path logs) {
+    this(cluster, cluster.gateway(), table, password, logs);
+  }
+
+  /** @param entry the node that the applications connect to */
+  ApplicationSuite(ServerlessCluster cluster, Member entry, String table, String password, Path logs) {
     this.cluster = cluster;
     this.table = table;
     this.password = password;
     this.logs = logs;
-    this.url = "redis://" + table + ":" + password + "@127.0.0.1:" + cluster.gateway().clientPort();
+    this.url = "redis://" + table + ":" + password + "@127.0.0.1:" + entry.clientPort();
     this.serverless = cluster.processes().table(table).hasNonNull("serverless");
   }
 
-  Stream<DynamicTest> tests() {
+  /** These use transactions or scripts over keys without a common hash tag. */
+  Stream<DynamicTest> frameworks() {
     return Stream.of(test("BullMQ", this::bullMqRunsJobs),
         test("Celery", this::celeryRunsTasks),
         test("Sidekiq", this::sidekiqRunsJobs),
-        test("node-redis iterators", this::nodeRedis4IteratorsEndWithEveryElement),
+        test("RQ", this::rqRunsDependentJobs),
+        test("django-redis", this::djangoCachesManyKeys));
+  }
+
+  Stream<DynamicTest> tests() {
+    return Stream.concat(frameworks(), clientsAndTools());
+  }
+
+  private Stream<DynamicTest> clientsAndTools() {
+    return Stream.of(test("node-redis iterators", this::nodeRedis4IteratorsEndWithEveryElement),
         test("node-redis caching", this::nodeRedisCachesUntilAWriteOrASuspend),
         test("ioredis cluster", this::ioredisWorksInClusterMode),
         test("redis-cli", this::redisCliFindsTheLargestKeyAndShowsStatistics),
@@ -101,12 +116,11 @@ public final class ApplicationSuite {
   }
 
   private void celeryRunsTasks() throws IOException {
-    Optional<String> python = Application.pythonWithCelery();
-    assumeTrue(python.isPresent(), "install python3-celery and python3-redis");
+    String python = Application.pythonWith("celery");
     try (
-        Application worker = new Application(logs.resolve("worker"), url + "/0", python.get(), "-m", "celery",
+        Application worker = new Application(logs.resolve("worker"), url + "/0", python, "-m", "celery",
             "-A", "celery_app", "worker");
-        Application app = new Application(logs.resolve("app"), url + "/0", python.get(), "celery_app.py")) {
+        Application app = new Application(logs.resolve("app"), url + "/0", python, "celery_app.py")) {
       runJobsAcrossASuspend(app);
       assertThat(worker.output()).doesNotContain("Traceback");
     }
@@ -120,6 +134,25 @@ public final class ApplicationSuite {
       app.assertSquares(4);
       await().atMost(ServerlessCluster.TIMEOUT).until(() -> call("SCARD processes").number() == 1);
       assertThat(worker.output()).doesNotContain("CommandError");
+    }
+  }
+
+  private void rqRunsDependentJobs() throws IOException {
+    String python = Application.pythonWith("rq");
+    try (Application worker = start("rq", "worker", "--url", url);
+        Application app = new Application(logs.resolve("rq"), url, python, "rq_app.py")) {
+      app.assertSquares(3);
+      app.assertSquares(4);
+      assertThat(worker.output()).doesNotContain("Traceback");
+    }
+    assertThat(call("ZCARD rq:finished:default").number()).isEqualTo(4);
+  }
+
+  private void djangoCachesManyKeys() throws IOException {
+    try (Application app = new Application(logs.resolve("django"), url,
+        Application.pythonWith("django_redis"), "django_app.py")) {
+      assertThat(app.finish().lines()).contains("read 4950", "incremented 8", "deleted 2", "matched 9",
+          "left 89");
     }
   }
 
