@@ -257,6 +257,12 @@ public final class NodeServer implements AutoCloseable {
     jobs.handlers().aroundReads(CountedReads.in(executor.store()));
     executor.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
     executor.listen(this::tell);
+    executor.locks().configure(this::mayBeSharded, parts.nanoTime());
+  }
+
+  private boolean mayBeSharded(int table) {
+    Table known = parts.topology().table(table);
+    return known == null || known.slots() > 1;
   }
 
   private Partitioner partitioner(int table) {

@@ -43,7 +43,7 @@ public final class Batch {
   private static final int RECORD_BYTES = 64;
   private static final long MOST_EXPECTED = 1 << 20;
 
-  private final Store store;
+  final Store store;
   private final InstantSource clock;
   private long nowMs;
   private final RecordBuffer records;
@@ -104,6 +104,10 @@ public final class Batch {
 
   public long nowMs() {
     return nowMs;
+  }
+
+  void nowMs(long timeMs) {
+    nowMs = timeMs;
   }
 
   /** Null unless the batch belongs to a {@link WorkingSet}. */

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.MemtableEntries;
@@ -7,12 +8,18 @@ import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WatchLog;
+import io.pika.node.store.transaction.TransactionKeys;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys under {@link Layout#INTERNAL} in one slot of a serverless table. They are logged and stored like data, but no command sees or
+ * The keys under {@link Layout#INTERNAL} in one slot. They are logged and stored like data, but no command sees or
  * counts them, and FLUSHDB keeps them. Used under the slot's lock. Reads may miss the cache; writes read nothing, and belong to the record of
  * the running command.
  */
@@ -57,11 +64,77 @@ public final class InternalKeys {
     view.isRearranged |= entries.moves() != moves;
   }
 
-  /** Deletes the matching entries of one page. The first page starts at {@link #PREFIX}. Returns the start of the next, if any. */
+  /** Like {@link #put}, for a key of {@link TransactionKeys} that does not exist. If it is deleted before a flush, it leaves no tombstone. */
+  public void addTransactionRow(byte[] key, byte[] value) {
+    batch.limit(Long.MAX_VALUE);
+    batch.unbounded(() -> batch.add(view.state(), HashedKey.of(key), value));
+    batch.store.transactionSlots().add(view.table(), view.slot());
+  }
+
+  /** Exempt from limits, like {@link #put}. */
+  public void delete(byte[] key) {
+    batch.limit(Long.MAX_VALUE);
+    batch.unbounded(() -> batch.delete(view.state(), key));
+  }
+
+  /** The first rows of a range that excludes its end. */
+  public <T> List<T> scan(byte[] from, byte[] to, int limit, BiFunction<byte[], byte[], T> decode) {
+    List<T> rows = new ArrayList<>();
+    try (SlotCursor cursor = new SlotCursor(batch.meter(), view.state(), batch.reader(view.state()), from,
+        to)) {
+      cursor.seek(from);
+      while (rows.size() < limit && cursor.next()) {
+        rows.add(decode.apply(cursor.key(), cursor.value()));
+      }
+    }
+    return rows;
+  }
+
+  boolean hasTransactionRows() {
+    return !scan(TransactionKeys.prepared(), TransactionKeys.end(), 1, (key, _) -> key).isEmpty();
+  }
+
+  /** Whether {@link #markLockLoaded} was called at this epoch, and the slot has neither been replaced nor applied a record since. */
+  public static boolean isLockLoaded(Batch batch, int table, int slot, long epoch) {
+    return batch.view(table, slot).state().lockEpoch() == epoch;
+  }
+
+  public void markLockLoaded(long epoch) {
+    view.state().lockEpoch(epoch);
+  }
+
+  public static void unloadLock(Store store, int table, int slot) {
+    SlotState state = store.slots().loaded(table, slot);
+    if (state != null) {
+      state.lockEpoch(0);
+    }
+  }
+
+  /** Reads the slot's keys at a transaction's time. */
+  public <T> T readAt(long timeMs, Function<KeySpace, T> read) {
+    long batchMs = batch.nowMs();
+    batch.nowMs(timeMs);
+    try {
+      return read.apply(view);
+    } finally {
+      batch.nowMs(batchMs);
+    }
+  }
+
+  /** Writes the slot's keys at a transaction's time. The record is begun first, so that it keeps the batch's time. */
+  public void writeAt(long timeMs, Consumer<KeySpace> write) {
+    batch.record(view.state());
+    readAt(timeMs, keys -> {
+      write.accept(keys);
+      return keys;
+    });
+  }
+
+  /** Deletes the matching entries of one page, never transaction rows. The first page starts at {@link #PREFIX}. Returns the start of the next, if any. */
   public Optional<byte[]> deleteIf(byte[] from, BiPredicate<byte[], byte[]> obsolete) {
     SlotState slot = view.state();
     try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, batch.reader(slot), from,
-        Layout.INTERNAL_TO)) {
+        TransactionKeys.prepared())) {
       cursor.seek(from);
       long bytes = 0;
       for (int rows = 0; cursor.next(); rows++) {

@@ -482,7 +482,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
       return;
     }
     slot.reads().forgetAll();
-    if (batch.mayMiss()) {
+    if (batch.mayMiss() || new InternalKeys(batch, table, number).hasTransactionRows()) {
       batch.deleteRange(slot, Layout.DATA_FROM, Layout.INTERNAL_FROM);
       batch.deleteRange(slot, Layout.INTERNAL_TO, Layout.DATA_TO);
     } else {

@@ -36,6 +36,7 @@ import io.pika.node.store.slot.SlotWalk;
 import io.pika.node.store.slot.Snapshots;
 import io.pika.node.store.slot.StripedLocks;
 import io.pika.node.store.slot.WatchLogs;
+import io.pika.node.store.transaction.TransactionSlots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -272,6 +273,10 @@ public final class Store implements AutoCloseable {
     return slots.dueSlots();
   }
 
+  public TransactionSlots transactionSlots() {
+    return slots.transactionSlots();
+  }
+
   /** What is read outside of the slots' locks. */
   public Snapshots snapshots() {
     return snapshots;
@@ -444,6 +449,7 @@ public final class Store implements AutoCloseable {
     for (int slot = 0; slot < RecordBuffer.WHOLE_TABLE; slot++) {
       if (slots.loaded(table, slot) != null) {
         due().offer(table, slot, nowMs());
+        transactionSlots().add(table, slot);
       }
     }
   }

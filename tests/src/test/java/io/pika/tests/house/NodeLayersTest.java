@@ -71,6 +71,7 @@ class NodeLayersTest {
   void engineIsUsedThroughItsApi() {
     assertApi("engine", "engine.Engine", "engine.spi", "engine.task", "engine.scan", "engine.fastpath",
         "engine.background", "engine.executor.SlotExecutor", "engine.executor.Workers",
+        "engine.executor.SlotLocks",
         "engine.executor.DiskReaders", "engine.executor.HotKeys", "engine.executor.ReplicaBatch");
   }
 

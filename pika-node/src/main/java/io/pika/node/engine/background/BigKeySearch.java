@@ -137,7 +137,7 @@ public final class BigKeySearch implements AutoCloseable {
   private @Nullable KeyRange page(Slot place, long epoch, KeyRange range) {
     byte @Nullable [][] next = new byte @Nullable [1][];
     long[] bytes = {0};
-    executor.oneSlot().run(place.table(), place.slot(), epoch, (batch, keys) -> {
+    executor.oneSlot().runIgnoringLock(place.table(), place.slot(), epoch, (batch, keys) -> {
       if (batch.isAllMadeHere(place.table(), place.slot(), epoch)) {
         return true;
       }

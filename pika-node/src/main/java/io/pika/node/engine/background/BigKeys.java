@@ -63,7 +63,7 @@ public final class BigKeys {
     byte[] name = key.name().array();
     @Nullable BigKey[] found = {null};
     try {
-      executor.oneSlot().run(table, key.slot(), epoch, (batch, keys) -> {
+      executor.oneSlot().runIgnoringLock(table, key.slot(), epoch, (batch, keys) -> {
         Entry entry = keys.find(name);
         if (entry != null && heavy.found(table, key.slot(), name, entry)) {
           found[0] = new BigKey(key.slot(), key.name(), entry.shownType(),

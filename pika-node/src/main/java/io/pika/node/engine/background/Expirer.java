@@ -2,6 +2,7 @@ package io.pika.node.engine.background;
 
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.NotLeaderException;
+import io.pika.node.engine.task.Slot;
 import io.pika.node.store.Batch;
 import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.KeySpace;
@@ -11,7 +12,11 @@ import io.pika.proxy.protocol.RefusalException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -44,7 +49,9 @@ public final class Expirer implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition earlier = lock.newCondition();
   private boolean stopped;
-  private volatile long expired;
+  private final LongAdder expired = new LongAdder();
+  /** Slots that wait for a transaction lock, each at most once. */
+  private final Set<Slot> deferred = ConcurrentHashMap.newKeySet();
   /** How many more keys were given an expiry than deleted, since nothing was due. */
   private long owed;
   private boolean isAfterRest = true;
@@ -70,7 +77,7 @@ public final class Expirer implements AutoCloseable {
     do {
       slots = due.takeOf(table, dueByMs);
       int deleted = slots.stream().mapToInt(this::expire).sum();
-      expired += deleted;
+      expired.add(deleted);
       // A pass reschedules its leftovers at its own time. Follow them only while keys go, so that a long cleanup does not delay a wake.
       dueByMs = deleted > 0 ? clock.millis() : dueByMs;
     } while (!slots.isEmpty() && clock.millis() - now < limit.toMillis());
@@ -78,7 +85,7 @@ public final class Expirer implements AutoCloseable {
 
   /** Keys deleted since the start. */
   public long expired() {
-    return expired;
+    return expired.sum();
   }
 
   private void wake() {
@@ -157,7 +164,7 @@ public final class Expirer implements AutoCloseable {
     for (DueSlots.Due slot : slots) {
       deleted += expire(slot);
     }
-    expired += deleted;
+    expired.add(deleted);
     long given = due.takeGivenExpiry();
     // What was given an expiry while nothing was due, perhaps hours ago, says nothing of what clients do now.
     owed = isAfterRest ? 0 : Math.max(0, owed + given - deleted);
@@ -173,7 +180,7 @@ public final class Expirer implements AutoCloseable {
     }
     try {
       if (epoch != 0 && executor.whyNoWrites() == null) {
-        return executor.oneSlot().run(slot.table(), slot.slot(), epoch, this::expireDue);
+        return expireOrDefer(slot, epoch);
       }
     } catch (NotLeaderException | RefusalException e) {
       LOG.debug("Expiry in table {} slot {} waits: {}", slot.table(), slot.slot(), e.getMessage());
@@ -182,6 +189,26 @@ public final class Expirer implements AutoCloseable {
     }
     due.offer(slot.table(), slot.slot(), clock.millis() + RETRY_MS);
     return 0;
+  }
+
+  private int expireOrDefer(DueSlots.Due slot, long epoch) {
+    Slot key = new Slot(slot.table(), slot.slot());
+    if (!deferred.add(key)) {
+      due.offer(slot.table(), slot.slot(), clock.millis() + HELD_RETRY_MS);
+      return 0;
+    }
+    Optional<Integer> deleted = Optional.of(0);
+    try {
+      deleted = executor.oneSlot().runOrDefer(slot.table(), slot.slot(), epoch, this::expireDue, () -> {
+        deferred.remove(key);
+        expired.add(expire(slot));
+      });
+      return deleted.orElse(0);
+    } finally {
+      if (deleted.isPresent()) {
+        deferred.remove(key);
+      }
+    }
   }
 
   private int expireDue(Batch batch, KeySpace keys) {

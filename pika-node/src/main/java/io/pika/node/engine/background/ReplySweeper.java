@@ -72,7 +72,7 @@ public final class ReplySweeper implements AutoCloseable {
     Optional<byte[]> next = Optional.of(new byte[]{InternalKeys.PREFIX});
     while (next.isPresent() && stopped.getCount() > 0) {
       byte[] from = next.get();
-      next = executor.oneSlot().run(table, due.slot().slot(), due.epoch(), (batch, _) -> {
+      next = executor.oneSlot().runIgnoringLock(table, due.slot().slot(), due.epoch(), (batch, _) -> {
         InternalKeys keys = new InternalKeys(batch, table, due.slot().slot());
         if (keys.isJustWatched(due.epoch())) {
           return Optional.empty();

@@ -6,6 +6,7 @@ import io.pika.node.engine.task.BlockingCommand;
 import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.Transaction;
+import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.engine.task.Unblock;
 import io.pika.node.engine.task.Watch;
 import io.pika.node.store.Attempt;
@@ -68,7 +69,7 @@ final class DryRuns {
     KeySpace keys = begin(task, batch);
     try {
       tryOut(keys, () -> ReplyLog.prefetch(task, batch));
-      for (Transaction.Step step : steps(task)) {
+      for (Transaction.Step step : steps(task, batch)) {
         Command command = Objects.requireNonNull(step.request().command());
         lookUpArguments(command, step.request(), keys);
         // EVAL would load its script ahead of its turn.
@@ -106,7 +107,7 @@ final class DryRuns {
       try {
         Objects.requireNonNull(batch.attempt()).begin(task.request());
         KeySpace keys = begin(task, batch);
-        steps(task).forEach(step -> tryOut(keys, () -> run(step, keys)));
+        steps(task, batch).forEach(step -> tryOut(keys, () -> run(step, keys)));
       } finally {
         batch.undo();
       }
@@ -122,7 +123,7 @@ final class DryRuns {
     return keys;
   }
 
-  private static List<Transaction.Step> steps(SlotTask task) {
+  private static List<Transaction.Step> steps(SlotTask task, Batch batch) {
     return switch (task.job()) {
       case KeyHandler handler -> List.of(new Transaction.Step(task.request(), handler));
       case Transaction transaction -> transaction.steps();
@@ -130,6 +131,10 @@ final class DryRuns {
       case Block block -> List.of(new Transaction.Step(block.request(), (_, keys) -> {
         BlockingCommand command = block.parse(keys);
         return Objects.requireNonNullElse(command.attempt(keys, command.keys()), Reply.NIL);
+      }));
+      case TransactionStep step -> List.of(new Transaction.Step(task.request(), (_, _) -> {
+        new BatchStorage(batch, task).dryRun(step.message());
+        return Reply.OK;
       }));
       case Unblock _ -> List.of();
     };

@@ -13,6 +13,7 @@ import io.pika.node.engine.task.RunResult.Stop;
 import io.pika.node.engine.task.Slot;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.Transaction;
+import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.engine.task.Unblock;
 import io.pika.node.engine.task.Watch;
 import io.pika.node.log.LogException;
@@ -68,9 +69,11 @@ final class Execution {
   private final Followers followers;
   private final BlockedClients parking;
   private final ReplyLog replyLog;
+  private final SlotLocks locks;
 
   Execution(Store store, Leadership leadership, Followers followers, BlockedClients parking,
-      ReplyLog replyLog) {
+      ReplyLog replyLog, SlotLocks locks) {
+    this.locks = locks;
     this.replyLog = replyLog;
     this.store = store;
     this.leadership = leadership;
@@ -178,13 +181,14 @@ final class Execution {
     }
   }
 
-  private static RunResult collectMisses(List<SlotTask> tasks, Map<Slot, Verdict> refused, RunResult ran,
+  private RunResult collectMisses(List<SlotTask> tasks, Map<Slot, Verdict> refused, RunResult ran,
       Batch batch, BlockedClients.Turn turn) {
     Attempt attempt = batch.attempt();
     if (attempt == null) {
       return ran;
     }
     List<SlotTask> rest = MissRetries.pipeline(tasks.subList(ran.taken(), tasks.size()), refused);
+    rest.forEach(task -> locks.isKnownUnlocked(batch, task.table(), task.slot(), task.epoch()));
     boolean isShort = DryRuns.collectMisses(rest, batch, attempt);
     rest.forEach(turn::forgetWrites);
     return isShort ? ran : new RunResult(ran.taken(), Stop.TURN_OVER, List.of());
@@ -233,6 +237,7 @@ final class Execution {
       if (noWrites == null && followers.tooFew(place.table(), place.slot()) == null
           && leadership.check(place.table(), place.slot(), epoch) == Verdict.LEADS
           && enter(batch, place.table(), place.slot(), epoch) == Verdict.LEADS) {
+        locks.requireUnlocked(batch, place.table(), place.slot(), epoch);
         turn.serve(place, epoch, batch);
       }
       long position = batch.commit();
@@ -295,12 +300,15 @@ final class Execution {
       boolean mayRead = noWrites == null || task.job() instanceof Unblock || !isUnconfirmed(task, batch);
       try {
         replies[i] = mayRead ? runOnce(task, batch, turn, refusal) : refusal;
+      } catch (SlotLockedException e) {
+        return new RunResult(i, Stop.LOCKED, List.of());
       } catch (TooMuchWorkException e) {
         return new RunResult(i, Stop.TURN_OVER, List.of());
       } catch (CacheMissException e) {
         return new RunResult(i, Stop.MISSED, List.of());
       }
-      if (refusal == null && turn.maySomebodyWait()) {
+      if (refusal == null && turn.maySomebodyWait()
+          && locks.isKnownUnlocked(batch, task.table(), task.slot(), task.epoch())) {
         try {
           batch.unbounded(() -> turn.serve(task, batch));
         } catch (CacheMissException e) {
@@ -341,6 +349,13 @@ final class Execution {
 
   /** Runs a task, unless another attempt of its request has. */
   private Reply runOnce(SlotTask task, Batch batch, BlockedClients.Turn turn, Reply.@Nullable Err refusal) {
+    try {
+      if (locks.blocks(task, batch)) {
+        throw new SlotLockedException();
+      }
+    } catch (StoreException e) {
+      return replyLog.reject(task, SlotExecutor.unreadable(task.request(), e), batch.nowMs());
+    }
     TaggedRun tagged = replyLog.begin(task, batch);
     if (tagged == null) {
       return runOne(task, batch, turn, refusal, null);
@@ -375,7 +390,8 @@ final class Execution {
     boolean kept = false;
     try {
       Reply reply = runJob(task, batch, turn, keys);
-      if (refusal == null) {
+      // Locks are taken and released even while writes are refused.
+      if (refusal == null || (task.job() instanceof TransactionStep && !batch.savepoint().changed())) {
         if (tagged != null) {
           tagged.store(reply);
         }
@@ -411,10 +427,11 @@ final class Execution {
     }
   }
 
-  private static Reply runJob(SlotTask task, Batch batch, BlockedClients.Turn turn, KeySpace keys) {
+  private Reply runJob(SlotTask task, Batch batch, BlockedClients.Turn turn, KeySpace keys) {
     return switch (task.job()) {
       case KeyHandler handler -> handler.run(new Args(task.request(), 1), keys);
       case Transaction transaction -> transaction.run(batch, keys);
+      case TransactionStep step -> locks.handle(task, step.message(), batch);
       case Watch watch -> watch.run(batch);
       case Block park -> {
         BlockingCommand waiting = park.parse(keys);

@@ -5,6 +5,7 @@ import io.pika.node.engine.task.RunResult;
 import io.pika.node.engine.task.Slot;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.TaskOwner;
+import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.store.WorkingSet;
 import io.pika.proxy.protocol.Reply;
 import java.util.HashMap;
@@ -41,11 +42,15 @@ final class MissRetries {
     return owner instanceof Pipeline pipeline ? pipeline.data : null;
   }
 
-  /** The first task, and those of the same client that directly follow it and are not refused. */
+  /** The first task, and those of the same client that directly follow it and are not refused. Transaction steps go alone. */
   static List<SlotTask> pipeline(List<SlotTask> tasks, Map<Slot, Verdict> refused) {
+    if (tasks.getFirst().job() instanceof TransactionStep) {
+      return List.of(tasks.getFirst());
+    }
     return tasks.stream()
         .takeWhile(
-            task -> task.client() == tasks.getFirst().client() && !SlotExecutor.isRefused(task, refused))
+            task -> task.client() == tasks.getFirst().client() && !SlotExecutor.isRefused(task, refused)
+                && !(task.job() instanceof TransactionStep))
         .toList();
   }
 

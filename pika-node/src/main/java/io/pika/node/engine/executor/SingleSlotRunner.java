@@ -7,8 +7,11 @@ import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.Block;
 import io.pika.node.engine.task.BlockingCommand;
 import io.pika.node.engine.task.KeyHandler;
+import io.pika.node.engine.task.RangeTask;
+import io.pika.node.engine.task.Slot;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
+import io.pika.node.store.InternalKeys;
 import io.pika.node.store.Store;
 import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.CacheMissException;
@@ -16,13 +19,17 @@ import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.api.TooMuchWorkException;
+import io.pika.node.store.transaction.TransactionKeys;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs something in one slot as a batch of its own: parts of commands over whole tables, and reads of copies. Any thread. */
@@ -32,6 +39,8 @@ public final class SingleSlotRunner {
   private final StripeGates gates;
   private final Followers followers;
   private final DelayedReplies answers;
+  private final SlotLocks locks;
+  private final LockWaits waits;
 
   /** What runs in the slot. */
   public interface SlotWork<T> {
@@ -39,7 +48,9 @@ public final class SingleSlotRunner {
   }
 
   SingleSlotRunner(Store store, Leadership leadership, StripeGates gates, Followers followers,
-      DelayedReplies answers) {
+      DelayedReplies answers, SlotLocks locks, LockWaits waits) {
+    this.locks = locks;
+    this.waits = waits;
     this.store = store;
     this.leadership = leadership;
     this.gates = gates;
@@ -51,9 +62,70 @@ public final class SingleSlotRunner {
    * Runs something under the slot's lock, which it waits for, and logs what it changed. After a cache miss, the work is undone and repeated.
    *
    * @throws NotLeaderException this node does not lead the slot at that epoch
-   * @throws RefusalException what it changed was refused and taken back
+   * @throws RefusalException what it changed was refused and taken back, or a transaction has held the slot for too long
    */
   public <T> T run(int table, int slot, long epoch, SlotWork<T> work) {
+    return waits.retry(new Slot(table, slot),
+        () -> runIgnoringLock(table, slot, epoch, unlessLocked(epoch, work)));
+  }
+
+  /** Like {@link #run}, but does not wait for a transaction. The result is then empty, and a worker calls {@code retry} in its turn. */
+  public <T> Optional<T> runOrDefer(int table, int slot, long epoch, SlotWork<T> work, Runnable retry) {
+    try {
+      return Optional.of(runIgnoringLock(table, slot, epoch, unlessLocked(epoch, work)));
+    } catch (SlotLockedException locked) {
+      waits.defer(new Slot(table, slot), retry);
+      return Optional.empty();
+    }
+  }
+
+  private <T> SlotWork<T> unlessLocked(long epoch, SlotWork<T> work) {
+    return (batch, keys) -> {
+      locks.requireUnlocked(batch, keys.table(), keys.slot(), epoch);
+      return work.run(batch, keys);
+    };
+  }
+
+  /** Waits for the transactions that are prepared in these slots, since their clients may already have a reply. Throws as {@link #run} does. */
+  public void awaitPrepared(RangeTask task) {
+    if (!locks.isSharded(task.table())) {
+      return;
+    }
+    // A compute node serves before it has listed its slots for recovery.
+    List<Integer> candidates = WorkingSet.isNeeded(store)
+        ? IntStream.rangeClosed(task.from(), task.to()).boxed().toList()
+        : store.transactionSlots().between(task.table(), task.from(), task.to());
+    for (int slot : WorkingSet.retry(store, batches -> prepared(task, candidates, batches.get()))) {
+      run(task.table(), slot, task.epoch(), (_, _) -> true);
+    }
+  }
+
+  /** Collects the misses of all slots for one round of fetches. */
+  private List<Integer> prepared(RangeTask task, List<Integer> slots, Batch batch) {
+    List<Integer> prepared = new ArrayList<>();
+    CacheMissException missed = null;
+    for (int slot : slots) {
+      int stripe = store.locks().stripe(task.table(), slot);
+      store.locks().lock(stripe);
+      try {
+        requireLed(batch, task.table(), slot, task.epoch());
+        if (locks.isPrepared(batch, new Slot(task.table(), slot), task.epoch())) {
+          prepared.add(slot);
+        }
+      } catch (CacheMissException miss) {
+        missed = miss;
+      } finally {
+        store.locks().unlock(stripe);
+      }
+    }
+    if (missed != null) {
+      throw missed;
+    }
+    return prepared;
+  }
+
+  /** Like {@link #run}, even while a transaction holds the slot. For diagnostics and internal rows. */
+  public <T> T runIgnoringLock(int table, int slot, long epoch, SlotWork<T> work) {
     return WorkingSet.retry(store, batches -> attempt(table, slot, epoch, work, batches));
   }
 
@@ -137,7 +209,7 @@ public final class SingleSlotRunner {
     return readNow(table, slot, batch -> {
       requireLed(batch, table, slot, epoch);
       return epoch;
-    }, read);
+    }, unlessLocked(epoch, read));
   }
 
   private <T> @Nullable T readNow(int table, int slot, ToLongFunction<Batch> epoch, SlotWork<T> read) {
@@ -154,7 +226,7 @@ public final class SingleSlotRunner {
       } finally {
         batch.drop();
       }
-    } catch (TooMuchWorkException | CacheMissException tooLong) {
+    } catch (TooMuchWorkException | CacheMissException | SlotLockedException tooLong) {
       return null;
     } finally {
       store.locks().unlock(stripes);
@@ -178,6 +250,10 @@ public final class SingleSlotRunner {
     try {
       batch.bound(SlotExecutor.STEPS_AT_ONCE);
       KeySpace keys = batch.begin(table, slot, batch.epoch(table, slot));
+      if (locks.isSharded(table)
+          && new InternalKeys(batch, table, slot).get(TransactionKeys.prepared()) != null) {
+        return null;
+      }
       BlockingCommand waiting = park.parse(keys);
       Reply found = waiting.attempt(keys, waiting.keys());
       if (found != null) {

@@ -11,18 +11,17 @@ import io.pika.node.engine.task.Slot;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.TaskOwner;
 import io.pika.node.engine.task.Transaction;
+import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.engine.task.Unblock;
 import io.pika.node.engine.task.Watch;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
 import io.pika.node.store.ColdKeys;
 import io.pika.node.store.Store;
-import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.Notification;
 import io.pika.node.store.api.StoreException;
+import io.pika.node.transaction.protocol.Message;
 import io.pika.proxy.protocol.Reply;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +71,9 @@ public final class SlotExecutor {
   private final Followers followers;
   private final DelayedReplies answers;
   private final SingleSlotRunner oneSlot;
+  private final SlotLocks locks;
+  private final LockWaits lockWaits;
+  private final BlockedClientService blocked;
   private final MissRetries retries = new MissRetries(this);
   private volatile IntToLongFunction timeLimitMs = table -> 0;
   private final ReplyLog replies = new ReplyLog();
@@ -97,8 +99,11 @@ public final class SlotExecutor {
     this.room = new WriteAdmission(store);
     this.followers = followers;
     this.answers = new DelayedReplies(store, leadership, followers);
-    this.execution = new Execution(store, leadership, followers, parking, replies);
-    this.oneSlot = new SingleSlotRunner(store, leadership, gates, followers, answers);
+    this.locks = new SlotLocks(store, leadership);
+    this.lockWaits = new LockWaits(this, locks);
+    this.execution = new Execution(store, leadership, followers, parking, replies, locks);
+    this.blocked = new BlockedClientService(this, parking, execution, lockWaits);
+    this.oneSlot = new SingleSlotRunner(store, leadership, gates, followers, answers, locks, lockWaits);
   }
 
   /** @param told of what happened to keys and what scripts publish, when it is safe, in order within a batch; must not block */
@@ -136,6 +141,10 @@ public final class SlotExecutor {
     return leadership;
   }
 
+  public SlotLocks locks() {
+    return locks;
+  }
+
   public StripeGates gates() {
     return gates;
   }
@@ -144,10 +153,10 @@ public final class SlotExecutor {
     return room;
   }
 
-  /** Under the slot's lock: whether it is led here at this epoch, nobody waits in it, and the fast path can commit there. */
+  /** Under the slot's lock: whether it is led here at this epoch, nobody waits in it or has locked it, and the fast path can commit there. */
   public boolean needsNothingMore(int table, int slot, long epoch) {
     return leadership.check(table, slot, epoch) == Verdict.LEADS && !parking.hasWaiters(table, slot)
-        && answers.admitsFastPath(table, slot);
+        && answers.admitsFastPath(table, slot) && locks.isKnownUnlocked(store.batch(), table, slot, epoch);
   }
 
   /** For what is no command's batch. */
@@ -237,6 +246,9 @@ public final class SlotExecutor {
         if (ran.stopped() == RunResult.Stop.MISSED && MissRetries.workingSet(home) == null) {
           return retry(piece, ran.taken(), refused, home);
         }
+        if (ran.stopped() == RunResult.Stop.LOCKED && MissRetries.workingSet(home) == null) {
+          return awaitLock(piece, ran.taken(), home);
+        }
         boolean turnedOutLong = ran.stopped() == RunResult.Stop.TURN_OVER && ran.taken() == 0;
         return turnedOutLong ? sendAway(first, home) : ran;
       }
@@ -288,7 +300,7 @@ public final class SlotExecutor {
 
   private static boolean isLong(SlotTask task) {
     return switch (task.job()) {
-      case KeyHandler _ -> task.request().mayTakeLong();
+      case KeyHandler _,TransactionStep _ -> task.request().mayTakeLong();
       case Transaction transaction -> transaction.mayTakeLong();
       case Block _,Watch _,Unblock _ -> false;
     };
@@ -337,6 +349,13 @@ public final class SlotExecutor {
     return new RunResult(taken + waiting.size(), RunResult.Stop.AWAY, waiting);
   }
 
+  private RunResult awaitLock(List<SlotTask> piece, int taken, TaskOwner home) {
+    SlotTask task = piece.get(taken);
+    return lockWaits.enqueue(task, home)
+        ? new RunResult(taken + 1, RunResult.Stop.AWAY, List.of(task))
+        : RunResult.all(taken + 1);
+  }
+
   private RunResult sendAway(SlotTask task, TaskOwner home) {
     OffloadedTasks piece = new OffloadedTasks(stripe(task), List.of(task.waiting()), home);
     if (workers.offer(task.table(), () -> runLong(piece))) {
@@ -368,7 +387,10 @@ public final class SlotExecutor {
     Map<Slot, Verdict> refused = new HashMap<>();
     Execution.Executed executed = null;
     try {
-      long limitMs = timeLimitMs.applyAsLong(piece.table());
+      // A decided transaction must be applied, however long that takes.
+      long limitMs = one.getFirst().job() instanceof TransactionStep(Message.Commit _)
+          ? 0
+          : timeLimitMs.applyAsLong(piece.table());
       executed = execution.execute(one, refused, noWrites,
           limitMs == 0 ? Batch.UNBOUNDED : Batch.within(limitMs),
           MissRetries.workingSet(piece.home()));
@@ -443,8 +465,10 @@ public final class SlotExecutor {
         if (executed.stopped() == RunResult.Stop.MISSED && executed.taken() == 0
             && MissRetries.workingSet(piece.home()) == null) {
           retries.start(left, piece.home());
-        } else {
+        } else if (executed.stopped() != RunResult.Stop.LOCKED || piece.tasks().size() > 1) {
           piece.home().back(left);
+        } else if (!lockWaits.enqueue(left.getFirst(), piece.home())) {
+          piece.home().back(List.of());
         }
       });
     }
@@ -459,45 +483,18 @@ public final class SlotExecutor {
     }
   }
 
-  private void tell(List<SlotTask> tasks, Execution.Executed executed) {
+  void tell(List<SlotTask> tasks, Execution.Executed executed) {
     hotKeys.saw(tasks, executed.replies());
-    recheckParked(tasks);
-    executed.unfinished().forEach(
-        (place, epoch) -> workers.again(place.table(), () -> serveWaiting(place, epoch)));
+    blocked.afterBatch(tasks, executed);
     answers.tell(tasks, executed);
-  }
-
-  /** On a worker: more of those who wait in a slot, when a batch has served enough. */
-  private void serveWaiting(BlockedClients.Place place, long epoch) {
-    int stripe = store.locks().stripe(place.table(), place.slot());
-    tell(List.of(), WorkingSet.retry(store, batches -> {
-      Reply.Err noWrites = room.refusal();
-      store.locks().lock(stripe);
-      try {
-        return execution.serveWaiting(place, epoch, noWrites, batches.get());
-      } finally {
-        store.locks().unlock(stripe);
-      }
-    }));
-  }
-
-  /**
-   * A change of leadership that came while a request began to wait may not have found it. And one whose end is refused must not stay: the slot may be served again
-   * at the same epoch.
-   */
-  private void recheckParked(List<SlotTask> tasks) {
-    for (SlotTask task : tasks) {
-      if ((task.job() instanceof Block || task.job() instanceof Unblock)
-          && leadership.check(task.table(), task.slot(), task.epoch()) != Verdict.LEADS) {
-        recheck(new BlockedClients.Place(task.table(), task.slot()));
-      }
-    }
+    locks.afterBatch(tasks);
   }
 
   static boolean mayWrite(SlotTask task) {
     return switch (task.job()) {
       case KeyHandler _ -> task.request().mayWrite();
       case Transaction transaction -> transaction.mayWrite();
+      case TransactionStep step -> step.message().mayWrite();
       case Block park -> park.request().mayWrite();
       case Watch _,Unblock _ -> false;
     };
@@ -548,22 +545,7 @@ public final class SlotExecutor {
 
   /** Sends those away who wait where this node does not lead any more. To be called when leadership has changed. */
   public void recheckWaiting() {
-    // Those that a long command holds come last: nobody else needs to wait for it.
-    List<BlockedClients.Place> places = new ArrayList<>(parking.places());
-    places.sort(Comparator.comparing(place -> isHeld(place.table(), place.slot())));
-    places.forEach(this::recheck);
-  }
-
-  private void recheck(BlockedClients.Place place) {
-    Map<BlockedClients.Waiter, Verdict> strays;
-    int stripe = store.locks().stripe(place.table(), place.slot());
-    store.locks().lock(stripe);
-    try {
-      strays = parking.takeStrays(place, leadership);
-    } finally {
-      store.locks().unlock(stripe);
-    }
-    strays.forEach((waiter, verdict) -> waiter.task.reply().refused(verdict));
+    blocked.recheckAll();
   }
 
   /** Tasks, or batches of them, that stand before a slot which a long command holds. */

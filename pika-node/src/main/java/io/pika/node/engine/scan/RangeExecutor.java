@@ -65,7 +65,10 @@ public final class RangeExecutor {
 
   /** Replies with the count of keys. */
   public void count(RangeTask task) {
-    answer(task, () -> Reply.of(executor.store().keys(task.table(), task.from(), task.to())));
+    answer(task, () -> {
+      executor.oneSlot().awaitPrepared(task);
+      return Reply.of(executor.store().keys(task.table(), task.from(), task.to()));
+    });
   }
 
   /** Replies with the counts of keys, hits, misses and expired keys. */
@@ -125,6 +128,7 @@ public final class RangeExecutor {
   /** Replies with numbers of slots and their counts of keys, in turn; slots without keys are left out. */
   public void countBySlot(RangeTask task, int from, int to) {
     answer(task, () -> {
+      executor.oneSlot().awaitPrepared(task);
       List<Reply> counts = new ArrayList<>();
       try (SlotWalk walk = executor.store().walk(task.table(), Math.max(from, task.from()),
           Math.min(to, task.to()))) {

@@ -29,6 +29,8 @@ public record RunResult(int taken, Stop stopped, List<SlotTask> away) {
     TURN_OVER,
     /** The next task needs remote data. The executor handles this; callers never see it. */
     MISSED,
+    /** A transaction has locked the next task's slot. The executor handles this too. */
+    LOCKED,
     /** The rest is for another call when those that went away are back. */
     AWAY
   }

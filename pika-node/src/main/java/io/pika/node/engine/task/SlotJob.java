@@ -3,7 +3,7 @@ package io.pika.node.engine.task;
 import io.pika.proxy.protocol.Request;
 
 /** What a task runs in its slot, under the slot's lock; all that it changes is one record. */
-public sealed interface SlotJob permits KeyHandler, Transaction, Watch, Block, Unblock {
+public sealed interface SlotJob permits KeyHandler, Transaction, Watch, Block, Unblock, TransactionStep {
 
   /** Finds what runs one command. */
   interface Finder {

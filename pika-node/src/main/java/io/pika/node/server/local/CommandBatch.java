@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,18 +118,27 @@ public final class CommandBatch implements LocalBatch, TaskOwner {
 
   @Override
   public void execute(Table table, int slot, Request request, int protocol, ReplySink sink) {
-    SlotJob job = jobs.find(request);
-    if (job == null) {
-      request.release();
-      sink.reply(NOT_BOUND);
+    SlotTask task = task(table, slot, request, protocol, sink);
+    if (task == null) {
       return;
     }
-    LocalTask task = new LocalTask(table.id(), slot, request, protocol, sink);
-    tasks.add(new SlotTask(table.id(), slot, table.range(slot).epoch(), request, job, task));
+    tasks.add(task);
     bytes += request.rawLength();
     if (!isHeldUp() && (tasks.size() >= MAX_COMMANDS || bytes >= MAX_BYTES)) {
       run();
     }
+  }
+
+  /** Null if the request cannot run, and has been answered. */
+  private @Nullable SlotTask task(Table table, int slot, Request request, int protocol, ReplySink sink) {
+    SlotJob job = jobs.find(request);
+    if (job == null) {
+      request.release();
+      sink.reply(NOT_BOUND);
+      return null;
+    }
+    return new SlotTask(table.id(), slot, table.range(slot).epoch(), request, job,
+        new LocalTask(table.id(), slot, request, protocol, sink));
   }
 
   @Override
@@ -258,6 +268,23 @@ public final class CommandBatch implements LocalBatch, TaskOwner {
 
   private static long key(int table, int slot) {
     return (long) table << 32 | slot;
+  }
+
+  /**
+   * Runs one request instead of a batch, and waits for nothing.
+   *
+   * @param then runs on any thread, once it has been executed or refused
+   */
+  void runAlone(Table table, int slot, Request request, int protocol, ReplySink sink, Runnable then) {
+    SlotTask task = task(table, slot, request, protocol, sink);
+    if (task == null) {
+      then.run();
+      return;
+    }
+    LoneTask.run(engine, task, () -> {
+      rest(List.of());
+      then.run();
+    });
   }
 
   /** On a thread that may wait: all has been executed or refused when it returns. */

@@ -6,17 +6,15 @@ import io.pika.node.engine.spi.TaskReply;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.Block;
 import io.pika.node.engine.task.KeyHandler;
-import io.pika.node.engine.task.RunResult;
 import io.pika.node.engine.task.SlotJob;
 import io.pika.node.engine.task.SlotTask;
-import io.pika.node.engine.task.TaskOwner;
 import io.pika.node.engine.task.Transaction;
+import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.engine.task.Unblock;
 import io.pika.node.engine.task.Watch;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.LocalWaits;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,45 +54,22 @@ public final class LocalBlockedRequests implements LocalWaits {
       case Unblock unpark -> {
         // Whoever has not begun to wait would not be found: its end must come behind it.
         if (onTheirWay.computeIfPresent(unpark.ticket(), (_, _) -> Optional.of(task)) == null) {
-          run(task, () -> {});
+          LoneTask.run(engine, task, () -> {});
         }
       }
-      case KeyHandler _ -> run(task, () -> {});
-      case Transaction _,Watch _ ->
+      case KeyHandler _ -> LoneTask.run(engine, task, () -> {});
+      case Transaction _,Watch _,TransactionStep _ ->
         throw new IllegalArgumentException(request + " does not wait");
     }
   }
 
   private void begin(SlotTask task, Bytes ticket) {
     onTheirWay.put(ticket, Optional.empty());
-    run(task, () -> {
+    LoneTask.run(engine, task, () -> {
       Optional<SlotTask> end = onTheirWay.remove(ticket);
       if (end != null) {
-        end.ifPresent(unpark -> run(unpark, () -> {}));
+        end.ifPresent(unpark -> LoneTask.run(engine, unpark, () -> {}));
       }
     });
-  }
-
-  /** @param then when it has been executed or refused, on any thread */
-  private void run(SlotTask task, Runnable then) {
-    RunResult ran = engine.run(List.of(task), new TaskOwner() {
-      @Override
-      public void execute(Runnable work) {
-        work.run();
-      }
-
-      @Override
-      public void back(List<SlotTask> notTaken) {
-        if (notTaken.isEmpty()) {
-          then.run();
-        } else {
-          // It has only waited: for room, or for the disk.
-          run(notTaken.getFirst(), then);
-        }
-      }
-    });
-    if (ran.away().isEmpty()) {
-      then.run();
-    }
   }
 }

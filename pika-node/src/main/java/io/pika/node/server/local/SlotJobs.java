@@ -8,8 +8,10 @@ import io.pika.node.engine.task.BlockingCommand;
 import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.engine.task.SlotJob;
 import io.pika.node.engine.task.Transaction;
+import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.engine.task.Unblock;
 import io.pika.node.engine.task.Watch;
+import io.pika.node.transaction.protocol.MessageCodec;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
@@ -36,6 +38,9 @@ public final class SlotJobs {
     try {
       if (command == Command.EXEC) {
         return Transaction.parse(request, this::handler);
+      }
+      if (command == Command.PKTX) {
+        return new TransactionStep(MessageCodec.message(request));
       }
       if (command == Command.WAIT) {
         return wait(request);

@@ -14,6 +14,7 @@ import io.pika.node.engine.task.RangeTask;
 import io.pika.node.engine.task.SlotJob;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.Tagged;
+import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.engine.task.Unblock;
 import io.pika.node.feed.Feed;
 import io.pika.node.gateway.KeyCountProbe;
@@ -27,6 +28,7 @@ import io.pika.node.server.local.ForwardedBatches;
 import io.pika.node.server.local.RangeCommands;
 import io.pika.node.server.local.RangeRunner;
 import io.pika.node.server.local.SlotJobs;
+import io.pika.node.transaction.protocol.Message;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerStatus;
@@ -217,9 +219,22 @@ public final class PeerRequests implements PeerService {
         reply.done(CommandBatch.NOT_BOUND);
         return;
       }
+      if (job instanceof TransactionStep step) {
+        addStep(forwarded, request, step, reply);
+        return;
+      }
       recordActivity(forwarded, request);
       batch.add(new SlotTask(forwarded.table(), forwarded.slotFrom(), forwarded.epoch(), request, job,
           inOrder(forwarded, reply), false, forwarded.client(), Tagged.of(forwarded)));
+    }
+
+    /** A step is idempotent, so it stores no reply. Cleaning up does not keep a table awake. */
+    private void addStep(PeerRequest forwarded, Request request, TransactionStep step, TaskReply reply) {
+      if (!(step.message() instanceof Message.Forget || step.message() instanceof Message.Resolve)) {
+        activity.touch(forwarded.table());
+      }
+      batch.add(
+          new SlotTask(forwarded.table(), forwarded.slotFrom(), forwarded.epoch(), request, step, reply));
     }
 
     /** Resolving or cancelling a blocking command does not keep a table awake. */

@@ -5,6 +5,7 @@ import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.RunResult;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.TaskOwner;
+import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.server.local.DelayedReplyBytes;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
@@ -75,7 +76,9 @@ final class PeerTasks {
       }
       Trip trip = new Trip();
       RunResult ran = engine.run(batch, trip);
-      trip.tasks = ran.away();
+      trip.tasks = ran.away().isEmpty()
+          ? List.of()
+          : ran.away().stream().filter(PeerTasks::isOrdered).toList();
       trip.tasks.forEach(task -> away.computeIfAbsent(lane(task), _ -> new ArrayList<>(0)));
       makeReady(batch.subList(ran.taken(), batch.size()));
       stopped = ran.stopped();
@@ -143,7 +146,9 @@ final class PeerTasks {
     }
     for (SlotTask task : tasks) {
       Verdict why = refused.get(slot(task));
-      if (why != null) {
+      if (!isOrdered(task)) {
+        ready.add(task);
+      } else if (why != null) {
         task.reply().refused(why);
       } else {
         away.getOrDefault(lane(task), ready).add(task);
@@ -187,6 +192,11 @@ final class PeerTasks {
   /** A task that was run here has been refused. On the loop. */
   void refused(int table, int slot, Verdict why) {
     refused.put(slot(table, slot), why);
+  }
+
+  /** A transaction step may release the lock that a lane waits for, so it belongs to none. */
+  private static boolean isOrdered(SlotTask task) {
+    return !(task.job() instanceof TransactionStep);
   }
 
   /** Tasks of one lane keep their order. If the peer tags its clients, a client that waits for remote data delays no other. */

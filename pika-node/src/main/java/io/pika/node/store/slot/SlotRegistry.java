@@ -16,6 +16,8 @@ import io.pika.node.store.format.Layout.SlotHeader;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memory.Slabs;
 import io.pika.node.store.memtable.Memtable;
+import io.pika.node.store.transaction.TransactionKeys;
+import io.pika.node.store.transaction.TransactionSlots;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +47,7 @@ public final class SlotRegistry implements AutoCloseable {
   private final AtomicLong lives;
   private final ConcurrentHashMap<Integer, TableSlots> tables = new ConcurrentHashMap<>();
   private final DueSlots due = new DueSlots();
+  private final TransactionSlots transactions = new TransactionSlots();
 
   /** @param isDropping by table id; the slots of such a table are refused */
   public SlotRegistry(EngineReader engine, StoreOptions options, long nowMs, IntPredicate isDropping) {
@@ -132,6 +135,7 @@ public final class SlotRegistry implements AutoCloseable {
       slots.forEach(discard);
     }
     due.forget(table);
+    transactions.removeTable(table);
   }
 
   /** Applies a logged effect to the memtable, under the slot's lock or during recovery. */
@@ -144,6 +148,8 @@ public final class SlotRegistry implements AutoCloseable {
           due(slot, Layout.dueOf(put.key()));
         } else if (put.key()[0] == Layout.STRAYS) {
           due(slot, AT_ONCE);
+        } else if (TransactionKeys.isPrepared(put.key()) || TransactionKeys.isDecision(put.key())) {
+          transactions.add(slot.table(), slot.slot());
         }
       }
       case LogRecord.Delete delete -> layer.put(HashedKey.of(delete.key()), Memtable.DELETED);
@@ -163,9 +169,13 @@ public final class SlotRegistry implements AutoCloseable {
     }
   }
 
-  /** Schedules the expirer for keys in the engine. Keys in memtables were scheduled when they were written. */
+  /** Schedules the expirer and transaction recovery for keys in the engine. Keys in memtables were scheduled when they were written. */
   public void findDue(int table, int slot) {
     byte[] prefix = Layout.prefix(table, slot);
+    // A remote read is left to recovery, which skips one-slot tables.
+    if (remote != null || hasTransactionRows(prefix)) {
+      transactions.add(table, slot);
+    }
     try (EngineIterator index = engine.iterate(prefix, Layout.EXPIRY_FROM, Layout.EXPIRY_TO)) {
       index.seek(Layout.EXPIRY_FROM);
       if (index.valid()) {
@@ -175,6 +185,17 @@ public final class SlotRegistry implements AutoCloseable {
     if (engine.get(Layout.key(prefix, Layout.STRAYS_KEY)) != null) {
       due.offer(table, slot, AT_ONCE);
     }
+  }
+
+  private boolean hasTransactionRows(byte[] prefix) {
+    try (EngineIterator rows = engine.iterate(prefix, TransactionKeys.prepared(), TransactionKeys.end())) {
+      rows.seek(TransactionKeys.prepared());
+      return rows.valid();
+    }
+  }
+
+  public TransactionSlots transactionSlots() {
+    return transactions;
   }
 
   /**

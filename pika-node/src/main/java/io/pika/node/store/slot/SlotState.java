@@ -94,6 +94,8 @@ public final class SlotState {
   /** Held by {@link WatchLogs}; null: nobody watched the slot. */
   private @Nullable WeakReference<WatchLog> watchLog;
   private @Nullable KeyListener listener;
+  /** The epoch at which the leader has read the prepared transaction; 0: it must read it again. */
+  private long lockEpoch;
   /** Null until a command misses. Members are removed without the lock. */
   private @Nullable Set<FetchedRows> fetchedRows;
   /** Null unless a replica read waits for the next record. */
@@ -230,6 +232,7 @@ public final class SlotState {
   public void recordApplied(long recordEpoch, int checksum, long keyCount) {
     advance(recordEpoch, checksum);
     keys = keyCount;
+    lockEpoch = 0;
     if (recordWaiters != null) {
       recordWaiters.forEach(Runnable::run);
       recordWaiters = null;
@@ -264,6 +267,14 @@ public final class SlotState {
 
   public boolean hasUncommitted() {
     return !isCommitted(epoch, index);
+  }
+
+  public long lockEpoch() {
+    return lockEpoch;
+  }
+
+  public void lockEpoch(long loadedAt) {
+    lockEpoch = loadedAt;
   }
 
   public void keyAdded() {

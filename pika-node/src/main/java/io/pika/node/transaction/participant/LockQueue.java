@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,8 @@ public final class LockQueue {
 
   private final BooleanSupplier isLocked;
   private final SequencedMap<Waiter, State> waiters = new LinkedHashMap<>();
+  private boolean advancing;
+  private boolean stalled;
 
   LockQueue(BooleanSupplier isLocked) {
     this.isLocked = isLocked;
@@ -58,10 +61,32 @@ public final class LockQueue {
 
   /** If the slot is unlocked, wakes the first transaction, or else all commands before it. */
   public void advance() {
-    takeTurn().forEach(Waiter::wake);
+    synchronized (this) {
+      // A waiter may leave within its wake call. One loop serves all such calls, so a long queue does not overflow the stack.
+      if (advancing) {
+        return;
+      }
+      advancing = true;
+    }
+    try {
+      for (List<Waiter> turn = nextTurn(); !turn.isEmpty(); turn = nextTurn()) {
+        turn.forEach(Waiter::wake);
+      }
+    } catch (RuntimeException | Error e) {
+      synchronized (this) {
+        advancing = false;
+      }
+      throw e;
+    }
   }
 
-  private synchronized List<Waiter> takeTurn() {
+  private synchronized List<Waiter> nextTurn() {
+    List<Waiter> turn = takeTurn();
+    advancing = !turn.isEmpty();
+    return turn;
+  }
+
+  private List<Waiter> takeTurn() {
     if (waiters.isEmpty() || isLocked.getAsBoolean()) {
       return List.of();
     }
@@ -79,17 +104,36 @@ public final class LockQueue {
 
   /** Removes the waiters whose deadline has passed before their turn, and advances. */
   public void expire(long clockMs) {
+    remove(waiter -> waiter.deadlineMs() <= clockMs);
+  }
+
+  /** Ends the wait of these transactions as if it had timed out. */
+  public void cancel(Predicate<TransactionId> transactions) {
+    remove(waiter -> waiter.transaction() != null && transactions.test(waiter.transaction()));
+  }
+
+  private void remove(Predicate<Waiter> isLate) {
     List<Waiter> late = new ArrayList<>();
     synchronized (this) {
       waiters.forEach((waiter, state) -> {
-        if (state == State.WAITING && waiter.deadlineMs() <= clockMs) {
+        if (state == State.WAITING && isLate.test(waiter)) {
           late.add(waiter);
+          stalled |= waiter.transaction() == null;
         }
       });
       late.forEach(waiters::remove);
     }
     late.forEach(Waiter::timedOut);
     advance();
+  }
+
+  /** Whether a command has timed out since the lock last changed hands. */
+  public synchronized boolean isStalled() {
+    return stalled;
+  }
+
+  synchronized void granted() {
+    stalled = false;
   }
 
   public synchronized int size() {

@@ -60,6 +60,10 @@ public final class Participant {
 
   public boolean isPrepared() { return holder instanceof Prepared; }
 
+  public Optional<TransactionId> holder() {
+    return Optional.ofNullable(holder).map(Holder::id);
+  }
+
   /** Whether a LOCK of this transaction need not wait. */
   public boolean admits(TransactionId id) {
     Holder current = holder;
@@ -113,6 +117,7 @@ public final class Participant {
             clockMs + LOCK_TIMEOUT_MS);
     Bytes results = serve(lock.reads(), granted.nowMs, storage);
     hold(granted, storage);
+    queue.granted();
     return new Response.Locked(granted.token, granted.nowMs, results);
   }
 

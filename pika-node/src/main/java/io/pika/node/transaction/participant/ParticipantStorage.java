@@ -16,6 +16,7 @@ public interface ParticipantStorage {
 
   byte @Nullable [] row(byte[] key);
 
+  /** The row does not exist yet. */
   void putRow(byte[] key, byte[] value);
 
   void deleteRow(byte[] key);
