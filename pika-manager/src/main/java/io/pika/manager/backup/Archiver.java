@@ -12,7 +12,6 @@ import io.pika.manager.state.TableRecord;
 import io.pika.manager.task.Descriptors;
 import io.pika.manager.task.TaskFailure;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -65,7 +64,7 @@ public final class Archiver {
     }
     Backup backup = current.backup();
     ByteString descriptor = Descriptors.of(backups.term(), table.id()).toByteString();
-    Map<Integer, BackupAnswer> answers = nodes.onEach(Shares.ofLeaders(table, new BitSet()),
+    Map<Integer, BackupAnswer> answers = nodes.onEach(Shares.ofLeaders(table),
         share -> BackupNodes.order(id).setReadLog(ReadLog.newBuilder().setBackup(backup).setSlots(share)),
         BackupNodes.Listener.NONE);
     Segment segment = merge(answers.values());

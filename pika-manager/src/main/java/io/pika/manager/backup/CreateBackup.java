@@ -5,11 +5,11 @@ import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.Tenant;
 import io.pika.core.rpc.BackupProto.Backup;
 import io.pika.core.rpc.BackupProto.Backup.Trigger;
-import io.pika.core.rpc.BackupProto.BackupAnswer.State;
-import io.pika.core.rpc.BackupProto.BackupOrder;
+import io.pika.core.rpc.BackupProto.BackupAnswer;
 import io.pika.core.rpc.BackupProto.BackupStatus;
 import io.pika.core.rpc.BackupProto.Capture;
 import io.pika.core.rpc.BackupProto.Commit;
+import io.pika.core.rpc.BackupProto.Cut;
 import io.pika.core.rpc.BackupProto.SlotSet;
 import io.pika.core.rpc.TableDescriptor;
 import io.pika.core.topology.BackupAttachments;
@@ -27,15 +27,13 @@ import io.pika.manager.task.TaskContext;
 import io.pika.manager.task.TaskFailure;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 
-/** One attempt of a backup job. Each leader uploads an image of its slots; finished images are saved with the job and survive a retry. */
+/** One attempt of a backup job. The leaders snapshot their slots at one consistent cut, and each uploads an image of them. */
 final class CreateBackup {
   private final TaskContext job;
   private final BackupNodes nodes;
@@ -80,41 +78,50 @@ final class CreateBackup {
     }
   }
 
-  /** Returns the manifests' keys. A part is saved as {@code part.SLOTCOUNT.KEY = bitmap of its slots}. */
+  /** Returns the manifests' keys. They survive a retry only together: images of different cuts could hold half of a transaction. */
   private List<String> capture(TableRecord table) throws InterruptedException {
-    String part = "part." + table.slots() + ".";
-    List<String> manifests = new ArrayList<>();
-    BitSet captured = new BitSet();
-    job.job().task().values().forEach((name, bitmap) -> {
-      if (name.startsWith(part)) {
-        manifests.add(name.substring(part.length()));
-        captured.or(BitSet.valueOf(Base64.getDecoder().decode(bitmap)));
-      }
-    });
-    Map<Integer, SlotSet> shares = Shares.ofLeaders(table, captured);
-    BackupNodes.Listener progress = BackupNodes.progress(job, "keys");
-    nodes.onEach(shares, this::captureOrder, (node, answer) -> {
-      progress.answered(node, answer);
-      if (answer.getState() == State.DONE) {
-        job.save(Map.of(part + answer.getManifest(), bitmap(Objects.requireNonNull(shares.get(node)))));
-      }
-    }).forEach((node, answer) -> manifests.add(BackupNodes.check(node, answer).getManifest()));
-    return manifests;
+    String saved = "manifests." + table.slots();
+    if (job.value(saved).isEmpty()) {
+      Map<Integer, SlotSet> shares = Shares.ofLeaders(table);
+      String cut = table.isServerless() ? "" : cut(shares);
+      List<String> manifests = new ArrayList<>();
+      nodes
+          .onEach(shares,
+              share -> BackupNodes.order(id).setCapture(Capture.newBuilder().setSlots(share).setCut(cut)),
+              BackupNodes.progress(job, "keys"))
+          .forEach((node, answer) -> manifests.add(BackupNodes.check(node, answer).getManifest()));
+      job.save(Map.of(saved, String.join(" ", manifests)));
+    }
+    return List.of(job.value(saved).split(" ", -1));
   }
 
-  private BackupOrder.Builder captureOrder(SlotSet share) {
-    return BackupNodes.order(id)
-        .setCapture(Capture.newBuilder().setSlots(share).setHoldLog(backups.policy().getArchive()));
+  /** Returns the id under which the leaders hold their snapshots. */
+  private String cut(Map<Integer, SlotSet> shares) throws InterruptedException {
+    Cut cut = Cut.newBuilder().setId(UUID.randomUUID().toString()).setHoldLog(backups.policy().getArchive())
+        .build();
+    runStep(cut, Cut.Step.FLUSH, shares).forEach(BackupNodes::check);
+    try {
+      runStep(cut, Cut.Step.SNAPSHOT, shares).forEach(BackupNodes::check);
+      runStep(cut, Cut.Step.CONFIRM, shares).forEach(BackupNodes::check);
+    } catch (RuntimeException failure) {
+      runStep(cut, Cut.Step.RELEASE, shares);
+      throw failure;
+    }
+    return cut.getId();
   }
 
-  private static String bitmap(SlotSet share) {
-    BitSet slots = new BitSet();
-    share.getSlotsList().forEach(slots::set);
-    return Base64.getEncoder().encodeToString(slots.toByteArray());
+  private Map<Integer, BackupAnswer> runStep(Cut cut, Cut.Step step, Map<Integer, SlotSet> shares)
+      throws InterruptedException {
+    return nodes.onEach(shares,
+        share -> BackupNodes.order(id).setCut(cut.toBuilder().setStep(step).setSlots(share)),
+        BackupNodes.Listener.NONE);
   }
 
   private Backup commit(TableRecord table, List<String> manifests) throws InterruptedException {
     TableDescriptor descriptor = Descriptors.of(job.term(), table.id());
+    if (descriptor.getSlots() != table.slots()) {
+      throw NodeChannels.unavailable("the table's slots were doubled during the backup");
+    }
     Backup.Builder backup = Backup.newBuilder().setId(id).setClusterId(descriptor.getClusterId())
         .setTable(table.id())
         .setTableName(descriptor.getName()).setServerless(table.isServerless()).setSlotCount(table.slots())

@@ -4,7 +4,6 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.rpc.BackupProto.SlotSet;
 import io.pika.manager.state.TableRecord;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,22 +14,22 @@ import java.util.stream.IntStream;
 final class Shares {
   private Shares() {}
 
-  static Map<Integer, SlotSet> ofLeaders(TableRecord table, BitSet except) {
-    return divide(table, except, range -> List.of(range.leader()));
+  static Map<Integer, SlotSet> ofLeaders(TableRecord table) {
+    return divide(table, range -> List.of(range.leader()));
   }
 
   static Map<Integer, SlotSet> ofReplicas(TableRecord table) {
-    return divide(table, new BitSet(), SlotRange::replicas);
+    return divide(table, SlotRange::replicas);
   }
 
-  private static Map<Integer, SlotSet> divide(TableRecord table, BitSet except,
+  private static Map<Integer, SlotSet> divide(TableRecord table,
       Function<SlotRange, List<Integer>> nodes) {
     Map<Integer, List<Integer>> slots = new TreeMap<>();
     for (SlotRange range : table.ranges()) {
       for (int node : table.isServerless()
           ? List.of(table.asServerless().storage().node())
           : nodes.apply(range)) {
-        IntStream.rangeClosed(range.from(), range.to()).filter(slot -> !except.get(slot))
+        IntStream.rangeClosed(range.from(), range.to())
             .forEach(slot -> slots.computeIfAbsent(node, _ -> new ArrayList<>()).add(slot));
       }
     }

@@ -6,6 +6,7 @@ import io.pika.core.rpc.BackupProto.BackupAnswer;
 import io.pika.core.rpc.BackupProto.BackupAnswer.State;
 import io.pika.core.rpc.BackupProto.BackupOrder;
 import io.pika.core.rpc.BackupProto.Capture;
+import io.pika.core.rpc.BackupProto.Cut;
 import io.pika.core.rpc.BackupProto.Load;
 import io.pika.core.rpc.BackupProto.Replay;
 import io.pika.core.rpc.BackupProto.SlotSet;
@@ -53,6 +54,7 @@ public final class BackupService implements AutoCloseable {
   private final BackupImages images;
   private final Archives archives;
   private final @Nullable ClassicTables classic;
+  private final @Nullable SnapshotSets snapshots;
   private final @Nullable LogArchiver archiver;
   private final @Nullable ServerlessTables serverless;
   private final OperationRunner runner = new OperationRunner(this::run);
@@ -73,10 +75,13 @@ public final class BackupService implements AutoCloseable {
     Data data = options.data();
     if (data == null) {
       classic = null;
+      snapshots = null;
       archiver = null;
     } else {
       LeaderReads reads = new LeaderReads(topology, data.leadership(), data.followers(), data.store().log());
       classic = new ClassicTables(data.store(), blocks, reads);
+      snapshots = new SnapshotSets(data.store(), reads);
+      var _ = timer.scheduleWithFixedDelay(snapshots::releaseAbandoned, 10, 10, TimeUnit.SECONDS);
       archiver = new LogArchiver(data.store(), blocks, reads);
       var _ = timer.scheduleWithFixedDelay(archiver::releaseExpiredHolds, 1, 1, TimeUnit.MINUTES);
     }
@@ -88,6 +93,9 @@ public final class BackupService implements AutoCloseable {
     if (order.getId().isEmpty()) {
       return BackupAnswer.newBuilder().setState(State.DONE).build();
     }
+    if (snapshots != null && order.hasCapture()) {
+      snapshots.keepAlive(order.getCapture().getCut());
+    }
     return runner.poll(order);
   }
 
@@ -96,6 +104,7 @@ public final class BackupService implements AutoCloseable {
     String id = order.getBackup();
     BackupAnswer.Builder answer = BackupAnswer.newBuilder().setState(State.DONE);
     switch (order.getOperationCase()) {
+      case CUT -> cut(id, order.getCut());
       case CAPTURE -> answer.setManifest(capture(id, order.getCapture(), progress));
       case COMMIT -> answer
           .addBackups(imagesOf(order.getCommit().getBackup().getTable()).commit(order.getCommit(), progress));
@@ -124,15 +133,23 @@ public final class BackupService implements AutoCloseable {
     return new BackupImages(blocks.encryptingFor(table), catalog);
   }
 
+  private void cut(String id, Cut cut) throws StorageException {
+    if (cut.getHoldLog()) {
+      role(archiver).holdLog(new BackupPrefix(id));
+    }
+    role(snapshots).run(cut);
+  }
+
   private String capture(String id, Capture capture, Progress progress) throws StorageException {
     Table table = table(capture.getSlots());
-    BackupPrefix prefix = catalog.markPending(id);
-    if (capture.getHoldLog()) {
-      role(archiver).holdLog(prefix);
+    BackupPrefix prefix = new BackupPrefix(id);
+    Image image;
+    try (SnapshotSet cut = table.isServerless() ? null : role(snapshots).remove(capture.getCut())) {
+      catalog.markPending(id);
+      image = cut == null
+          ? role(serverless).capture(table, prefix, progress)
+          : role(classic).capture(table.id(), cut, prefix, progress);
     }
-    Image image = table.isServerless()
-        ? role(serverless).capture(table, prefix, progress)
-        : role(classic).capture(capture.getSlots(), prefix, progress);
     return imagesOf(table.id()).store(image, table.slots(), prefix);
   }
 

@@ -19,6 +19,7 @@ import io.pika.node.store.transfer.SlotRebuild;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Copies slots between a data node's store and images. */
@@ -35,24 +36,16 @@ final class ClassicTables {
     this.reads = reads;
   }
 
-  /** Takes one snapshot at a time, because each keeps a copy of its slot's write buffer. The image's time is that of the last. */
-  Image capture(SlotSet share, BackupPrefix prefix, Progress progress) throws StorageException {
-    share.getSlotsList().forEach(slot -> progress.expect(store.keysAbout(share.getTable(), slot, slot)));
-    try (ImageBuilder image = new ImageBuilder(blocks.encryptingFor(share.getTable()), prefix::newPack)) {
-      long timeMs = 0;
-      for (int slot : share.getSlotsList()) {
+  Image capture(int table, SnapshotSet snapshots, BackupPrefix prefix, Progress progress)
+      throws StorageException {
+    snapshots.images().values().forEach(snapshot -> progress.expect(snapshot.summary().keys()));
+    try (ImageBuilder image = new ImageBuilder(blocks.encryptingFor(table), prefix::newPack)) {
+      for (Map.Entry<Integer, SlotImage> slot : snapshots.images().entrySet()) {
         progress.checkNotCancelled();
-        LeaderReads.Ticket ticket = reads.begin(share, slot);
-        try (SlotImage snapshot = store.images().take(share.getTable(), slot)) {
-          timeMs = store.nowMs();
-          reads.confirm(ticket, store.log().endPosition());
-          if (snapshot.summary().newest().index() > 0) {
-            copy(snapshot, slot, image, progress);
-          }
-        }
+        copy(slot.getValue(), slot.getKey(), image, progress);
       }
       reads.sync();
-      return image.finish().toBuilder().setTimeMs(timeMs).build();
+      return image.finish().toBuilder().setTimeMs(snapshots.timeMs()).build();
     }
   }
 

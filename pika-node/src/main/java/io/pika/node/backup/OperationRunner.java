@@ -42,6 +42,8 @@ final class OperationRunner implements AutoCloseable {
   private final ExecutorService copies = pool("backup-copy", 2);
   private final ExecutorService archives = pool("backup-archive", 2);
   private final ExecutorService metadata = pool("backup-catalog", 4);
+  /** Transactions wait for these, so they never queue behind the object store. */
+  private final ExecutorService cuts = pool("backup-cut", 16);
 
   OperationRunner(Handler handler) {
     this.handler = handler;
@@ -79,6 +81,7 @@ final class OperationRunner implements AutoCloseable {
   private Operation start(BackupOrder order) {
     ExecutorService pool = switch (order.getOperationCase()) {
       case CAPTURE, VERIFY, REPLAY, LOAD -> copies;
+      case CUT -> cuts;
       case READ_LOG, APPEND -> archives;
       case COMMIT, LIST, DESCRIBE, DELETE, LIST_PENDING, DISCARD, STORE_KEYRINGS, OPERATION_NOT_SET ->
         metadata;
@@ -119,10 +122,11 @@ final class OperationRunner implements AutoCloseable {
   /** Waits for the operations that use the store, which is closed next. */
   @Override
   public void close() {
-    List.of(copies, archives, metadata).forEach(ExecutorService::shutdown);
+    List.of(copies, archives, metadata, cuts).forEach(ExecutorService::shutdown);
     operations.values().forEach(operation -> operation.progress.cancel());
     try {
       copies.awaitTermination(5, TimeUnit.SECONDS);
+      cuts.awaitTermination(5, TimeUnit.SECONDS);
       archives.awaitTermination(5, TimeUnit.SECONDS);
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();

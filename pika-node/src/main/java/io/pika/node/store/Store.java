@@ -37,6 +37,7 @@ import io.pika.node.store.slot.Snapshots;
 import io.pika.node.store.slot.StripedLocks;
 import io.pika.node.store.slot.WatchLogs;
 import io.pika.node.store.transaction.TransactionSlots;
+import io.pika.node.store.transaction.TransactionGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -89,6 +90,7 @@ public final class Store implements AutoCloseable {
   private final HeavyKeys heavyKeys = new HeavyKeys();
   private final Snapshots snapshots;
   private final SlotImages images;
+  private final TransactionGate transactionGate;
   private volatile boolean tellsExpired;
   volatile IntSupplier featureLevel = () -> FeatureLevel.MIN;
   volatile IntFunction<@Nullable ChangeListener> changeListeners = _ -> null;
@@ -170,6 +172,7 @@ public final class Store implements AutoCloseable {
     this.snapshots = new Snapshots(engine, options.tierBytes(), System::nanoTime);
     this.images = new SlotImages(this);
     this.clock = clock;
+    this.transactionGate = new TransactionGate(clock);
     long from = Replay.applied(engine);
     compactor = new Compactor(engine.maintenance(), options.deadBytes());
     reclaimer = new SpaceReclaimer(
@@ -285,6 +288,10 @@ public final class Store implements AutoCloseable {
   /** Contents of slots as they were, to be copied. */
   public SlotImages images() {
     return images;
+  }
+
+  public TransactionGate transactionGate() {
+    return transactionGate;
   }
 
   /** For the store's own packages, as are the flusher, the compactor and the engine. */

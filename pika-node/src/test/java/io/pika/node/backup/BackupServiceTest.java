@@ -3,6 +3,7 @@ package io.pika.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.pika.core.bytes.Bytes;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
@@ -13,6 +14,7 @@ import io.pika.core.rpc.BackupProto.BackupAnswer.State;
 import io.pika.core.rpc.BackupProto.BackupOrder;
 import io.pika.core.rpc.BackupProto.Capture;
 import io.pika.core.rpc.BackupProto.Commit;
+import io.pika.core.rpc.BackupProto.Cut;
 import io.pika.core.rpc.BackupProto.Describe;
 import io.pika.core.rpc.BackupProto.ListPage;
 import io.pika.core.rpc.BackupProto.Load;
@@ -28,9 +30,16 @@ import io.pika.node.encryption.KeySource;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.LogException;
 import io.pika.node.objectstore.ObjectStores;
+import io.pika.node.store.InternalKeys;
 import io.pika.node.store.SlotImage;
 import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.transaction.TransactionGate;
+import io.pika.node.store.transaction.TransactionGate.Step;
+import io.pika.node.store.transaction.TransactionKeys;
+import io.pika.node.transaction.protocol.DecisionRow;
+import io.pika.node.transaction.protocol.PreparedRow;
+import io.pika.node.transaction.protocol.TransactionId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -51,6 +60,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One data node's operations, called in the order in which the manager calls them. */
 class BackupServiceTest {
@@ -196,10 +207,96 @@ class BackupServiceTest {
     put(0, "key");
     Backup backup = backUp();
     place(SOURCE, TableState.READY, 2);
-    assertThat(run(capture(0)).getError()).contains("does not lead slot 0");
+    assertThat(run(cut(Cut.Step.SNAPSHOT, 0)).getError()).contains("does not lead slot 0");
     place(2, TableState.READY, 1);
     assertThat(run(load(backup.getManifest(), 2)).getError()).contains("not being restored");
     assertThat(contents(2)).isEmpty();
+  }
+
+  @Test
+  void transactionsPauseForTheSnapshotsButNotForTheUpload() throws Exception {
+    put(0, "before");
+    done(cut(Cut.Step.SNAPSHOT, 0));
+    assertThat(Step.values()).noneMatch(this::admits);
+    done(cut(Cut.Step.CONFIRM, 0));
+    assertThat(Step.values()).allMatch(this::admits);
+    put(0, "after");
+    bench.store().flush();
+    place(2, TableState.CREATING, 1);
+    done(load(done(upload(0)).getManifest(), 2));
+    assertThat(bench.keys(2, 0)).containsExactly("before");
+    assertThat(bench.store().images().count()).isZero();
+  }
+
+  @Test
+  void expiredPauseFailsTheCutOnlyIfATransactionHasPassed() throws Exception {
+    done(cut(Cut.Step.SNAPSHOT, 0));
+    done(cut(Cut.Step.SNAPSHOT, 1));
+    bench.nowMs += TransactionGate.MAX_PAUSE_MS;
+    assertThat(admits(Step.DECIDE)).isTrue();
+    assertThat(run(cut(Cut.Step.CONFIRM, 0)).getState()).isEqualTo(State.UNAVAILABLE);
+    assertThat(run(upload(0)).getError()).contains("not confirmed");
+    done(cut(Cut.Step.CONFIRM, 1));
+  }
+
+  @Test
+  void newLeaderDuringThePauseFailsTheCut() throws Exception {
+    done(cut(Cut.Step.SNAPSHOT, 0));
+    place(SOURCE, TableState.READY, 2);
+    assertThat(run(cut(Cut.Step.CONFIRM, 0)).getError()).contains("does not lead slot 0");
+  }
+
+  @Test
+  void releaseEndsARepeatedSnapshotStep() throws Exception {
+    put(0, "key");
+    done(cut(Cut.Step.SNAPSHOT, 0));
+    done(cut(Cut.Step.SNAPSHOT, 0));
+    done(cut(Cut.Step.RELEASE, 0));
+    assertThat(Step.values()).allMatch(this::admits);
+    assertThat(bench.store().images().count()).isZero();
+    assertThat(run(upload(0)).getState()).isEqualTo(State.UNAVAILABLE);
+  }
+
+  /** The image has the first steps, and the archive the rest. One step is logged by a clock that is ahead. */
+  @ParameterizedTest
+  @CsvSource({"0, 0", "0, 1", "0, 2", "0, 3", "1, 1", "1, 2", "2, 2", "2, 3"})
+  void restoreStopsBeforeAStepWhoseCauseHasALaterTime(int inImage, int ahead) throws Exception {
+    for (int step = 0; step < inImage; step++) {
+      logTransactionStep(step);
+    }
+    Backup backup = backUp();
+    long atMs = bench.nowMs + 10;
+    List<String> expected = List.of();
+    for (int step = inImage; step < 4; step++) {
+      expected = step == ahead ? contents(SOURCE) : expected;
+      bench.nowMs = step == ahead ? atMs + 1 : atMs;
+      logTransactionStep(step);
+    }
+    bench.nowMs += 10;
+    archive(backup);
+    assertThat(contents(restoreAt(atMs))).isEqualTo(expected);
+    assertThat(contents(restoreAt(atMs + 1))).isEqualTo(contents(SOURCE));
+  }
+
+  /** PREPARE and COMMIT are steps 0 and 2, in slot 1. DECIDE and FORGET are steps 1 and 3, in slot 0. */
+  private void logTransactionStep(int step) throws LogException {
+    TransactionId id = new TransactionId(1, 1);
+    int slot = 1 - step % 2;
+    bench.runInBatch(SOURCE, slot, (batch, keys) -> {
+      InternalKeys rows = new InternalKeys(batch, SOURCE, slot);
+      if (step == 1 || step == 2) {
+        keys.put(StoreBench.bytes("key"), Entry.string(StoreBench.bytes("value"), 0));
+      }
+      switch (step) {
+        case 0 -> rows.put(TransactionKeys.prepared(), new PreparedRow(id, 1, 0, 0, Bytes.EMPTY).encode());
+        case 1 -> rows.put(DecisionRow.key(id), new DecisionRow(id, 0, SLOTS, List.of(1)).encode());
+        default -> rows.deleteIf(TransactionKeys.prepared(), (_, _) -> true);
+      }
+    });
+  }
+
+  private boolean admits(Step step) {
+    return bench.store().transactionGate().admits(SOURCE, 0, step);
   }
 
   /** The fixture has the objects of {@link #writeSample}, one per line as key and Base64 content. It must never be regenerated. */
@@ -287,8 +384,21 @@ class BackupServiceTest {
     return lastTable;
   }
 
-  private static BackupOrder.Builder capture(int slot) {
-    return order().setCapture(Capture.newBuilder().setSlots(slots(SOURCE, slot)).setHoldLog(true));
+  private BackupOrder.Builder capture(int slot) throws InterruptedException {
+    for (Cut.Step step : List.of(Cut.Step.FLUSH, Cut.Step.SNAPSHOT, Cut.Step.CONFIRM)) {
+      done(cut(step, slot));
+    }
+    return upload(slot);
+  }
+
+  /** Each slot stands for the share of one leader. */
+  private static BackupOrder.Builder cut(Cut.Step step, int slot) {
+    return order().setCut(
+        Cut.newBuilder().setId("cut" + slot).setStep(step).setSlots(slots(SOURCE, slot)).setHoldLog(true));
+  }
+
+  private static BackupOrder.Builder upload(int slot) {
+    return order().setCapture(Capture.newBuilder().setSlots(slots(SOURCE, slot)).setCut("cut" + slot));
   }
 
   private static BackupOrder.Builder readLog(Backup backup) {

@@ -18,6 +18,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A store without threads, on disks in memory: nothing happens but what a test says. */
@@ -103,14 +104,26 @@ public final class StoreBench implements AutoCloseable {
 
   /** One batch; each command is a record. */
   public void run(int table, int slot, List<Consumer<KeySpace>> commands) throws LogException {
+    commit(table, slot, batch -> commands.forEach(command -> {
+      command.accept(batch.begin(table, slot, 1));
+      batch.end();
+    }));
+  }
+
+  /** One command that also needs its batch. */
+  public void runInBatch(int table, int slot, BiConsumer<Batch, KeySpace> command) throws LogException {
+    commit(table, slot, batch -> {
+      command.accept(batch, batch.begin(table, slot, 1));
+      batch.end();
+    });
+  }
+
+  private void commit(int table, int slot, Consumer<Batch> work) throws LogException {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
       Batch batch = store.batch();
-      for (Consumer<KeySpace> command : commands) {
-        command.accept(batch.begin(table, slot, 1));
-        batch.end();
-      }
+      work.accept(batch);
       try {
         batch.commit();
       } catch (LogException e) {

@@ -27,6 +27,10 @@ public record DecisionRow(TransactionId id, long decidedAtMs, int slotCount, Lis
     return out.putId(id).toArray();
   }
 
+  public static TransactionId idOf(byte[] key) {
+    return Fields.id(ByteBuffer.wrap(key).position(TransactionKeys.PREFIX_BYTES));
+  }
+
   public byte[] encode() {
     return new FieldWriter().putByte(VERSION).putLong(decidedAtMs).putInt(slotCount)
         .putList(participants, FieldWriter::putInt).toArray();
@@ -35,7 +39,7 @@ public record DecisionRow(TransactionId id, long decidedAtMs, int slotCount, Lis
   /** Throws {@link IllegalArgumentException} if the value is damaged or has an unknown version. */
   public static DecisionRow decode(byte[] key, byte[] value) {
     return Fields.parse(value, VERSION,
-        in -> new DecisionRow(Fields.id(ByteBuffer.wrap(key).position(TransactionKeys.PREFIX_BYTES)),
+        in -> new DecisionRow(idOf(key),
             in.getLong(), in.getInt(),
             Fields.list(in, ByteBuffer::getInt)));
   }
