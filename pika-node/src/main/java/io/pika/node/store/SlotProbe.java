@@ -4,8 +4,9 @@ import io.pika.node.history.Position;
 import io.pika.node.store.api.Cleanup;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.slot.SlotState;
+import io.pika.node.store.transaction.TransactionKeys;
 
-/** What replica reads need to know of a slot beyond its {@code KeySpace}. The caller holds the slot's lock. */
+/** What replica reads and merges need to know of a slot beyond its {@code KeySpace}. The caller holds the slot's lock. */
 public final class SlotProbe {
   private SlotProbe() {}
 
@@ -17,6 +18,11 @@ public final class SlotProbe {
   /** See {@link SlotState#whenRecordApplied}. */
   public static boolean whenRecordApplied(Store store, int table, int slot, Runnable action) {
     return store.slots().state(table, slot).whenRecordApplied(action);
+  }
+
+  /** Whether a cross-slot transaction has prepared writes here. They may be committed and acknowledged already. */
+  public static boolean isPrepared(Batch batch, int table, int slot) {
+    return new InternalKeys(batch, table, slot).get(TransactionKeys.prepared()) != null;
   }
 
   /** Whether the key is stored, and it or one of its fields may expire by the given time. */

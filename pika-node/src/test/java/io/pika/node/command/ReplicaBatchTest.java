@@ -10,6 +10,9 @@ import io.pika.node.engine.EngineBench;
 import io.pika.node.engine.executor.ReplicaBatch;
 import io.pika.node.engine.executor.ReplicaBatch.Status;
 import io.pika.node.history.Position;
+import io.pika.node.log.LogException;
+import io.pika.node.store.InternalKeys;
+import io.pika.node.store.transaction.TransactionKeys;
 import io.pika.proxy.protocol.Reply;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -105,6 +108,16 @@ class ReplicaBatchTest implements ReplicaBatch.Owner {
       assertThat(read("GET a", "MGET c b", "GET c")).containsExactly("1");
       assertThat(read("HGET h f")).isEmpty();
     }
+  }
+
+  @Test
+  void leavesASlotWithAPreparedTransactionToTheLeader() throws LogException {
+    assertThat(read("GET a")).containsExactly("1");
+    slot.bench.bench.runInBatch(RemoteSlot.TABLE, 0, (batch,
+        _) -> new InternalKeys(batch, RemoteSlot.TABLE, 0).put(TransactionKeys.prepared(), new byte[]{1}));
+    assertThat(read("GET a")).isEmpty();
+    slot.store.flush();
+    assertThat(read("GET a")).isEmpty();
   }
 
   @Test

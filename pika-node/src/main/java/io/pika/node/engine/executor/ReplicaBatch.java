@@ -156,6 +156,10 @@ public final class ReplicaBatch {
       attempt.begin(read.request);
     }
     try {
+      // The transaction's client may have its reply already. The leader makes the read wait for the outcome.
+      if (SlotProbe.isPrepared(batch, table, read.slot)) {
+        return null;
+      }
       Reply reply = reply(read, keys);
       if (reply instanceof Reply.InPieces || isExpiring(read, batch)) {
         reply.release();
