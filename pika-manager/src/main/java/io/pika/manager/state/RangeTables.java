@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class RangeTables {
   private static final Decision NOTHING = new Decision.Accepted(List.of(), 0);
   private static final String ROLLED_BACK = "the merge was rolled back because a replica failed or lagged,"
-      + " or the range grew too large; try again";
+      + " a transaction was unfinished, or the range grew too large; try again";
 
   private RangeTables() {}
 

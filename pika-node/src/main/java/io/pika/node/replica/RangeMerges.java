@@ -14,9 +14,13 @@ import io.pika.node.log.LogException;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.TableGoneException;
+import io.pika.node.store.transaction.TransactionGate;
 import io.pika.node.store.transfer.SlotMerge;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -30,9 +34,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeMerges {
   private static final long POLL_MICROS = 300;
+  private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final TwinsAnswer DONE = TwinsAnswer.newBuilder().setInStep(true).build();
   private static final TwinsAnswer OUTDATED = notYet("has another version of the table");
   private static final TwinsAnswer LAGGING = notYet("waits for its followers");
+  private static final TwinsAnswer IN_TRANSACTION = notYet("waits for a cross-slot transaction");
 
   private final int self;
   private final Topology topology;
@@ -42,6 +48,8 @@ final class RangeMerges {
   private final LongSupplier durableVersion;
   /** The newest order whose record is in the log. The manager repeats an order until the followers have it. */
   private @Nullable TwinsOrder written;
+  /** By table: keeps drained slots free of prepared transactions until the manager has closed them. */
+  private final Map<Integer, TransactionGate.Pause> drained = new HashMap<>();
 
   RangeMerges(int self, Topology topology, TopologyLeadership leadership, Store store, Followers followers,
       LongSupplier durableVersion) {
@@ -60,8 +68,10 @@ final class RangeMerges {
       return OUTDATED;
     }
     SlotMerge slots = new SlotMerge(store, table.id(), merge);
-    boolean beforeCommit = merge.phase() == RangeChange.Phase.PREPARE
-        || merge.phase() == RangeChange.Phase.COPY;
+    boolean beforeCommit = isBeforeCommit(merge);
+    if (merge.phase() != RangeChange.Phase.PREPARE) {
+      resumeTransactions(table.id());
+    }
     try {
       if (!order.equals(written)) {
         if (beforeCommit && slots.hasOrphanedKeys()) {
@@ -70,23 +80,65 @@ final class RangeMerges {
         if (beforeCommit && slots.isSourceTooLarge()) {
           return failed("the smaller range has more than " + (RangeChange.Merge.MAX_BYTES >> 20) + " MB");
         }
+        if (merge.phase() == RangeChange.Phase.COPY && slots.hasPreparedTransaction()) {
+          return IN_TRANSACTION;
+        }
         if (!write(table, merge, slots, ranges.span(ranges.indexOfSlot(merge.source())))) {
           return OUTDATED;
         }
         written = order;
       }
+      if (isLagging(order, table, merge)) {
+        return LAGGING;
+      }
+      return merge.phase() == RangeChange.Phase.PREPARE ? drain(table.id(), merge, slots) : DONE;
     } catch (LogException | StoreException | TableGoneException e) {
       return failed("node " + self + " cannot access the ranges: " + e.getMessage());
     }
+  }
+
+  private static boolean isBeforeCommit(RangeChange.Merge merge) {
+    return merge.phase() == RangeChange.Phase.PREPARE || merge.phase() == RangeChange.Phase.COPY;
+  }
+
+  private boolean isLagging(TwinsOrder order, Table table, RangeChange.Merge merge)
+      throws InterruptedException {
+    boolean beforeCommit = isBeforeCommit(merge);
     for (int slot : List.of(merge.source(), merge.target())) {
       int voters = table.range(slot).counting();
       int needed = beforeCommit ? voters - 1 : table.acks().needed(voters);
       if ((beforeCommit || merge.closes(slot)) && voters > 1
           && awaitFollowers(order, slot, voters - 1) < needed) {
-        return LAGGING;
+        return true;
       }
     }
-    return DONE;
+    return false;
+  }
+
+  /** Pauses only at a moment when neither slot is prepared: a transaction that is prepared in one may still have to prepare in the other. */
+  private TwinsAnswer drain(int table, RangeChange.Merge merge, SlotMerge slots) throws InterruptedException {
+    long deadline = System.nanoTime() + DRAIN_NANOS;
+    while (System.nanoTime() - deadline < 0) {
+      if (!slots.hasPreparedTransaction()) {
+        TransactionGate.Pause pause = store.transactionGate().pause(table,
+            List.of(merge.source(), merge.target()), Set.of(TransactionGate.Step.PREPARE));
+        resumeTransactions(table);
+        drained.put(table, pause);
+        if (!slots.hasPreparedTransaction()) {
+          return DONE;
+        }
+        resumeTransactions(table);
+      }
+      TimeUnit.MICROSECONDS.sleep(POLL_MICROS);
+    }
+    return IN_TRANSACTION;
+  }
+
+  private void resumeTransactions(int table) {
+    TransactionGate.Pause pause = drained.remove(table);
+    if (pause != null) {
+      pause.end();
+    }
   }
 
   private @Nullable Table durableTable(TwinsOrder order) throws InterruptedException {

@@ -4,7 +4,9 @@ import io.pika.core.model.KeySpan;
 import io.pika.core.model.RangeChange;
 import io.pika.node.log.LogException;
 import io.pika.node.store.Batch;
+import io.pika.node.store.InternalKeys;
 import io.pika.node.store.SlotImage;
+import io.pika.node.store.SlotProbe;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.Cleanup;
 import io.pika.node.store.api.CollectionHead;
@@ -45,11 +47,26 @@ public final class SlotMerge {
     return SplitChild.strays(store, table, source) != null || SplitChild.strays(store, table, target) != null;
   }
 
+  /** A prepared write set names the keys of its slot as it was, so it must be resolved before the merge. */
+  public boolean hasPreparedTransaction() {
+    return isPrepared(source) || isPrepared(target);
+  }
+
+  private boolean isPrepared(int slot) {
+    int stripe = store.locks().stripe(table, slot);
+    store.locks().lock(stripe);
+    try {
+      return SlotProbe.isPrepared(store.batch(), table, slot);
+    } finally {
+      store.locks().unlock(stripe);
+    }
+  }
+
   public boolean isSourceTooLarge() {
     long[] bytes = {0};
     try (SlotImage image = store.images().take(table, source)) {
       return !image.read(null, (key, value) -> {
-        bytes[0] += Math.max(MIN_ROW_BYTES, key.length + value.length);
+        bytes[0] += key[0] == InternalKeys.PREFIX ? 0 : Math.max(MIN_ROW_BYTES, key.length + value.length);
         return bytes[0] <= RangeChange.Merge.MAX_BYTES;
       });
     }
@@ -76,7 +93,7 @@ public final class SlotMerge {
     return write(target, epoch, allowed, (_, keys) -> delete(keys, span));
   }
 
-  /** Empties the source. */
+  /** Deletes the keys of the source. Its commit decisions stay until they are forgotten. */
   public boolean retire(long epoch, BooleanSupplier allowed) throws LogException {
     return write(source, epoch, allowed, (_, keys) -> keys.clear());
   }

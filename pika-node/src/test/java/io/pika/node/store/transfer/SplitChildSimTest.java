@@ -11,12 +11,15 @@ import io.pika.node.log.LogRecord;
 import io.pika.node.log.RecordHeader;
 import io.pika.node.store.Batch;
 import io.pika.node.store.SlotImage;
+import io.pika.node.store.SplitKeySpace;
 import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.KeySpace;
+import io.pika.node.store.api.Notification;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.slot.OrphanedKeys;
 import io.pika.proxy.routing.SlotHash;
@@ -31,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +60,7 @@ class SplitChildSimTest {
     final TreeMap<String, TreeMap<String, String>> hashes = new TreeMap<>();
     @Nullable SplitChild twin;
     @Nullable LogCursor log;
+    @Nullable List<Consumer<KeySpace>> writeSet;
     boolean open;
     int crashes;
 
@@ -68,13 +73,44 @@ class SplitChildSimTest {
       return open ? SlotHash.slot(bytes(key), 2) : ORIGIN;
     }
 
+    private void run(int slot, Consumer<KeySpace> command) throws LogException {
+      if (writeSet == null) {
+        bench.run(TABLE, slot, command);
+      } else {
+        writeSet.add(command);
+      }
+    }
+
+    /** Buffers writes as a transaction did before the split, and commits them in both slots. */
+    void commitPrepared() throws LogException {
+      List<Consumer<KeySpace>> writes = new ArrayList<>();
+      writeSet = writes;
+      open = false;
+      for (int i = 0; i < 30; i++) {
+        write();
+      }
+      open = true;
+      writeSet = null;
+      List<Notification> sent = new ArrayList<>();
+      for (int slot : new int[]{ORIGIN, TWIN}) {
+        bench.runInBatch(TABLE, slot, (batch, keys) -> {
+          KeySpace split = SplitKeySpace.of(batch, keys, ORIGIN);
+          writes.forEach(write -> write.accept(split));
+          split.announce('g', "del", bytes("key1"));
+          split.publish(false, bytes("channel"), bytes("message"));
+          sent.addAll(batch.announcements());
+        });
+      }
+      assertThat(sent).hasSize(2).filteredOn(KeyEvent.class::isInstance).hasSize(1);
+    }
+
     void write() throws LogException {
       String key = "key" + random.nextInt(KEYS);
       int slot = slotOf(key);
       String value = "v" + random.nextInt();
       switch (random.nextInt(8)) {
         case 0 -> {
-          bench.run(TABLE, slot, keys -> keys.delete(bytes(key)));
+          run(slot, keys -> keys.delete(bytes(key)));
           strings.remove(key);
           hashes.remove(key);
         }
@@ -82,7 +118,7 @@ class SplitChildSimTest {
           String to = "key" + random.nextInt(KEYS);
           if (slotOf(to) == slot && (strings.containsKey(key) || hashes.containsKey(key))
               && !to.equals(key)) {
-            bench.run(TABLE, slot, keys -> keys.rename(bytes(key), bytes(to)));
+            run(slot, keys -> keys.rename(bytes(key), bytes(to)));
             String string = strings.remove(key);
             TreeMap<String, String> hash = hashes.remove(key);
             strings.remove(to);
@@ -96,19 +132,19 @@ class SplitChildSimTest {
         }
         case 2 -> {
           if (random.nextInt(20) == 0) {
-            bench.run(TABLE, slot, KeySpace::clear);
+            run(slot, KeySpace::clear);
             strings.keySet().removeIf(each -> slotOf(each) == slot);
             hashes.keySet().removeIf(each -> slotOf(each) == slot);
           }
         }
         case 3, 4, 5 -> {
           String field = "f" + random.nextInt(6);
-          bench.run(TABLE, slot, keys -> putField(keys, bytes(key), field, value));
+          run(slot, keys -> putField(keys, bytes(key), field, value));
           strings.remove(key);
           hashes.computeIfAbsent(key, each -> new TreeMap<>()).put(field, value);
         }
         default -> {
-          bench.run(TABLE, slot, keys -> keys.put(bytes(key), Entry.string(bytes(value), 0)));
+          run(slot, keys -> keys.put(bytes(key), Entry.string(bytes(value), 0)));
           hashes.remove(key);
           strings.put(key, value);
         }
@@ -315,6 +351,8 @@ class SplitChildSimTest {
           run.write();
         }
         run.split();
+        run.check();
+        run.commitPrepared();
         run.check();
         for (int slot : new int[]{ORIGIN, TWIN}) {
           boolean clean = false;
