@@ -123,13 +123,14 @@ final class ArchiveCut {
     return switch (step) {
       case Prepare _,Discard _ -> true;
       case Decide decide -> decide.participants().stream().allMatch(each -> hasPrepared(decide.id(), each));
-      case Commit _ -> !(prepared.get(slot) instanceof Prepare row) || isDecided(row);
+      case Commit _ -> !prepared.containsKey(slot) || isDecided(prepared.get(slot));
       case Forget forget -> !prepared.containsValue(new Prepare(forget.id(), slot));
     };
   }
 
   private boolean hasPrepared(TransactionId id, int slot) {
-    return (prepared.get(slot) instanceof Prepare row && row.id().equals(id))
+    Prepare row = prepared.get(slot);
+    return (row != null && row.id().equals(id))
         || discarded.contains(new InSlot(id, slot));
   }
 
