@@ -74,10 +74,9 @@ public final class CommandHandlers {
     new HashExpiryCommands(limits).bind(handlers);
     new SetCommands(limits, elements, random).bind(handlers);
     new ListCommands(new Lists(), limits, elements).bind(handlers);
-    new SortCommands(new Lists(), limits, scripts.partitioners()).bind(handlers);
+    new SortCommands(new Lists(), limits, scripts.tables()).bind(handlers);
     bindStreams(handlers, limits, elements);
-    new OneSlotTableCommands(limits, random, table -> scripts.partitioners().apply(table).slots())
-        .bind(handlers);
+    new OneSlotTableCommands(limits, random, scripts.tables()).bind(handlers);
     new PartCommands(handlers, limits).bind();
     new BlockingCommands(new Lists(), limits).bind(handlers);
     return handlers;

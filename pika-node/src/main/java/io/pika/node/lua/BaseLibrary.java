@@ -341,7 +341,7 @@ public final class BaseLibrary {
     state.charge(source.length() * 32L);
     state.ticks(source.length() * 64L);
     try {
-      Prototype prototype = Parser.parse(source.bytes(), chunk);
+      Prototype prototype = Parser.parse(source.bytes(), chunk, ParseListener.NONE);
       return one(new LuaClosure(prototype, LuaFunction.NOTHING, state.globals()));
     } catch (LuaSyntaxException wrong) {
       return new Object[]{Nil.NIL, state.string(wrong.text())};

@@ -2,10 +2,10 @@ package io.pika.node.lua;
 
 /** A call of a function, or of a method: then the object is the first argument. */
 final class Call extends Expr {
-  private final Expr target;
+  final Expr target;
   /** Nil: it is no method. */
   private final Object method;
-  private final Expr[] args;
+  final Expr[] args;
 
   Call(int line, Expr target, Object method, Expr[] args) {
     super(line, Math.max(target.depth, deepest(args)) + 1);

@@ -250,7 +250,7 @@ final class Expressions {
   }
 
   static final class Length extends Expr {
-    private final Expr inner;
+    final Expr inner;
 
     Length(int line, Expr inner) {
       super(line, inner.depth);
@@ -319,7 +319,7 @@ final class Expressions {
     private static final int ITEMS_PER_FLUSH = 50;
     /** In the order of the text; null key: an item of the list. */
     private final Expr[] keys;
-    private final Expr[] values;
+    final Expr[] values;
     private final int listSize;
     private final int hashSize;
     static final Expr NO_KEY = new Constant(0, Nil.NIL);

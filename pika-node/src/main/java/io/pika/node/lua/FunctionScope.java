@@ -67,6 +67,24 @@ final class FunctionScope {
     return null;
   }
 
+  /** The variable that a name stands for, in this function or around it; null for a global. */
+  @Nullable
+  LocalVariable resolve(LuaString name) {
+    LocalVariable local = local(name);
+    return local != null || outer == null ? local : outer.resolve(name);
+  }
+
+  Expr reference(int atLine, LuaString name) throws LuaSyntaxException {
+    LocalVariable local = local(name);
+    if (local != null) {
+      return new Expressions.Local(atLine, local);
+    }
+    int upvalue = upvalue(name);
+    return upvalue >= 0
+        ? new Expressions.Upvalue(atLine, upvalue, name.toString())
+        : new Expressions.Global(atLine, name);
+  }
+
   /** Index of a variable of a function around this one; -1: there is none of that name. */
   int upvalue(LuaString name) throws LuaSyntaxException {
     int known = upvalueNames.indexOf(name);

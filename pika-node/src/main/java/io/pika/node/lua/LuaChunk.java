@@ -12,7 +12,12 @@ public final class LuaChunk {
 
   /** @param chunk its name in messages */
   public static LuaChunk parse(byte[] source, String chunk) throws LuaSyntaxException {
-    return new LuaChunk(Parser.parse(source, chunk), source.length);
+    return new LuaChunk(Parser.parse(source, chunk, ParseListener.NONE), source.length);
+  }
+
+  /** The same, and feeds the chunk to an analysis. */
+  public static LuaChunk parse(byte[] source, String chunk, KeyFlow analysis) throws LuaSyntaxException {
+    return new LuaChunk(Parser.parse(source, chunk, analysis.listener()), source.length);
   }
 
   public int sourceBytes() {

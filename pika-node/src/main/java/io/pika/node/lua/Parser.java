@@ -11,19 +11,21 @@ final class Parser {
   private static final int BYTES_PER_BYTE = 24;
 
   private final Lexer lexer;
+  private final ParseListener listener;
   private final Prototype.Text text;
   private FunctionScope scope;
   private int levels;
 
-  private Parser(byte[] source, String chunk) throws LuaSyntaxException {
+  private Parser(byte[] source, String chunk, ParseListener listener) throws LuaSyntaxException {
+    this.listener = listener;
     lexer = new Lexer(source, chunk);
     text = new Prototype.Text((long) source.length * BYTES_PER_BYTE);
     scope = new FunctionScope(null, 0, lexer);
   }
 
   /** @param chunk its name in messages */
-  static Prototype parse(byte[] source, String chunk) throws LuaSyntaxException {
-    Parser parser = new Parser(source, chunk);
+  static Prototype parse(byte[] source, String chunk, ParseListener listener) throws LuaSyntaxException {
+    Parser parser = new Parser(source, chunk, listener);
     parser.scope.isVararg = true;
     Block body = parser.block();
     parser.expect(Token.EOF);
@@ -235,6 +237,7 @@ final class Parser {
     LocalVariable[] hidden = declareAll(List.of(LuaString.of("(for generator)"), LuaString.of("(for state)"),
         LuaString.of("(for control)")));
     LocalVariable[] variables = declareAll(names);
+    listener.loop(variables, values);
     take(Token.DO);
     Expr[] args = {new Expressions.Local(inLine, hidden[1]), new Expressions.Local(inLine, hidden[2])};
     Call call = new Call(line, new Expressions.Hidden(inLine, hidden[0]), Nil.NIL, args);
@@ -260,13 +263,16 @@ final class Parser {
       int at = lexer.line;
       target = new Expressions.Index(at, target, new Expressions.Constant(at, takeName()));
     }
+    listener.assignment(target);
     return new Statements.Assign(new Expr[]{target}, new Expr[]{functionBody(line, isMethod)});
   }
 
   private Stat localFunction() throws LuaSyntaxException {
     LocalVariable variable = scope.declare(takeName(), 0);
     scope.show(variable);
-    return new Statements.LocalFunction(variable, functionBody(lexer.line, false));
+    Expr function = functionBody(lexer.line, false);
+    listener.declaration(List.of(variable), function);
+    return new Statements.LocalFunction(variable, function);
   }
 
   private Stat localStatement() throws LuaSyntaxException {
@@ -276,6 +282,7 @@ final class Parser {
     } while (takeIf(Token.COMMA));
     Expr[] values = takeIf(Token.ASSIGN) ? expressions() : new Expr[0];
     variables.forEach(scope::show);
+    listener.declaration(variables, values);
     return new Statements.LocalStat(variables.toArray(LocalVariable[]::new), values);
   }
 
@@ -301,6 +308,7 @@ final class Parser {
     }
     checkAssignable(targets.getLast());
     take(Token.ASSIGN);
+    targets.forEach(listener::assignment);
     return new Statements.Assign(targets.toArray(Expr[]::new), expressions());
   }
 
@@ -359,7 +367,9 @@ final class Parser {
       }
       case LENGTH -> {
         lexer.next();
-        return new Expressions.Length(line, expression(UNARY));
+        Expr length = new Expressions.Length(line, expression(UNARY));
+        listener.operation(length);
+        return length;
       }
       default -> {
         return simple();
@@ -453,15 +463,9 @@ final class Parser {
   }
 
   private Expr variable(LuaString name) throws LuaSyntaxException {
-    int line = lexer.lastLine;
-    LocalVariable local = scope.local(name);
-    if (local != null) {
-      return new Expressions.Local(line, local);
-    }
-    int upvalue = scope.upvalue(name);
-    return upvalue >= 0
-        ? new Expressions.Upvalue(line, upvalue, name.toString())
-        : new Expressions.Global(line, name);
+    Expr reference = scope.reference(lexer.lastLine, name);
+    listener.reference(reference, scope.resolve(name));
+    return reference;
   }
 
   private Expr suffixed() throws LuaSyntaxException {
@@ -490,6 +494,7 @@ final class Parser {
           return expr;
         }
       }
+      listener.operation(expr);
     }
   }
 
@@ -558,7 +563,9 @@ final class Parser {
     takeMatch(Token.END, Token.FUNCTION, line);
     Prototype prototype = prototype(line, List.of(parameters), body);
     scope = outer;
-    return new Expressions.FunctionExpr(line, prototype);
+    Expr function = new Expressions.FunctionExpr(line, prototype);
+    listener.function(function, parameters);
+    return function;
   }
 
   private void parameters(List<LuaString> names) throws LuaSyntaxException {

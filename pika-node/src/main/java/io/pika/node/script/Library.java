@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param code its whole text, with the line that names it
  * @param functions by name
  */
-public record Library(String name, Bytes code, LuaChunk chunk, List<Function> functions) {
+public record Library(String name, Bytes code, LuaChunk chunk, List<Function> functions, KeyUse keyUse) {
   /** The one that there is. */
   public static final String ENGINE = "LUA";
 

@@ -1,6 +1,7 @@
 package io.pika.node.script;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.lua.KeyFlow;
 import io.pika.node.lua.LuaAborted;
 import io.pika.node.lua.LuaChunk;
 import io.pika.node.lua.LuaError;
@@ -49,7 +50,8 @@ public final class LibraryReader {
 
   private Library readHere(byte[] code) {
     LibraryHeader header = LibraryHeader.parse(new String(code, StandardCharsets.ISO_8859_1));
-    LuaChunk chunk = compile(code);
+    KeyFlow flow = new KeyFlow();
+    LuaChunk chunk = compile(code, flow);
     Globals globals = Globals.ofLibrary();
     LuaState state = new LuaState(globals.table(),
         new LuaState.Limits(TIME_NANOS, bounds.memoryBytes().getAsLong()),
@@ -70,17 +72,17 @@ public final class LibraryReader {
     if (functions.isEmpty()) {
       throw new RefusalException("ERR No functions registered");
     }
-    return new Library(header.name(), Bytes.of(code), chunk, functions);
+    return new Library(header.name(), Bytes.of(code), chunk, functions, KeyUse.of(flow));
   }
 
   /** Without the first line, but lines count from it. */
-  private static LuaChunk compile(byte[] code) {
+  private static LuaChunk compile(byte[] code, KeyFlow flow) {
     int start = 0;
     while (code[start] != '\n') {
       start++;
     }
     try {
-      return LuaChunk.parse(Arrays.copyOfRange(code, start, code.length), CHUNK);
+      return LuaChunk.parse(Arrays.copyOfRange(code, start, code.length), CHUNK, flow);
     } catch (LuaSyntaxException wrong) {
       throw refusal(COMPILING, wrong.text().getBytes(StandardCharsets.ISO_8859_1));
     }

@@ -1,5 +1,6 @@
 package io.pika.node.script;
 
+import io.pika.node.lua.KeyFlow;
 import io.pika.node.lua.LuaChunk;
 import io.pika.node.lua.LuaSyntaxException;
 import io.pika.proxy.protocol.RefusalException;
@@ -14,7 +15,8 @@ import java.util.Set;
  * @param source its text, which nobody changes
  * @param hasShebang it says in its first line what it needs
  */
-public record Script(String sha, byte[] source, LuaChunk chunk, boolean hasShebang, Set<ScriptFlag> flags) {
+public record Script(String sha, byte[] source, LuaChunk chunk, boolean hasShebang, Set<ScriptFlag> flags,
+    KeyUse keyUse) {
   static final String CHUNK = "user_script";
   /** Longer ones are refused: they are parsed at once, and kept. */
   static final int MAX_BYTES = 1 << 20;
@@ -28,7 +30,9 @@ public record Script(String sha, byte[] source, LuaChunk chunk, boolean hasSheba
     boolean shebang = text.startsWith("#!");
     Set<ScriptFlag> flags = shebang ? flags(text) : Set.of();
     try {
-      return new Script(sha, source, LuaChunk.parse(source, CHUNK), shebang, flags);
+      KeyFlow flow = new KeyFlow();
+      LuaChunk chunk = LuaChunk.parse(source, CHUNK, flow);
+      return new Script(sha, source, chunk, shebang, flags, KeyUse.of(flow));
     } catch (LuaSyntaxException wrong) {
       byte[] message = ("ERR Error compiling script (new function): " + wrong.text())
           .getBytes(StandardCharsets.ISO_8859_1);

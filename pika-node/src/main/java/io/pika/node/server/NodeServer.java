@@ -5,19 +5,17 @@ import io.netty.channel.Channel;
 import io.netty.util.internal.PlatformDependent;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.FeatureLevel;
-import io.pika.core.model.HashSlots;
 import io.pika.core.model.NodeInfo;
-import io.pika.core.model.Partitioner;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.Load;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.args.Limits;
+import io.pika.node.command.registry.TableSlots;
 import io.pika.node.command.reply.LongReplies;
 import io.pika.node.command.script.ScriptTable;
 import io.pika.node.command.script.Scripts;
-import io.pika.node.command.script.UserScript;
 import io.pika.node.control.Questions;
 import io.pika.node.control.lease.PeerLeaseGrants;
 import io.pika.node.copy.CopyThrottle;
@@ -54,7 +52,6 @@ import io.pika.node.server.connection.Observers;
 import io.pika.node.server.connection.OutputBudget;
 import io.pika.node.server.connection.PendingReply;
 import io.pika.node.server.connection.ServerContext;
-import io.pika.node.server.connection.StorageQuota;
 import io.pika.node.server.connection.Transactions;
 import io.pika.node.server.connection.UserChanges;
 import io.pika.node.server.handler.AclCommands;
@@ -87,8 +84,9 @@ import io.pika.node.server.local.TableLibraries;
 import io.pika.node.server.local.ThreadPools;
 import io.pika.node.server.peer.PeerRequests;
 import io.pika.node.server.replica.ReplicaServer;
+import io.pika.node.server.routing.KeyRouter;
+import io.pika.node.server.routing.WatchCommand;
 import io.pika.node.server.session.ClientPauses;
-import io.pika.node.server.session.Session;
 import io.pika.node.server.spi.ReplicaFreshness;
 import io.pika.node.server.spi.ServerParts;
 import io.pika.node.server.stats.KeyCounts;
@@ -103,11 +101,11 @@ import io.pika.node.store.Store;
 import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.Notification;
 import io.pika.proxy.activation.Activator;
+import io.pika.proxy.blocking.CrossSlotWaits;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
-import io.pika.proxy.routing.KeyedSink;
 import io.pika.proxy.routing.ReplySink;
 import io.pika.proxy.routing.Router;
 import io.pika.proxy.routing.RouterOptions;
@@ -129,7 +127,6 @@ public final class NodeServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
   /** How much longer a long reply is kept than the node of its client needs to give it up. */
   private static final Duration LOST_PATIENCE = Duration.ofSeconds(5);
-  private static final Reply.Err DROPPED = Reply.error("ERR this table was dropped; select another one");
 
   private final ServerParts parts;
   private final ThreadPools pools = new ThreadPools();
@@ -190,7 +187,7 @@ public final class NodeServer implements AutoCloseable {
     this.keyEvents = new KeyEvents(pubSub, eventSettings);
     ScriptRunner runner = scriptRunner(settings);
     this.libraries = new TableLibraries(parts.topology(), runner.libraries());
-    Scripts scripts = new Scripts(scriptCache, runner, this::partitioner, libraries,
+    Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
         new ScriptAuthorizer(users, accessLog, statistics));
     this.scripting = new ScriptingCommands(new ScriptTable(scriptCache), scriptCache,
         new FunctionCommands(libraries, runner.libraries(), parts.attachments(), runner.running()),
@@ -226,7 +223,8 @@ public final class NodeServer implements AutoCloseable {
     OutputBudget replies = new OutputBudget(connections::holders, () -> ServerLimits.outputLimit(settings));
     this.context = new ServerContext(connections, statistics, slowLog, budget, replies,
         pubSub.subscriptions(),
-        dispatcher(), new EventLoopBatcher(parts.engine(), streaks::get), ServerLimits.limits(settings),
+        dispatcher(scripts), new EventLoopBatcher(parts.engine(), streaks::get),
+        ServerLimits.limits(settings),
         parts.clock(), parts.nanoTime());
     this.clients = new ClientServer(parts.transport().group(), context,
         settings.get(NodeSettings.TENANT_DOMAIN), admission.relays);
@@ -250,7 +248,7 @@ public final class NodeServer implements AutoCloseable {
 
   private RangeRunner rangeCommands(SlotExecutor executor) {
     return new RangeCommands(new RangeExecutor(executor, RouterOptions.DEFAULTS.maxReplyBytes()),
-        pools.ranges, pools.counts, parts.random(), this::partitioner);
+        pools.ranges, pools.counts, parts.random(), table -> slots(table).partitioner());
   }
 
   private void attach(SlotExecutor executor) {
@@ -265,9 +263,8 @@ public final class NodeServer implements AutoCloseable {
     return known == null || known.slots() > 1;
   }
 
-  private Partitioner partitioner(int table) {
-    Table known = parts.topology().table(table);
-    return known == null ? new HashSlots(1) : known.partitioner();
+  private TableSlots slots(int table) {
+    return TableSlots.of(parts.topology().table(table));
   }
 
   /** Settings that change while the node runs. */
@@ -287,7 +284,7 @@ public final class NodeServer implements AutoCloseable {
     settings.onChange(NodeSettings.LONG_REPLY_TIMEOUT, time -> context.limits(ServerLimits.limits(settings)));
   }
 
-  private Dispatcher dispatcher() {
+  private Dispatcher dispatcher(Scripts scripts) {
     TableAccess access = admission.tables;
     LoginCommands login = admission.login;
     CommandChecks checks = admission.checks;
@@ -296,14 +293,14 @@ public final class NodeServer implements AutoCloseable {
         .report(keyCounts, keyCountsByType, access);
     jobs.handlers().onNested(Command.INFO, info::inScript);
     SaveCommands saves = new SaveCommands(parts.topology(), parts.attachments(), pools.users);
-    Transactions transactions = new Transactions(access, this::routeToSlot, checks::refusalAtExec,
-        scripting::inTransaction);
+    KeyRouter keys = new KeyRouter(parts.topology(), router, copyReads, scripting, scripts, pools.functions);
+    Transactions transactions = new Transactions(access, keys, checks::refusalAtExec);
     Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics,
-        new DatabaseCommands(access, router, this::route),
-        transactions, new BlockingDispatcher(waits()), pubSub::isBusy, eventSettings::isOn, observers,
+        new DatabaseCommands(access, router, keys),
+        transactions, blocking(), pubSub::isBusy, eventSettings::isOn, observers,
         replicas.router());
     dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
-        .on(Command.WATCH, transactions::watch).on(Command.UNWATCH, transactions::unwatch)
+        .on(Command.WATCH, WatchCommand.handler(router)).on(Command.UNWATCH, transactions::unwatch)
         .on(Command.EXEC,
             (connection, request, reply) -> transactions.exec(connection, dispatcher::runNow, reply))
         .on(Command.AUTH, login::auth).on(Command.HELLO, login::hello).on(Command.SELECT, login::select)
@@ -343,44 +340,15 @@ public final class NodeServer implements AutoCloseable {
             port).answer(request));
   }
 
-  private Waits waits() {
-    return new Waits(parts.self(), parts.topology(), new LocalBlockedRequests(parts.engine(), jobs),
+  private BlockingDispatcher blocking() {
+    Waits waits = new Waits(parts.self(), parts.topology(), new LocalBlockedRequests(parts.engine(), jobs),
         pools.late,
         parts.upstream(), parts.timer(), ServerLimits.routerOptions(parts.settings()), router.stats(),
         parts.random().nextLong(),
         activator);
-  }
-
-  private void route(ClientConnection connection, Request request, PendingReply reply) {
-    Table table = connection.table();
-    if (table == null) {
-      reply.complete(DROPPED);
-      return;
-    }
-    Session session = connection.session();
-    if (session.readsCopies()) {
-      Reply copy = copyReads.read(table, request);
-      if (copy != null) {
-        reply.reply(copy);
-        return;
-      }
-    }
-    Request forwarded = scripting.forwarded(table, request);
-    String user = session.user();
-    boolean overQuota = StorageQuota.isExceeded(connection);
-    if ((user == null && !overQuota) || !UserScript.isScript(forwarded)) {
-      router.route(table, forwarded, session.protocol(), connection.batch(), reply);
-      return;
-    }
-    Request carrier = new UserScript(user == null ? "" : user, session.clientInfo(), forwarded).encode();
-    forwarded.release();
-    router.routeCarried(table, request, overQuota ? UserScript.overQuota(carrier) : carrier,
-        session.protocol(), connection.batch(), reply);
-  }
-
-  private void routeToSlot(ClientConnection connection, Table table, int slot, Request request,
-      KeyedSink sink) {
-    router.routeToSlot(table, slot, request, connection.session().protocol(), connection.batch(), sink);
+    return new BlockingDispatcher(waits,
+        new CrossSlotWaits(parts.topology(), waits::begin, router::coordinate,
+            parts.transport().group().next()));
   }
 
   /** Nodes at feature level 1 may not know the probes, so only keys are counted there. */

@@ -2,7 +2,9 @@ package io.pika.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Limits;
+import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenancy;
 import io.pika.core.rpc.QuotaReply;
@@ -225,6 +227,20 @@ class MeteringTest {
     manager.restrictions.clear();
     report(node(id));
     assertThat(client.call("SET", "k", "new")).isEqualTo(RespValue.OK);
+  }
+
+  @Test
+  void anEscalatedScriptStaysUnderTheStorageQuota() throws IOException {
+    Table shop = ServedNode.shop(false, TableState.READY);
+    leader.put(new Table(shop.id(), shop.name(), shop.slots(), shop.state(), false, shop.passwordHash(),
+        CrossSlot.ATOMIC, shop.ranges()));
+    RespConnection client = leader.shopper();
+    client.call("MSET", "a", "1", "b", "1");
+    manager.restrictions.addFullTables(ServedNode.SHOP);
+    report(leader);
+    assertThat(client.call("EVAL", "redis.call('get', 'b') redis.call('incr', 'b')", "1", "a").text())
+        .startsWith("OOM");
+    assertThat(client.call("EVAL", "return redis.call('del', 'a', 'b')", "1", "a").number()).isEqualTo(2);
   }
 
   @Test

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Commands over several slots through a node that leads half of them, with another one that leads the rest. */
 class SeveralSlotsTest {
   private static final RespValue CROSS_SLOT = new RespValue.Err(
-      "CROSSSLOT Keys in request don't hash to the same slot");
+      "CROSSSLOT Keys in request don't hash to the same slot;"
+          + " use a hash tag, or run 'pika table cross-slot TABLE atomic'");
   private static final int MEMBERS = 6_000;
 
   private ServedNode other;

@@ -13,7 +13,8 @@ import java.util.List;
  * against the bytes that are there, so that a peer that answers nonsense cannot upset the client's connection.
  */
 public final class ReplyReader {
-  static final Reply.Err NONSENSE = Reply.error("IOERR the slot's leader sent a reply that makes no sense");
+  public static final Reply.Err NONSENSE = Reply
+      .error("IOERR the slot's leader sent a reply that makes no sense");
 
   private static final int MAX_LINE = 64 << 10;
   /** The shortest element, a null of RESP3. */

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** What a client hears when its request reached no leader, or nobody knows whether it did. */
 public final class RouteErrors {
   public static final Reply.Err CROSS_SLOT = Reply
-      .error("CROSSSLOT Keys in request don't hash to the same slot");
+      .error("CROSSSLOT Keys in request don't hash to the same slot;"
+          + " use a hash tag, or run 'pika table cross-slot TABLE atomic'");
   static final Reply.Err NOT_SERVED = Reply.error("CLUSTERDOWN Hash slot not served");
   static final Reply.Err OVERFLOW = Reply.error("TRYAGAIN too many requests are waiting for this slot");
   static final Reply.Err OVERLOADED = Reply.error("TRYAGAIN the slot's leader has too much to do");

@@ -1,5 +1,6 @@
 package io.pika.proxy.routing;
 
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
 import io.pika.proxy.activation.Activator;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <li>When a table gets more slots, requests that wait for the old ones go to where their keys are now, in their order, and nothing leaves
  * their lane meanwhile. A session routes nothing by another number of slots before all that it has sent is answered; that is up to who
  * calls.
- * <li>Commands over a whole table are in no lane. They are barriers: a session runs one when all its earlier
+ * <li>Cross-slot transactions and commands over a whole table are in no lane. They are barriers: a session runs one when all its earlier
  * requests have been answered, and nothing else until it is answered itself.
  * <li>Nor are streaks, which a session runs alone in the same way: see {@link StreakRouter}.
  * </ul>
@@ -59,6 +60,12 @@ public final class Router {
   private final Broadcast broadcast;
   private final CrossSlotCommands crossSlot;
   private final Supplier<StreakRouter> streaks;
+  private volatile Coordinator coordinator = (_, request, _, sink) -> refuse(request, sink);
+
+  /** Runs a request atomically over all slots of a table. Takes over the request, and never blocks. */
+  public interface Coordinator {
+    void submit(Table table, Request request, int protocol, ReplySink sink);
+  }
 
   /**
    * @param self this node's id
@@ -84,7 +91,8 @@ public final class Router {
       Activator activator) {
     this.activator = activator;
     RequestIds ids = new RequestIds(topology, random, stats);
-    slots = new SlotRouter(self, topology, local, blocking, upstream, timer, options, stats, this::route,
+    slots = new SlotRouter(self, topology, local, blocking, upstream, timer, options, stats,
+        this::routeSeparated,
         activator, ids);
     split = new Split(slots, options.maxValuesBytes());
     FrameReplays replays = new FrameReplays(upstream, ids, slots, options, activator, timer);
@@ -97,6 +105,43 @@ public final class Router {
         crossing,
         random,
         options);
+  }
+
+  /** Set once, before the first request. The coordinator sends its own messages through this router, so it is built later. */
+  public void coordinateWith(Coordinator transactions) {
+    coordinator = transactions;
+  }
+
+  /** Runs a request as a cross-slot transaction, if its table allows that. The session must run it alone. Takes over the request. */
+  public void coordinate(Table table, Request request, int protocol, ReplySink sink) {
+    if (table.crossSlot() == CrossSlot.ATOMIC) {
+      coordinator.submit(table, request, protocol, sink);
+    } else {
+      refuse(request, sink);
+    }
+  }
+
+  private static void refuse(Request request, ReplySink sink) {
+    request.release();
+    sink.reply(RouteErrors.CROSS_SLOT);
+  }
+
+  /** Whether a request needs a cross-slot transaction if its keys are in several slots. */
+  static boolean isIndivisible(Table table, Request request) {
+    Command command = request.command();
+    return table.crossSlot() == CrossSlot.ATOMIC && command != null && command != Command.WATCH
+        && command.support() != Support.SPLIT;
+  }
+
+  /** Routes a request whose keys a split has separated while it waited. */
+  private void routeSeparated(Table table, Request request, int protocol, LocalBatch batch, ReplySink sink) {
+    if (isIndivisible(table, request)) {
+      coordinate(table, request, protocol, sink);
+    } else if (sink instanceof KeyedSink) {
+      refuse(request, sink);
+    } else {
+      route(table, request, protocol, batch, sink);
+    }
   }
 
   /** All that say where a request belongs. */
@@ -152,7 +197,7 @@ public final class Router {
   }
 
   /**
-   * The same for a request that another one carries to the slot of its keys, of which there is one.
+   * The same for a request that another one carries to the slots of its keys.
    *
    * @param carried stays the caller's
    * @param carrier is taken over
@@ -201,8 +246,7 @@ public final class Router {
     for (int position : KeyFinder.keyPositions(keys)) {
       int own = table.slotOf(keys.arg(position));
       if (slot >= 0 && own != slot) {
-        request.release();
-        sink.reply(RouteErrors.CROSS_SLOT);
+        coordinate(table, request, protocol, sink);
         return;
       }
       slot = own;

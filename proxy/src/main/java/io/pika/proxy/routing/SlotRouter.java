@@ -350,7 +350,8 @@ final class SlotRouter {
 
   /** Its steps go past all lanes: all before it must have been answered, and nothing goes before it is. */
   private static boolean goesAlone(Table table, Routed routed) {
-    return Router.isOverSeveralSlots(table, routed.request());
+    return Router.isOverSeveralSlots(table, routed.request())
+        || (Router.isIndivisible(table, routed.request()) && slotOf(table, routed) == Partitioner.SEVERAL);
   }
 
   /**
@@ -411,9 +412,6 @@ final class SlotRouter {
     ReplySink sink = KeyedSink.andThen(routed.sink, whenAnswered);
     if (slot != Partitioner.SEVERAL) {
       enter(table, slot, request, routed.protocol, routed, routed.client, sink);
-    } else if (sink instanceof KeyedSink) {
-      request.release();
-      sink.reply(RouteErrors.CROSS_SLOT);
     } else {
       severalSlots.route(table, request, routed.protocol, new NoBatch(routed), sink);
     }

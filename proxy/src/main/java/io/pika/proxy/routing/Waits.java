@@ -45,13 +45,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Between nodes the request travels as arguments of a command that no client can send in this form, since it takes two:
  *
  * <pre>
- * WAIT PARK ticket 16 | the client's own bytes
+ * WAIT PARK ticket 16 | the client's own bytes [PROBE]
  * WAIT UNPARK ticket 16 |
- * WAIT RESOLVE ticket 16 | the client's own bytes
+ * WAIT RESOLVE ticket 16 | the client's own bytes [PROBE]
  * </pre>
  *
  * <p>A request that means the moment in which it comes (XREAD with {@code $}) is resolved first: the leader answers with
  * the same request that says what it means. So it means the same to a later leader, and misses nothing in between.
+ *
+ * <p>With PROBE, which needs feature level 2, the leader takes nothing and answers OK if the request would be served.
  *
  * <p>A request that {@link IdleWaits} lists waits here while its serverless table is suspended; any other wakes the table. Such a table may have
  * no leader for longer than a short timeout, so there a timeout ({@link Wait#expire}) ends a request only once it is known to find nothing.
@@ -63,6 +65,7 @@ public final class Waits {
   public static final String PARK = "PARK";
   public static final String UNPARK = "UNPARK";
   public static final String RESOLVE = "RESOLVE";
+  public static final String PROBE = "PROBE";
   private static final int UNPARK_TIMEOUT_MS = 5_000;
   private static final String RESP2_NIL = "*-1\r\n";
   private static final String RESP3_NIL = "_\r\n";
@@ -81,6 +84,25 @@ public final class Waits {
   private final RequestIds ids;
   private final long firstTicket;
   private final AtomicLong tickets = new AtomicLong();
+
+  /** Ends a blocked request early. Its sink still gets one reply. Any thread. */
+  public interface Handle {
+    /** The client has gone or was unblocked. */
+    void cancel();
+
+    /** The client's timeout has passed. */
+    void expire();
+  }
+
+  /** What a leader is asked to do with a blocking command. */
+  public enum Mode {
+    /** Serve it when there is something. */
+    SERVE,
+    /** Answer OK when it could be served. */
+    PROBE,
+    /** Answer at once: OK if it could be served, otherwise the command with explicit stream ids, as a bulk string. */
+    CHECK
+  }
 
   /**
    * @param blocking runs {@link LocalWaits#run} when it is not the session that calls
@@ -118,9 +140,11 @@ public final class Waits {
    * @param sink may be called before this returns
    */
   public Wait begin(Table table, Request request, int protocol, ReplySink sink) {
-    Wait wait = new Wait(table, Router.keys(request, sink), protocol, sink, newTicket(),
-        ByteBufUtil.getBytes(request.raw()), Outcomes.reads(request));
-    wait.resolved = !meansItsMoment(request);
+    return begin(table, request, protocol, Mode.SERVE, sink);
+  }
+
+  public Wait begin(Table table, Request request, int protocol, Mode mode, ReplySink sink) {
+    Wait wait = new Wait(table, request, protocol, mode, sink);
     wait.start();
     return wait;
   }
@@ -140,13 +164,8 @@ public final class Waits {
     return found;
   }
 
-  private static Request wrapped(String what, byte[] ticket, byte[] request) {
-    return Request.of(Command.WAIT.redisName().getBytes(StandardCharsets.US_ASCII),
-        what.getBytes(StandardCharsets.US_ASCII), ticket, request);
-  }
-
   /** Reads the next of some requests that are known to be well-formed. */
-  static Request parse(ByteBuf requests) {
+  public static Request parse(ByteBuf requests) {
     try {
       return Objects.requireNonNull(
           RequestParser.inPlace(RequestLimits.of(1 << 30)).next(requests));
@@ -164,7 +183,8 @@ public final class Waits {
   private record At(int slot, SlotRange range) {}
 
   /** One request that may wait. */
-  public final class Wait {
+  public final class Wait implements Handle {
+    private final Mode mode;
     private final int table;
     private final List<byte[]> keys;
     private final int protocol;
@@ -196,16 +216,29 @@ public final class Waits {
     /** Of the last attempt. */
     private long epoch;
 
-    private Wait(Table table, List<byte[]> keys, int protocol, ReplySink sink, byte[] ticket,
-        byte[] request, boolean reads) {
+    private Wait(Table table, Request request, int protocol, Mode mode, ReplySink sink) {
+      this.mode = mode;
       this.table = table.id();
       this.serverless = table.isServerless();
-      this.keys = keys;
+      this.keys = Router.keys(request, sink);
       this.protocol = protocol;
       this.sink = sink;
-      this.ticket = ticket;
-      this.request = request;
-      this.reads = reads;
+      this.ticket = newTicket();
+      this.request = ByteBufUtil.getBytes(request.raw());
+      this.reads = mode != Mode.SERVE || Outcomes.reads(request);
+      this.resolved = mode != Mode.CHECK && !meansItsMoment(request);
+    }
+
+    /** The command, with explicit stream ids once a leader has resolved them. */
+    public Request request() {
+      return parse(Unpooled.wrappedBuffer(request));
+    }
+
+    private Request wrapped(String what, byte[] content) {
+      byte[] name = Bytes.of(Command.WAIT.redisName()).array();
+      return mode == Mode.SERVE
+          ? Request.of(name, Bytes.of(what).array(), ticket, content)
+          : Request.of(name, Bytes.of(what).array(), ticket, content, Bytes.of(PROBE).array());
     }
 
     private void start() {
@@ -233,7 +266,7 @@ public final class Waits {
       String what = resolved ? PARK : RESOLVE;
       if (range.leader() == self) {
         sent(there);
-        local.run(table, slot, range.epoch(), wrapped(what, ticket, request), new LocalWaits.Answer() {
+        local.run(table, slot, range.epoch(), wrapped(what, request), new LocalWaits.Answer() {
           @Override
           public void reply(Reply reply) {
             answered(what, reply);
@@ -267,6 +300,9 @@ public final class Waits {
       if (abandoned || idle && cancelled) {
         return () -> finish(Reply.NULL_ARRAY);
       }
+      if (idle && mode == Mode.CHECK) {
+        return () -> finish(Reply.bulk(request));
+      }
       if (idle) {
         return watches.add(known, onTableChange) ? () -> {} : onTableChange;
       }
@@ -285,7 +321,7 @@ public final class Waits {
     }
 
     private boolean resolveIfIdle(Bytes idleWaits) {
-      Optional<Request> found = IdleWaits.find(idleWaits, parse(Unpooled.wrappedBuffer(request)));
+      Optional<Request> found = IdleWaits.find(idleWaits, request());
       if (found.isPresent()) {
         request = ByteBufUtil.getBytes(found.get().raw());
         resolved = true;
@@ -324,7 +360,7 @@ public final class Waits {
     private PeerRequest peerRequest(At there, String what, byte[] content, int timeoutMs,
         @Nullable RequestTag tag) {
       return new PeerRequest(table, there.slot, there.slot, there.range.epoch(), PeerRequest.Order.NONE,
-          protocol, timeoutMs, wrapped(what, ticket, content).raw(), 0, tag);
+          protocol, timeoutMs, wrapped(what, content).raw(), 0, tag);
     }
 
     private synchronized void sent(At there) {
@@ -358,7 +394,7 @@ public final class Waits {
     /** Even if its time is over, it is looked whether there is something. */
     private void answered(String what, Reply reply) {
       Reply opened = what.equals(RESOLVE) ? ReplyReader.open(reply) : reply;
-      if (what.equals(RESOLVE) && opened instanceof Reply.Bulk bulk) {
+      if (what.equals(RESOLVE) && mode != Mode.CHECK && opened instanceof Reply.Bulk bulk) {
         request = bulk.bytes();
         resolved = true;
         startLate();
@@ -427,6 +463,7 @@ public final class Waits {
     }
 
     /** Ends the waiting soon: the sink is told nothing, or what there was just before. Any thread. */
+    @Override
     public void cancel() {
       boolean wasHeld;
       synchronized (this) {
@@ -441,6 +478,7 @@ public final class Waits {
     }
 
     /** The client's timeout has passed. Like {@link #cancel}, except that a serverless table is still checked once. Any thread. */
+    @Override
     public void expire() {
       At with;
       boolean wasIdle;
@@ -476,7 +514,7 @@ public final class Waits {
       }
       try {
         blocking
-            .execute(() -> local.run(table, there.slot, range.epoch(), wrapped(UNPARK, ticket, new byte[0]),
+            .execute(() -> local.run(table, there.slot, range.epoch(), wrapped(UNPARK, new byte[0]),
                 new LocalWaits.Answer() {
                   @Override
                   public void reply(Reply reply) {

@@ -1,18 +1,20 @@
 package io.pika.proxy.routing;
 
-import io.pika.core.model.SlotRange;
-import io.pika.core.model.Table;
-import io.pika.core.topology.TopologyChange;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.CrossSlot;
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.topology.TopologyChange;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Commands over several slots and over the whole table, here and at peers. */
@@ -65,10 +67,31 @@ final class RouterTest {
   }
 
   @Test
+  void aWaitingTransactionWhoseKeysWereSeparatedIsCoordinatedBeforeItsSuccessorRuns() {
+    Table atomic = new Table(7, "shop", FakeTable.SLOTS, TableState.READY, false, "", CrossSlot.ATOMIC,
+        List.of(new SlotRange(0, FakeTable.SLOTS - 1, 6, 2, List.of(2))));
+    table.topology.apply(new TopologyChange(2, false, List.of(), List.of(atomic), List.of(), List.of()));
+    List<ReplySink> coordinated = new ArrayList<>();
+    table.router.coordinateWith((_, _, _, sink) -> coordinated.add(sink));
+    List<String> keys = FakeTable.spreadKeys(2);
+    int slot = FakeTable.slot(keys.getFirst());
+    List<Reply> replies = new ArrayList<>();
+    table.router.refusedHere(7, slot, Request.of("EXEC", ""), 2,
+        new KeyedSink(() -> keys.stream().map(key -> Bytes.of(key).array()).toList(), replies::add));
+    table.router.refusedHere(7, slot, Request.of("EXISTS", keys.getFirst()), 2, replies::add);
+    table.timer.runAll();
+    assertThat(replies).isEmpty();
+    coordinated.getFirst().reply(Reply.EMPTY_ARRAY);
+    table.timer.runAll();
+    assertThat(replies).map(ReplyReader::open).containsExactly(Reply.EMPTY_ARRAY, Reply.ZERO);
+  }
+
+  @Test
   void whatCannotBeCutIsRefused() {
     List<String> keys = FakeTable.spreadKeys(2);
     assertThat(table.ask("MSETNX", keys.get(0), "1", keys.get(1), "2"))
-        .isEqualTo(Reply.error("CROSSSLOT Keys in request don't hash to the same slot"));
+        .isEqualTo(Reply.error("CROSSSLOT Keys in request don't hash to the same slot;"
+            + " use a hash tag, or run 'pika table cross-slot TABLE atomic'"));
     assertThat(table.asked).isEmpty();
   }
 

@@ -40,7 +40,7 @@ class NodeLayersTest {
       server.auth server.local
       server.connection server.replica
       server.handler
-      server.peer
+      server.peer server.routing
       server
       server.admin
       """.lines().toList();

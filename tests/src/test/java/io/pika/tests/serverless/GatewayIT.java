@@ -200,6 +200,31 @@ class GatewayIT {
   }
 
   @Test
+  void workersBlockedOnSeveralSlotsLetTheTableSuspendAndMissNothing() throws IOException {
+    create(Map.of("suspendAfter", "2s", "slots", 16, "crossSlot", "atomic"));
+    RespConnection client = connect();
+    call(client, "XADD s 1-1 f old", "XGROUP CREATE s g $", "XGROUP CREATE t g $ MKSTREAM",
+        "RPUSH full one two", "BLPOP a full 1");
+    RespConnection mover = blocked("BLMOVE q r LEFT LEFT %s", "0.001");
+    RespConnection reader = blocked("XREAD BLOCK %s STREAMS s t $ $", "1");
+    RespConnection consumer = blocked("XREADGROUP GROUP g c BLOCK %s STREAMS s t > >", "1");
+    await().atMost(ServerlessCluster.TIMEOUT).until(
+        () -> call(client, "BRPOP a b 0.01").isNull() && cluster.state(table).equals("suspended"));
+    long epoch = cluster.epoch(table);
+    assertThat(call(client, "BRPOP b a 0.2").isNull()).isTrue();
+    assertThat(call(client, "XREAD BLOCK 100 STREAMS t s $ $").isNull()).isTrue();
+    assertThat(cluster.epoch(table)).isEqualTo(epoch);
+
+    assertThat(call(client, "BLPOP a full 0.001").items()).endsWith(RespValue.bulk("two"));
+    assertThat(client.call("EVAL",
+        "redis.call('rpush', 'q', 'job') return redis.call('xadd', 's', '2-1', 'f', 'new')", "0").text())
+        .isEqualTo("2-1");
+    assertThat(List.of(mover.read(), call(client, "LPOP r"))).containsOnly(RespValue.bulk("job"));
+    assertThat(List.of(reader.read(), consumer.read()))
+        .allSatisfy(reply -> assertThat(reply.toString()).contains("new").doesNotContain("old"));
+  }
+
+  @Test
   void suspendsRacingPipelinedWritesCauseNoErrorDuplicateOrReordering() throws Exception {
     create(Map.of("slots", 4, "crossSlot", "serve"));
     RespConnection client = connect();

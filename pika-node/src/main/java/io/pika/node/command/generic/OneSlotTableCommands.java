@@ -3,6 +3,7 @@ package io.pika.node.command.generic;
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.args.ScanOptions;
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.command.registry.TableSlots;
 import io.pika.node.command.reply.ReplyItems;
 import io.pika.node.engine.scan.LockedScan;
 import io.pika.node.store.api.KeyFilter;
@@ -13,10 +14,10 @@ import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import java.util.Set;
-import java.util.function.IntUnaryOperator;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
-/** Commands over a whole table inside a script or transaction. These lock one slot, so the table must have only one. */
+/** Commands over a whole table inside a script or transaction. The table must have one slot, or be in mode atomic. */
 public final class OneSlotTableCommands {
   public static final Set<Command> SERVED = Set.of(Command.DBSIZE, Command.KEYS, Command.SCAN,
       Command.RANDOMKEY, Command.FLUSHDB, Command.FLUSHALL);
@@ -24,14 +25,14 @@ public final class OneSlotTableCommands {
 
   private final Limits limits;
   private final RandomGenerator random;
-  private final IntUnaryOperator slots;
+  private final IntFunction<TableSlots> tables;
   private final LockedScan scan = new LockedScan();
 
-  /** @param slots how many slots a table has */
-  public OneSlotTableCommands(Limits limits, RandomGenerator random, IntUnaryOperator slots) {
+  /** @param tables by table id */
+  public OneSlotTableCommands(Limits limits, RandomGenerator random, IntFunction<TableSlots> tables) {
     this.limits = limits;
     this.random = random;
-    this.slots = slots;
+    this.tables = tables;
   }
 
   public void bind(HandlerRegistry handlers) {
@@ -39,8 +40,9 @@ public final class OneSlotTableCommands {
   }
 
   private Reply run(Command command, Args args, KeySpace keys) {
+    TableSlots table = tables.apply(keys.table());
     // The table may have been doubled since the command was queued.
-    if (slots.applyAsInt(keys.table()) != 1) {
+    if (!table.reachAll(keys)) {
       throw new RefusalException(
           "ERR '" + command.redisName() + "' cannot run in a transaction: the table has more than one slot");
     }

@@ -1,8 +1,8 @@
 package io.pika.node.command.generic;
 
-import io.pika.core.model.Partitioner;
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.command.registry.TableSlots;
 import io.pika.node.command.reply.ReplyItems;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.generic.SortPattern;
@@ -22,13 +22,13 @@ public final class SortCommands {
 
   private final Lists lists;
   private final Limits limits;
-  private final IntFunction<Partitioner> partitioners;
+  private final IntFunction<TableSlots> tables;
 
-  /** @param partitioners by table id */
-  public SortCommands(Lists lists, Limits limits, IntFunction<Partitioner> partitioners) {
+  /** @param tables by table id */
+  public SortCommands(Lists lists, Limits limits, IntFunction<TableSlots> tables) {
     this.lists = lists;
     this.limits = limits;
-    this.partitioners = partitioners;
+    this.tables = tables;
   }
 
   public void bind(HandlerRegistry handlers) {
@@ -39,9 +39,10 @@ public final class SortCommands {
   private Reply sort(Args args, KeySpace keys, Access access) {
     byte[] key = args.takeBytes();
     SortOptions options = SortOptions.parse(args, access);
-    Partitioner partitioner = partitioners.apply(keys.table());
-    int own = partitioner.slot(key);
-    Sorting sorting = new Sorting(keys, named -> partitioner.slot(named) == own,
+    TableSlots table = tables.apply(keys.table());
+    int own = table.partitioner().slot(key);
+    Sorting sorting = new Sorting(keys,
+        named -> table.partitioner().slot(named) == own || table.reach(keys, named),
         limits.replyBytes());
     List<byte[]> sorted = sorting.sorted(key, options.order(), options.slice());
     byte[] target = options.target();

@@ -34,6 +34,11 @@ record WrappedBlockingCommand(Request request, BlockingCommand inner,
   }
 
   @Override
+  public boolean isReady(KeySpace keySpace) {
+    return inner.isReady(keySpace);
+  }
+
+  @Override
   public Reply nothing() {
     return inner.nothing();
   }

@@ -3,12 +3,12 @@ package io.pika.node.command.script;
 import io.pika.node.acl.User;
 import io.pika.node.command.registry.HandlerRegistry;
 import io.pika.node.engine.task.Block;
+import io.pika.node.engine.task.Escalation;
 import io.pika.node.script.LibrarySet;
 import io.pika.node.script.Program;
 import io.pika.node.script.Script;
 import io.pika.node.script.ScriptFlag;
 import io.pika.node.script.ScriptRunner;
-import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.proxy.protocol.Args;
@@ -89,7 +89,7 @@ public final class ScriptCommands {
     if ((user == null && !script.user().isEmpty()) || body == null) {
       throw new RefusalException(UNKNOWN_USER);
     }
-    // Logged at the end, because a cache miss restarts the script.
+    // Logged at the end, because a cache miss, an escalation or a lock conflict restarts the script.
     List<Runnable> denials = new ArrayList<>(0);
     ScriptPermissions rights = new ScriptPermissions(user, (call, denial) -> {
       // A run that may be cut off and begun again would be logged again.
@@ -108,9 +108,11 @@ public final class ScriptCommands {
     }, args.takeIf(UserScript.OVER_QUOTA));
     try {
       return body.run(new Args(script.request(), 1), keys, rights);
-    } catch (CacheMissException miss) {
-      denials.clear();
-      throw miss;
+    } catch (RuntimeException stopped) {
+      if (!(stopped instanceof RefusalException refused) || Escalation.isSignal(refused.reply())) {
+        denials.clear();
+      }
+      throw stopped;
     } finally {
       denials.forEach(Runnable::run);
     }
@@ -186,16 +188,16 @@ public final class ScriptCommands {
     }
     boolean readOnly = slot.access == Access.READ || program.noWrites();
     List<byte[]> command = program instanceof Program.FunctionCall ? words(args.request()) : List.of();
-    SlotCommands commands = new SlotCommands(handlers, slot.keys, scripts.partitioners().apply(slot.table()),
+    SlotCommands commands = new SlotCommands(handlers, slot.keys, scripts.tables().apply(slot.table()),
         readOnly, slot.rights.forRun(program));
     ScriptRunner.Call call = new ScriptRunner.Call(program, slot.table(), names, rest, command);
     if (!slot.keys.isWorkBounded()) {
-      return scripts.runner().run(call, commands);
+      return Escalation.escape(scripts.runner().run(call, commands));
     }
     slot.keys.work(WORK_TO_BEGIN);
-    return orOnAWorker(
+    return Escalation.escape(orOnAWorker(
         scripts.runner().runBriefly(call, commands,
-            steps -> slot.keys.work(Math.ceilDiv(steps, LUA_STEPS_OF_WORK))));
+            steps -> slot.keys.work(Math.ceilDiv(steps, LUA_STEPS_OF_WORK)))));
   }
 
   private static <T> T orOnAWorker(@Nullable T done) {

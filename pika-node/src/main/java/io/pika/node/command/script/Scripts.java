@@ -1,7 +1,6 @@
 package io.pika.node.command.script;
 
-import io.pika.core.model.HashSlots;
-import io.pika.core.model.Partitioner;
+import io.pika.node.command.registry.TableSlots;
 import io.pika.node.script.LibrarySet;
 import io.pika.node.script.ScriptCache;
 import io.pika.node.script.ScriptRunner;
@@ -11,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What scripts need of their node.
  *
- * @param partitioners by table id
+ * @param tables by table id
  */
-public record Scripts(ScriptCache cache, ScriptRunner runner, IntFunction<Partitioner> partitioners,
+public record Scripts(ScriptCache cache, ScriptRunner runner, IntFunction<TableSlots> tables,
     Libraries libraries, ScriptUsers users) {
   private static final long MS = 1000;
   private static final long MEMORY_BYTES = 64L << 20;
@@ -32,7 +31,7 @@ public record Scripts(ScriptCache cache, ScriptRunner runner, IntFunction<Partit
   /** For a node of one slot, without a clock: no script is stopped for its time. */
   public static Scripts ofDefaults() {
     ScriptRunner runner = new ScriptRunner(new ScriptRunner.Bounds(() -> MS, () -> MEMORY_BYTES), () -> 0);
-    return new Scripts(new ScriptCache(), runner, table -> new HashSlots(1), table -> LibrarySet.EMPTY,
+    return new Scripts(new ScriptCache(), runner, table -> TableSlots.ONE, table -> LibrarySet.EMPTY,
         ScriptUsers.none());
   }
 }

@@ -1,9 +1,12 @@
 package io.pika.node.command.script;
 
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Partitioner;
 import io.pika.node.acl.Denial;
 import io.pika.node.acl.UserReplies;
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.command.registry.TableSlots;
+import io.pika.node.engine.task.Escalation;
 import io.pika.node.engine.task.KeyHandler;
 import io.pika.node.script.ScriptHost;
 import io.pika.node.store.api.KeySpace;
@@ -17,11 +20,13 @@ import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.Scope;
 import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.protocol.Support;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that a script may call, in its slot: with the checks of scriptCall of script.c of Redis 7.0. */
+/** The commands that a script may call, with the checks of scriptCall of script.c of Redis 7.0. */
 final class SlotCommands implements ScriptHost {
   /** Of one script: they are held until they are safe, and then sent all at once. */
   private static final int MAX_MESSAGES = 1024;
@@ -34,7 +39,7 @@ final class SlotCommands implements ScriptHost {
 
   private final HandlerRegistry handlers;
   private final KeySpace keys;
-  private final Partitioner partitioner;
+  private final TableSlots table;
   private final boolean readOnly;
   private final ScriptPermissions rights;
   /** A script that has begun to write may finish over the storage quota. */
@@ -42,11 +47,11 @@ final class SlotCommands implements ScriptHost {
   private int messages;
   private long messageBytes;
 
-  SlotCommands(HandlerRegistry handlers, KeySpace keys, Partitioner partitioner, boolean readOnly,
+  SlotCommands(HandlerRegistry handlers, KeySpace keys, TableSlots table, boolean readOnly,
       ScriptPermissions rights) {
     this.handlers = handlers;
     this.keys = keys;
-    this.partitioner = partitioner;
+    this.table = table;
     this.readOnly = readOnly;
     this.rights = rights;
   }
@@ -119,16 +124,14 @@ final class SlotCommands implements ScriptHost {
 
   /** scriptVerifyClusterState of script.c: another slot is as far away as another node. */
   private void checkKeys(Request request) throws NotAllowed {
-    int first = -1;
-    for (int position : KeyFinder.keyPositions(request)) {
-      int slot = partitioner.slot(request.arg(position));
-      if (first >= 0 && slot != first) {
-        throw new NotAllowed("ERR Script attempted to access keys that do not hash to the same slot");
+    int[] positions = KeyFinder.keyPositions(request);
+    for (int position : positions) {
+      if (!table.reach(keys, request.arg(position))) {
+        int slot = table.partitioner().common(Arrays.stream(positions).mapToObj(request::arg).toList());
+        throw new NotAllowed(slot == Partitioner.SEVERAL
+            ? "ERR Script attempted to access keys that do not hash to the same slot"
+            : NOT_LOCAL);
       }
-      first = slot;
-    }
-    if (first >= 0 && first != keys.slot()) {
-      throw new NotAllowed(NOT_LOCAL);
     }
   }
 
@@ -137,8 +140,8 @@ final class SlotCommands implements ScriptHost {
     if (sortRefusal != null) {
       return sortRefusal;
     }
-    KeyHandler handler = partitioner.slots() == 1 ? handlers.findNested(request) : handlers.find(request);
-    if (handler == null) {
+    KeyHandler handler = handlers.findNested(request);
+    if (handler == null || (row.scope() != Scope.KEY && !table.reachAll(keys))) {
       return onSession(request, row);
     }
     if (request.mayTakeLong() && keys.isWorkBounded()) {
@@ -148,6 +151,7 @@ final class SlotCommands implements ScriptHost {
     try {
       return handler.run(new Args(request, 1), keys);
     } catch (RefusalException refused) {
+      Escalation.propagate(refused);
       before.takeBack();
       return refused.reply();
     }
@@ -169,7 +173,7 @@ final class SlotCommands implements ScriptHost {
   private Reply publish(Request request, boolean toShard) throws NotAllowed {
     byte[] channel = request.arg(1);
     byte[] content = request.arg(2);
-    if (toShard && partitioner.slot(channel) != keys.slot()) {
+    if (toShard && table.mode() != CrossSlot.ATOMIC && !table.reach(keys, channel)) {
       throw new NotAllowed(NOT_LOCAL);
     }
     long bytes = messageBytes + channel.length + content.length;

@@ -176,6 +176,20 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
     return items.size() == 0 ? null : items.mapOrPairs();
   }
 
+  /** Whether {@link #serve} would report this stream. Changes nothing. */
+  boolean isReady(KeySpace keys, Start start) {
+    OpenStream stream = OpenStream.find(keys, start.key);
+    if (stream == null) {
+      return false;
+    }
+    if (reader != null && !start.after.equals(StreamId.MAX)) {
+      return true;
+    }
+    StreamId after = reader == null ? start.after : group(stream, start.key, reader).lastId();
+    StreamEntry last = stream.lastId().isAfter(after) ? stream.last() : null;
+    return last != null && last.id().isAfter(after);
+  }
+
   /** Whether the group that reads is still one of all these streams; true where none reads. */
   boolean groupIsThere(KeySpace keys, List<Start> among) {
     if (reader == null) {

@@ -41,6 +41,14 @@ record StreamWait(StreamRead read, long replyBytes) implements BlockingCommand {
   }
 
   @Override
+  public boolean isReady(KeySpace keySpace) {
+    if (!read.groupIsThere(keySpace, read.starts())) {
+      throw new RefusalException(GROUP_GONE);
+    }
+    return read.starts().stream().anyMatch(start -> read.isReady(keySpace, start));
+  }
+
+  @Override
   public @Nullable Reply gone() {
     return read.reader() == null ? null : GONE;
   }

@@ -22,6 +22,11 @@ public interface BlockingCommand {
   @Nullable
   Reply attempt(KeySpace keySpace, List<byte[]> among);
 
+  /** Whether {@link #attempt} on all its keys would answer or fail. Changes nothing. */
+  default boolean isReady(KeySpace keySpace) {
+    return keys().stream().anyMatch(key -> keySpace.find(key) != null);
+  }
+
   /** What is answered when one of its keys is there no more, or is of another type; null: it waits on. */
   default @Nullable Reply gone() {
     return null;

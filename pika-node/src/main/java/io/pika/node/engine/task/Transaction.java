@@ -143,6 +143,7 @@ public final class Transaction implements SlotJob {
     try {
       return step.handler.run(new Args(step.request, 1), keys);
     } catch (RefusalException refused) {
+      Escalation.propagate(refused);
       batch.takeBack(before);
       return refused.reply();
     }

@@ -2,10 +2,13 @@ package io.pika.node.server.connection;
 
 import io.netty.util.concurrent.Future;
 import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.ReplyReader;
 import io.pika.proxy.routing.ReplySink;
 import io.pika.proxy.routing.Waits;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A connection whose command may be waiting: ends that when its time is over, or somebody wants it to end. */
@@ -19,7 +22,9 @@ public final class BlockedClient implements ReplySink {
 
   private final ClientConnection connection;
   private final PendingReply pending;
-  private Waits.@Nullable Wait wait;
+  private Waits.@Nullable Handle wait;
+  private boolean expired;
+  private boolean cancelled;
   private @Nullable Future<?> timeout;
   private boolean over;
   /** What is answered instead of nothing; null: nothing. */
@@ -34,14 +39,30 @@ public final class BlockedClient implements ReplySink {
   void begin(Waits.Wait begun, long timeoutMs) {
     wait = begun;
     if (!over && timeoutMs > 0) {
-      timeout = connection.channel().eventLoop().schedule(begun::expire, timeoutMs, TimeUnit.MILLISECONDS);
+      timeout = connection.channel().eventLoop().schedule(this::expire, timeoutMs, TimeUnit.MILLISECONDS);
     }
+  }
+
+  /** Continues a command that no single slot can serve, with the same timeout. On the event loop, after {@link #begin}. */
+  void restart(Function<Request, Waits.Handle> elsewhere) {
+    wait = elsewhere.apply(((Waits.Wait) Objects.requireNonNull(wait)).request());
+    if (cancelled) {
+      wait.cancel();
+    } else if (expired) {
+      wait.expire();
+    }
+  }
+
+  private void expire() {
+    expired = true;
+    Objects.requireNonNull(wait).expire();
   }
 
   /** On the event loop; the reply still comes, and may be what was just taken. */
   void end(End how) {
     if (wait != null && !over) {
       insteadOfNothing = how == End.AS_ERROR ? UNBLOCKED : null;
+      cancelled = true;
       wait.cancel();
     }
   }

@@ -2,6 +2,7 @@ package io.pika.node.server.connection;
 
 import io.pika.core.model.Table;
 import io.pika.node.command.args.BlockTimeout;
+import io.pika.proxy.blocking.CrossSlotWaits;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Flag;
 import io.pika.proxy.protocol.Request;
@@ -14,8 +15,10 @@ import io.pika.proxy.routing.Waits;
  */
 public final class BlockingDispatcher {
   private final Waits waits;
+  private final CrossSlotWaits crossSlot;
 
-  public BlockingDispatcher(Waits waits) {
+  public BlockingDispatcher(Waits waits, CrossSlotWaits crossSlot) {
+    this.crossSlot = crossSlot;
     this.waits = waits;
   }
 
@@ -62,10 +65,18 @@ public final class BlockingDispatcher {
       return;
     }
     reply.markBlocking();
+    int protocol = connection.session().protocol();
     BlockedClient client = new BlockedClient(connection, reply);
     connection.waiting(client);
-    client.begin(waits.begin(table, request, connection.session().protocol(), client),
-        timeoutMs(request));
+    client.begin(waits.begin(table, request, protocol, answer -> {
+      // Its keys are in several slots, from the start or since a split.
+      if (RouteErrors.CROSS_SLOT.equals(answer)) {
+        connection.batch()
+            .execute(() -> client.restart(resolved -> crossSlot.begin(table, resolved, protocol, client)));
+      } else {
+        client.reply(answer);
+      }
+    }), timeoutMs(request));
     if (connection.hasHungUp()) {
       client.end(BlockedClient.End.AS_TIMEOUT);
     }

@@ -220,8 +220,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     resume();
   }
 
-  /** A streak is back from other nodes. @param gather gives its commands their replies, or dispatches them */
-  void back(Runnable gather) {
+  /** Takes a turn for commands that are back from other nodes. @param gather gives them their replies, or routes them again */
+  public void back(Runnable gather) {
     stopped = true;
     if (channel.isOpen()) {
       replies.beginTurn();

@@ -167,6 +167,9 @@ public final class Dispatcher {
   }
 
   Next dispatch(ClientConnection connection, Request request) {
+    if (connection.replies().isBehindBarrier()) {
+      return Next.WHEN_ALL_ANSWERED;
+    }
     Session session = connection.session();
     ConnectionMeter meter = connection.replies().meter();
     if (!meter.prepare()) {
@@ -214,6 +217,10 @@ public final class Dispatcher {
     boolean alone = BARRIERS.contains(command) || SUBSCRIBING.contains(command) || command == Command.WAIT
         || command == Command.WAITAOF || command == Command.PKCOST
         || command == Command.CONFIG || BlockingDispatcher.mayWait(request) || Observers.starts(request);
+    boolean mayCrossSlots = !alone && transactions.mayCrossSlots(connection, request);
+    if (mayCrossSlots && !connection.replies().isAllAnswered()) {
+      return Next.WHEN_ALL_ANSWERED;
+    }
     if (alone && !connection.replies().isEmpty() || overSlots && connection.replies().isUnsettled()
         || PUBLISHING.contains(command) && mustWait(connection)
         || hasOtherSlots(connection)) {
@@ -227,6 +234,10 @@ public final class Dispatcher {
     connection.ran(command, request.subCommand());
     Request taken = BlockingDispatcher.mayWait(request) ? detach(request) : request;
     PendingReply reply = connection.expectReply(taken).prepaid(meter.takePrepaid());
+    if (mayCrossSlots) {
+      // Unlike Next.WAIT, this costs nothing unless the client has sent more.
+      connection.replies().setBarrier();
+    }
     boolean observed = observers.watch(session);
     if (observed) {
       observers.observe(connection, taken);

@@ -60,6 +60,11 @@ public final class PendingReply implements ReplySink {
     return new PendingReply(whenThere, part, table, startedNanos, false);
   }
 
+  /** Makes this request the only one that its connection runs; false if others are in flight. On the connection's event loop. */
+  public boolean tryBarrier() {
+    return heard instanceof ReplyQueue queue && queue.tryBarrier(this);
+  }
+
   PendingReply prepaid(long units) {
     prepaidUnits = units;
     return this;

@@ -74,6 +74,8 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   /** Replies have been written that the channel keeps until it is flushed. */
   private boolean isFlushDue;
   private @Nullable ByteBuf out;
+  /** The number of a request that later ones must not overtake; 0 if there has been none. */
+  private long barrier;
   /** The first of the replies, on its way in pieces; null: it is not. */
   private @Nullable LongReplyFetch fetch;
 
@@ -108,6 +110,27 @@ final class ReplyQueue implements PendingReply.Heard, LongReplyFetch.Owner {
   }
 
   boolean isEmpty() { return pending.isEmpty(); }
+
+  /** Whether every request has its reply, even if that has not left yet. */
+  boolean isAllAnswered() {
+    return pending.stream().allMatch(place -> place.reply() != null);
+  }
+
+  /** Makes an unanswered request the barrier if it is the newest and the only one. Returns whether it is the barrier. */
+  boolean tryBarrier(PendingReply place) {
+    if (pending.peekLast() == place
+        && pending.stream().allMatch(other -> other == place || other.reply() != null)) {
+      setBarrier();
+    }
+    return isBehindBarrier();
+  }
+
+  /** Holds back all requests after the newest one until its reply has left. */
+  void setBarrier() {
+    barrier = added;
+  }
+
+  boolean isBehindBarrier() { return added - pending.size() < barrier; }
 
   /** Whether a reply may still have to come. */
   boolean isUnsettled() { return pending.size() > settled; }

@@ -36,7 +36,7 @@ public final class StorageQuota {
   }
 
   /** Tells the slot's leader which scripts of a transaction run over the quota. */
-  static List<byte[]> markScripts(ClientConnection connection, List<byte[]> commands) {
+  public static List<byte[]> markScripts(ClientConnection connection, List<byte[]> commands) {
     return isExceeded(connection) ? commands.stream().map(StorageQuota::mark).toList() : commands;
   }
 

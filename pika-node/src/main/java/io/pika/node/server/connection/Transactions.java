@@ -1,6 +1,8 @@
 package io.pika.node.server.connection;
 
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.Partitioner;
 import io.pika.core.model.Table;
 import io.pika.node.command.generic.OneSlotTableCommands;
 import io.pika.node.engine.task.Transaction;
@@ -8,7 +10,6 @@ import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.session.Session;
 import io.pika.node.server.session.TransactionQueue;
 import io.pika.node.server.session.WatchedKeys;
-import io.pika.node.store.api.WatchStamp;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.CommandSpec;
 import io.pika.proxy.protocol.Flag;
@@ -17,21 +18,16 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.Scope;
 import io.pika.proxy.protocol.SubCommand;
-import io.pika.proxy.routing.KeyedSink;
-import io.pika.proxy.routing.ReplyReader;
+import io.pika.proxy.routing.ReplySink;
 import io.pika.proxy.routing.RouteErrors;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MULTI, EXEC, DISCARD, WATCH and UNWATCH, as multi.c of Redis 7.0 words them. Commands are queued at the session's
- * node; EXEC sends those that have keys to their slot's leader as one request, see {@link Transaction}, and then runs
+ * MULTI, EXEC, DISCARD and UNWATCH, as multi.c of Redis 7.0 words them. Commands are queued at the session's
+ * node; EXEC sends those that have keys to their slot's leader, or to a coordinator, as one request, see {@link Transaction}, and then runs
  * the others on the session. On the connection's event loop.
  */
 public final class Transactions {
@@ -41,38 +37,37 @@ public final class Transactions {
   private static final Reply.Err NESTED = Reply.error("ERR MULTI calls can not be nested");
   private static final Reply.Err EXEC_ALONE = Reply.error("ERR EXEC without MULTI");
   private static final Reply.Err DISCARD_ALONE = Reply.error("ERR DISCARD without MULTI");
-  private static final Reply.Err WATCH_INSIDE = Reply.error("ERR WATCH inside MULTI is not allowed");
   private static final Reply.Err ABORTED = Reply
       .error("EXECABORT Transaction discarded because of previous errors.");
   private static final Reply.Err OTHER_TABLE = Reply
       .error("ERR a transaction stays on one table; SELECT it before MULTI");
   private static final Reply.Err WATCHED_ELSEWHERE = Reply
       .error("ERR the watched keys are on another table than the transaction");
-  private static final Reply.Err TOO_MANY_WATCHED = Reply
-      .error("ERR a connection watches at most " + WatchedKeys.MAX_KEYS + " keys");
 
-  /** Brings a request to the leader of a slot of the session's table. */
-  public interface SlotRoute {
-    /** Takes over the request. */
-    void send(ClientConnection connection, Table table, int slot, Request request, KeyedSink sink);
-  }
+  /** Where transactions run. */
+  public interface Routes {
+    /** Whether a request is or may become a cross-slot transaction. A hot path. */
+    boolean mayCrossSlots(Table table, Request request);
 
-  /** Adds the bodies of scripts that the slot's leader may not have to a transaction's commands. */
-  public interface ScriptResolver {
-    List<byte[]> resolve(Table table, List<byte[]> commands);
+    /**
+     * Runs the queued commands that have keys.
+     *
+     * @param place of EXEC among the connection's replies
+     * @param sink gets the array of their replies, or the reason why none has run
+     */
+    void exec(ClientConnection connection, TransactionQueue queue, @Nullable WatchedKeys watched,
+        PendingReply place, ReplySink sink);
   }
 
   private final TableAccess access;
-  private final SlotRoute route;
-  private final ScriptResolver scripts;
+  private final Routes routes;
   private final BiFunction<Session, Request, Reply.@Nullable Err> rights;
 
   /** @param rights what a session's user may not do any more, at EXEC */
-  public Transactions(TableAccess access, SlotRoute route,
-      BiFunction<Session, Request, Reply.@Nullable Err> rights, ScriptResolver scripts) {
-    this.scripts = scripts;
+  public Transactions(TableAccess access, Routes routes,
+      BiFunction<Session, Request, Reply.@Nullable Err> rights) {
     this.access = access;
-    this.route = route;
+    this.routes = routes;
     this.rights = rights;
   }
 
@@ -91,6 +86,19 @@ public final class Transactions {
   static boolean isAlone(Session session, Command command) {
     TransactionQueue queue = session.queue();
     return command == Command.WATCH || command == Command.EXEC && queue != null && queue.runsOnSession();
+  }
+
+  /** Whether a request, which may be EXEC, is or may become a cross-slot transaction. A hot path. */
+  boolean mayCrossSlots(ClientConnection connection, Request request) {
+    Table table = connection.table();
+    if (table == null || table.crossSlot() != CrossSlot.ATOMIC) {
+      return false;
+    }
+    Session session = connection.session();
+    TransactionQueue queue = session.queue();
+    return request.command() == Command.EXEC && queue != null
+        ? queue.mayEscalate() || queue.slot(table, session.watched()) == Partitioner.SEVERAL
+        : routes.mayCrossSlots(table, request);
   }
 
   /** A request that was refused before it came here; EXEC itself ends the transaction with it. */
@@ -145,9 +153,17 @@ public final class Transactions {
     for (int position : onSession ? new int[0] : KeyFinder.keyPositions(request)) {
       int own = table.slotOf(request.arg(position));
       if (slot != TransactionQueue.NO_SLOT && slot != own) {
-        return queue.fail(RouteErrors.CROSS_SLOT);
+        if (table.crossSlot() != CrossSlot.ATOMIC) {
+          return queue.fail(RouteErrors.CROSS_SLOT);
+        }
+        queue.markCrossSlot();
       }
       slot = own;
+    }
+    if (row.scope() == Scope.TABLE && table.slots() > 1) {
+      queue.markCrossSlot();
+    } else if (mayCrossSlots(connection, request)) {
+      queue.markMayEscalate();
     }
     queue.settle(table);
     Reply reply = queue.add(request, onSession, slot, row.mayWrite());
@@ -160,9 +176,10 @@ public final class Transactions {
     Command command = request.command();
     boolean subscribes = row.flags().contains(Flag.PUBSUBS) && row.flags().contains(Flag.NOSCRIPT);
     // A leader of the previous version cannot run these in a transaction.
-    boolean inOneSlot = table.slots() == 1 && OneSlotTableCommands.SERVED.contains(command)
+    boolean nested = (table.slots() == 1 || table.crossSlot() == CrossSlot.ATOMIC)
+        && OneSlotTableCommands.SERVED.contains(command)
         && access.featureLevel() >= FeatureLevel.SERVERLESS;
-    if (row.scope() == Scope.TABLE && !inOneSlot || command == Command.AUTH || command == Command.HELLO
+    if (row.scope() == Scope.TABLE && !nested || command == Command.AUTH || command == Command.HELLO
         || request.subCommand() == SubCommand.CLIENT_REPLY || subscribes || Observers.starts(request)) {
       return Reply.error("ERR '" + row.redisName() + "' cannot run in a transaction");
     }
@@ -171,58 +188,6 @@ public final class Transactions {
       return named != null && named.id() == session.table() ? null : OTHER_TABLE;
     }
     return null;
-  }
-
-  public void watch(ClientConnection connection, Request request, PendingReply reply) {
-    Session session = connection.session();
-    Table table = connection.table();
-    if (session.queue() != null) {
-      reply.complete(WATCH_INSIDE);
-      return;
-    }
-    WatchedKeys before = session.watched();
-    int keys = request.size() - 1;
-    if (table == null || keys + (before == null ? 0 : before.size()) > WatchedKeys.MAX_KEYS) {
-      reply.complete(table == null ? RouteErrors.DROPPED : TOO_MANY_WATCHED);
-      return;
-    }
-    int[] slots = new int[keys];
-    Arrays.setAll(slots, i -> table.slotOf(request.arg(i + 1)));
-    if (Arrays.stream(slots).anyMatch(slot -> slot != slots[0])) {
-      reply.complete(RouteErrors.CROSS_SLOT);
-      return;
-    }
-    WatchedKeys watched = before == null
-        ? new WatchedKeys(table.id(), slots[0], table.partitionVersion())
-        : before;
-    watched.settle(table);
-    if (watched.table() != table.id() || watched.slot() != slots[0]) {
-      watched.crossSlots();
-      reply.complete(Reply.OK);
-      return;
-    }
-    session.watched(watched);
-    route.send(connection, table, slots[0], request.retain().retain(),
-        new KeyedSink(() -> IntStream.rangeClosed(1, keys).mapToObj(request::arg).toList(),
-            stamps -> connection.onLoop(() -> watching(session, watched, request, stamps, reply))));
-  }
-
-  private static void watching(Session session, WatchedKeys watched, Request request, Reply answer,
-      PendingReply reply) {
-    int keys = request.size() - 1;
-    Reply opened = ReplyReader.open(answer);
-    if (opened instanceof Reply.Bulk(byte[] stamps) && stamps.length == keys * WatchStamp.BYTES) {
-      for (int i = 0; i < keys; i++) {
-        int from = i * WatchStamp.BYTES;
-        watched.add(request.arg(i + 1), Arrays.copyOfRange(stamps, from, from + WatchStamp.BYTES));
-      }
-      opened = Reply.OK;
-    } else if (watched.size() == 0 && session.watched() == watched) {
-      // Nothing is watched, so nothing ties the next transaction to this slot.
-      session.watched(null);
-    }
-    request.release();
-    reply.complete(opened);
   }
 
   /** @param onSession runs those commands of the transaction that have no slot */
@@ -235,12 +200,6 @@ public final class Transactions {
     }
     WatchedKeys watched = session.watched();
     Table table = connection.table();
-    if (table != null) {
-      queue.settle(table);
-      if (watched != null) {
-        watched.settle(table);
-      }
-    }
     if (session.user() != null) {
       queue.recheck(queued -> rights.apply(session, queued));
     }
@@ -255,22 +214,7 @@ public final class Transactions {
       replies.reply(Reply.EMPTY_ARRAY);
       return;
     }
-    int slot = watched == null ? Math.max(queue.slot(), 0) : watched.slot();
-    String user = session.user();
-    List<byte[]> commands = scripts.resolve(table, queue.inSlot());
-    Request transaction = Transaction.encode(watched == null ? new byte[0] : watched.encode(),
-        StorageQuota.markScripts(connection,
-            user == null ? commands : TransactionQueue.asUser(commands, user, session.clientInfo())));
-    route.send(connection, table, slot, transaction,
-        new KeyedSink(() -> keys(queue, watched), queue.runsOnSession() ? replies : reply));
-  }
-
-  private static List<byte[]> keys(TransactionQueue queue, @Nullable WatchedKeys watched) {
-    List<byte[]> keys = new ArrayList<>(queue.keys());
-    if (watched != null) {
-      keys.addAll(watched.keys());
-    }
-    return keys;
+    routes.exec(connection, queue, watched, reply, queue.runsOnSession() ? replies : reply);
   }
 
   private static Reply.@Nullable Err refusal(Session session, TransactionQueue queue,
@@ -278,14 +222,8 @@ public final class Transactions {
     if (queue.isFailed()) {
       return ABORTED;
     }
-    if (watched == null) {
-      return queue.crossesSlots() ? RouteErrors.CROSS_SLOT : null;
-    }
-    if (watched.table() != session.table()) {
-      return WATCHED_ELSEWHERE;
-    }
-    boolean together = !queue.crossesSlots() && !watched.crossesSlots()
-        && (queue.slot() == TransactionQueue.NO_SLOT || queue.slot() == watched.slot());
-    return together ? null : RouteErrors.CROSS_SLOT;
+    return watched != null && (watched.table() != session.table() || watched.spansTables())
+        ? WATCHED_ELSEWHERE
+        : null;
   }
 }

@@ -78,7 +78,7 @@ public final class InfoReport {
     return asked;
   }
 
-  /** INFO in a script, under the lock of the table's only slot. */
+  /** INFO in a script, whose key space holds the whole table. */
   public Reply inScript(Args args, KeySpace slot) {
     Table table = topology.table(slot.table());
     return table == null

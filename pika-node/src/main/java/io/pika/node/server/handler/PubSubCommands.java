@@ -2,6 +2,7 @@ package io.pika.node.server.handler;
 
 import io.netty.buffer.ByteBuf;
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Table;
 import io.pika.node.pubsub.ChannelKind;
 import io.pika.node.pubsub.OwnChannels;
@@ -18,6 +19,7 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.SubCommand;
+import io.pika.proxy.routing.RouteErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -34,8 +36,6 @@ public final class PubSubCommands {
   private static final Reply.Err TOO_MANY = Reply.error("ERR a connection may be subscribed to at most "
       + MAX_CHANNELS + " channels and patterns");
   private static final Reply.Err DROPPED = Reply.error("ERR this table was dropped; select another one");
-  private static final Reply.Err CROSS_SLOT = Reply
-      .error("CROSSSLOT Keys in request don't hash to the same slot");
 
   private final PubSub pubSub;
   private final Subscriptions subscriptions;
@@ -110,10 +110,10 @@ public final class PubSubCommands {
     if (table == null) {
       throw new RefusalException(DROPPED);
     }
-    if (kind == ChannelKind.SHARD
+    if (kind == ChannelKind.SHARD && table.crossSlot() != CrossSlot.ATOMIC
         && names.stream().mapToInt(name -> table.slotOf(name.array())).distinct()
             .count() > 1) {
-      throw new RefusalException(CROSS_SLOT);
+      throw new RefusalException(RouteErrors.CROSS_SLOT);
     }
   }
 

@@ -2,6 +2,7 @@ package io.pika.node.server.handler;
 
 import io.netty.buffer.ByteBufUtil;
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.Table;
 import io.pika.node.command.script.ScriptTable;
 import io.pika.node.engine.executor.Workers;
@@ -10,20 +11,26 @@ import io.pika.node.pubsub.OtherNodes;
 import io.pika.node.script.RunningScripts;
 import io.pika.node.script.Script;
 import io.pika.node.script.ScriptCache;
+import io.pika.node.script.Sha1;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
+import io.pika.node.server.session.TransactionQueue;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.SubCommand;
+import io.pika.proxy.routing.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +56,8 @@ public final class ScriptingCommands {
   private final RunningScripts running;
   private final OtherNodes others;
   private final Workers pool;
+  /** By table: the newest broadcast of a script that EVAL brought, until the other nodes have answered. */
+  private final Map<Integer, CompletableFuture<Boolean>> broadcasts = new ConcurrentHashMap<>();
 
   /** @param pool bounded; for commands on libraries, which block */
   public ScriptingCommands(ScriptTable scripts, ScriptCache cache, FunctionCommands functions,
@@ -129,7 +138,7 @@ public final class ScriptingCommands {
     Command command = request.command();
     if (SENT.contains(command) && request.size() > 2 && !others.isEmpty()) {
       if (command == Command.EVAL || command == Command.EVAL_RO) {
-        remember(table.id(), request.arg(1));
+        remember(table, request.arg(1));
       } else if (command == Command.EVALSHA || command == Command.EVALSHA_RO) {
         Script script = cache.find(table.id(), request.text(1).toLowerCase(Locale.ROOT));
         if (script != null) {
@@ -141,31 +150,63 @@ public final class ScriptingCommands {
   }
 
   /**
-   * Rewrites the commands of one transaction like {@link #forwarded}, because a new compute node knows no scripts. Each script's text is sent
+   * Rewrites the commands of one transaction like {@link #forwarded}, because the node that runs it may not know its scripts. Each script's text is sent
    * once.
    */
-  public List<byte[]> inTransaction(Table table, List<byte[]> commands) {
-    if (!table.isServerless()) {
-      return commands;
-    }
+  public List<byte[]> inTransaction(Table table, TransactionQueue queue) {
     Set<Bytes> sent = new HashSet<>();
-    List<byte[]> rewritten = new ArrayList<>(commands.size());
-    for (byte[] command : commands) {
-      Request request = Transaction.parse(command);
-      boolean firstUse = SENT.contains(request.command()) && sent.add(Bytes.of(request.arg(1)));
-      rewritten.add(firstUse ? ByteBufUtil.getBytes(forwarded(table, request).raw()) : command);
+    List<byte[]> rewritten = new ArrayList<>();
+    for (TransactionQueue.Queued queued : queue.commands()) {
+      Request request = Transaction.parse(queued.bytes());
+      if (!queued.onSession()) {
+        boolean firstUse = SENT.contains(request.command()) && sent.add(Bytes.of(request.arg(1)));
+        rewritten.add(firstUse ? ByteBufUtil.getBytes(forwarded(table, request).raw()) : queued.bytes());
+      } else if (request.subCommand() == SubCommand.SCRIPT_LOAD && queued.refusal() == null) {
+        // It runs after the commands on keys, which may need the script.
+        compile(table.id(), request.arg(2));
+      }
     }
     return rewritten;
   }
 
-  private void remember(int table, byte[] source) {
-    if (source.length > MAX_REMEMBERED) {
-      return;
+  /** Delays the reply of a {@link #forwarded} request until its scripts can be used through any node. */
+  public ReplySink afterBroadcast(Table table, ReplySink sink) {
+    CompletableFuture<Boolean> broadcast = broadcasts.get(table.id());
+    return broadcast == null
+        ? sink
+        : reply -> {
+          var _ = broadcast.thenRun(() -> sink.reply(reply));
+        };
+  }
+
+  /** Any node may coordinate the next call on an atomic table, so all of them get a script when it is first seen. */
+  private void remember(Table table, byte[] source) {
+    if (table.crossSlot() != CrossSlot.ATOMIC || table.slots() == 1) {
+      if (source.length <= MAX_REMEMBERED) {
+        compile(table.id(), source);
+      }
+    } else if (cache.find(table.id(), Sha1.of(source)) == null && compile(table.id(), source)) {
+      broadcast(table.id(), source);
     }
+  }
+
+  private void broadcast(int table, byte[] source) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    broadcasts.put(table, done);
+    others.ask(table, Request.of(Bytes.of("SCRIPT").array(), Bytes.of("LOAD").array(), source), replies -> {
+      replies.forEach(Reply::release);
+      broadcasts.remove(table, done);
+      done.complete(true);
+    });
+  }
+
+  /** Returns false for a source that does not compile. The command that brought it reports why. */
+  private boolean compile(int table, byte[] source) {
     try {
       cache.findOrCompile(table, source);
+      return true;
     } catch (RefusalException notAScript) {
-      LOG.debug("the leader will say why this is no script");
+      return false;
     }
   }
 

@@ -68,12 +68,18 @@ public final class SlotJobs {
     if (parser == null) {
       throw new IllegalArgumentException(request + " does not wait");
     }
-    return new Block(Bytes.of(wrapped.arg(2)), request, parser);
+    boolean probes = wrapped.size() > 4 && wrapped.argIs(4, Waits.PROBE);
+    return new Block(Bytes.of(wrapped.arg(2)), request,
+        probes ? (args, keys) -> new ReadinessProbe(parser.parse(args, keys)) : parser);
   }
 
   private static KeyHandler resolve(Request request, BlockingCommand.Parser parser) {
-    return (args, keys) -> Reply.bulk(
-        ByteBufUtil.getBytes(parser.parse(new Args(request, 1), keys).exact(request).raw()));
+    return (args, keys) -> {
+      BlockingCommand command = parser.parse(new Args(request, 1), keys);
+      return command instanceof ReadinessProbe && command.isReady(keys)
+          ? Reply.OK
+          : Reply.bulk(ByteBufUtil.getBytes(command.exact(request).raw()));
+    };
   }
 
   private KeyHandler handler(Request request) {

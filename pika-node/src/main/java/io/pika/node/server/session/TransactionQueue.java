@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The commands between a session's MULTI and EXEC, as their own bytes, and the slot that they all run in. */
+/** The commands between a session's MULTI and EXEC, as their own bytes, and the slot of their keys. */
 public final class TransactionQueue {
   public static final int MAX_COMMANDS = 16_384;
   static final long MAX_BYTES = 128L << 20;
@@ -39,6 +39,8 @@ public final class TransactionQueue {
   private boolean crossesSlots;
   private boolean failed;
   private boolean mayWrite;
+  private boolean mayEscalate;
+  private boolean hasScripts;
 
   /** @param inSlot where its keys are; {@link #NO_SLOT}: it has none */
   public Reply add(Request request, boolean onSession, int inSlot, boolean mayChange) {
@@ -57,6 +59,7 @@ public final class TransactionQueue {
       slot = inSlot;
     }
     mayWrite |= mayChange;
+    hasScripts |= UserScript.isScript(request);
     byte[] copy = new byte[request.rawLength()];
     request.raw().readBytes(copy);
     commands.add(new Queued(copy, onSession, null));
@@ -136,12 +139,35 @@ public final class TransactionQueue {
     return bytes;
   }
 
-  public int slot() {
-    return slot;
+  /** The slot of its own and the watched keys; 0 if there are none, or {@link Partitioner#SEVERAL}. */
+  public int slot(Table now, @Nullable WatchedKeys watched) {
+    settle(now);
+    if (crossesSlots) {
+      return Partitioner.SEVERAL;
+    }
+    if (watched == null) {
+      return Math.max(slot, 0);
+    }
+    int ofWatched = now.partitioner().common(watched.keys());
+    return slot == NO_SLOT || slot == ofWatched ? ofWatched : Partitioner.SEVERAL;
   }
 
-  public boolean crossesSlots() {
-    return crossesSlots;
+  /** One of its commands needs several slots. */
+  public void markCrossSlot() {
+    crossesSlots = true;
+  }
+
+  /** One of its commands may use keys that it does not name. */
+  public void markMayEscalate() {
+    mayEscalate = true;
+  }
+
+  public boolean mayEscalate() {
+    return mayEscalate;
+  }
+
+  public boolean hasScripts() {
+    return hasScripts;
   }
 
   public boolean isFailed() { return failed; }

@@ -1,40 +1,24 @@
 package io.pika.node.server.session;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.core.model.Partitioner;
-import io.pika.core.model.Table;
 import io.pika.node.store.api.WatchStamp;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The keys that a session watches, with the stamps that their slot's leader gave. Nobody else knows of them. */
+/** The keys that a session watches, with the stamps that their slots' leaders gave. Nobody else knows of them. */
 public final class WatchedKeys {
   public static final int MAX_KEYS = 16_384;
   private static final int KEY_BYTES = 128;
 
   private final int table;
-  private int slot;
-  /** By which its slot was found. */
-  private int partitionVersion;
   private final Map<Bytes, byte[]> stamps = new LinkedHashMap<>();
-  private boolean crossesSlots;
+  private boolean spansTables;
   private long bytes;
 
-  public WatchedKeys(int table, int slot, int partitionVersion) {
-    this.partitionVersion = partitionVersion;
+  public WatchedKeys(int table) {
     this.table = table;
-    this.slot = slot;
-  }
-
-  /** If the table has got more slots, the keys may be in another one, or in more than one. */
-  public void settle(Table now) {
-    if (now.id() == table && now.partitionVersion() != partitionVersion) {
-      partitionVersion = now.partitionVersion();
-      slot = now.partitioner().common(keys());
-      crossesSlots |= slot == Partitioner.SEVERAL;
-    }
   }
 
   public List<byte[]> keys() {
@@ -45,21 +29,17 @@ public final class WatchedKeys {
     return table;
   }
 
-  public int slot() {
-    return slot;
-  }
-
   public int size() {
     return stamps.size();
   }
 
-  /** Keys of another slot are watched too: no transaction can look at both. */
-  public void crossSlots() {
-    crossesSlots = true;
+  /** Keys of another table are watched too, and no transaction can check both. */
+  public void spanTables() {
+    spansTables = true;
   }
 
-  public boolean crossesSlots() {
-    return crossesSlots;
+  public boolean spansTables() {
+    return spansTables;
   }
 
   /** A key that is watched already keeps its first stamp. */

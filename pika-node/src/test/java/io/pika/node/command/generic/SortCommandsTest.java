@@ -3,10 +3,12 @@ package io.pika.node.command.generic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.HashSlots;
 import io.pika.node.command.CommandHandlers;
 import io.pika.node.command.HandlersTarget;
 import io.pika.node.command.args.Limits;
+import io.pika.node.command.registry.TableSlots;
 import io.pika.node.command.script.Scripts;
 import io.pika.node.type.InMemoryKeySpace;
 import io.pika.proxy.protocol.Reply;
@@ -116,7 +118,8 @@ class SortCommandsTest {
     Scripts one = Scripts.ofDefaults();
     node = new HandlersTarget(
         CommandHandlers.create(LIMITS, new Random(1),
-            new Scripts(one.cache(), one.runner(), table -> new HashSlots(16_384), one.libraries(),
+            new Scripts(one.cache(), one.runner(),
+                table -> new TableSlots(new HashSlots(16_384), CrossSlot.REFUSE), one.libraries(),
                 one.users())));
     run("RPUSH", "{t}l", "2", "1", "3");
     run("MSET", "{t}w:1", "30", "{t}w:2", "20", "{t}w:3", "10");

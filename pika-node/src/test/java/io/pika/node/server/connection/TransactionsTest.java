@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Transactions over sockets, at the leader and at its neighbour. Two clients: one watches, one writes. */
 @Timeout(120)
 class TransactionsTest {
-  private static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
+  private static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot;"
+      + " use a hash tag, or run 'pika table cross-slot TABLE atomic'";
   private static final List<String> WORDS = List.of(
       "EXEC", "DISCARD", "EXEC foo", "MULTI x", "MULTI", "EXEC foo", "EXEC", "MULTI", "EXEC",
       "MULTI", "MULTI", "SET {t}a 1", "EXEC", "MULTI", "WATCH {t}a", "PING", "EXEC",
