@@ -22,14 +22,14 @@ import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
 
 /** Five data nodes with a breakable network, and a manager on etcd. */
-final class RaftCluster implements AutoCloseable {
+public final class RaftCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   final EtcdCluster etcd;
-  final TestCluster processes;
+  public final TestCluster processes;
   private final Map<Integer, Member> nodes = new TreeMap<>();
 
-  RaftCluster(Path directory) {
+  public RaftCluster(Path directory) {
     etcd = EtcdCluster.start(directory, 1);
     // The small log makes snapshots frequent.
     processes = TestCluster.of(5).managers(1, etcd.endpoints()).breakableNetwork()
@@ -42,7 +42,7 @@ final class RaftCluster implements AutoCloseable {
     processes.manager().set("node-dead-after", "5m");
   }
 
-  void start() {
+  public void start() {
     processes.startAll();
     await("all nodes have registered",
         () -> api().get("/nodes").good().get("nodes").size() == processes.nodes().size());
@@ -57,7 +57,7 @@ final class RaftCluster implements AutoCloseable {
     return processes.api();
   }
 
-  void create(String table, int slots) {
+  public void create(String table, int slots) {
     finish(api().post("/tables", Map.of("name", table, "slots", slots, "log", "raft")));
     awaitHealthy();
   }

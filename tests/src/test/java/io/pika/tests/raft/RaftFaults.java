@@ -12,8 +12,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** Injects one fault at a time into the groups of a table, and repairs it. */
-final class RaftFaults {
-  enum Kind {
+public final class RaftFaults {
+  public enum Kind {
     KILL_LEADER, KILL_MAJORITY, PAUSE_LEADER, PAUSE_FOLLOWER, CUT_OFF_LEADER, DEAFEN_LEADER, CUT_ONE_LINK,
     TRANSFER, MOVE, MOVE_AND_KILL, MOVE_AND_CUT_OFF, CHANGE_REPLICAS, LOSE_RAFT_LOG
   }
@@ -23,14 +23,14 @@ final class RaftFaults {
   private final String table;
   private final Random random;
 
-  RaftFaults(RaftCluster cluster, String table, Random random) {
+  public RaftFaults(RaftCluster cluster, String table, Random random) {
     this.cluster = cluster;
     this.network = cluster.processes.network();
     this.table = table;
     this.random = random;
   }
 
-  void inject(Kind kind) throws IOException {
+  public void inject(Kind kind) throws IOException {
     int slot = random.nextInt(cluster.processes.table(table).get("slots").asInt());
     List<Member> replicas = cluster.replicas(table, slot);
     Member leader = replicas.getFirst();

@@ -12,6 +12,7 @@ import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
 import io.pika.tests.faults.FaultTally;
 import io.pika.tests.faults.HistoryLoad;
+import io.pika.tests.serverless.ServerlessFaults.Fault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -40,27 +41,13 @@ class ServerlessHistoryIT {
   private static final int MAX_BRIEF_FAULT_MS = 1500;
   private static final int MAX_SUSPEND_HEAD_START_MS = 60;
 
-  @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(() -> {
-    // The checkers allow an unanswered write 20 s to take effect, so none may be held longer.
-    ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout()
-        .node("compute-3", "compute").nodeSetting("wake-timeout", "15s").nodeSetting("request-timeout", "5s")
-        .breakableNetwork());
-    cluster.processes().manager().set("heartbeat-interval", "500ms");
-    cluster.processes().manager().set("compute-timeout", "3s");
-    return cluster;
-  });
-
-  private enum Fault {
-    KILL_COMPUTE, PAUSE_COMPUTE, PARTITION_COMPUTE, KILL_WAL_LEADER, PAUSE_WAL_LEADER, PARTITION_WAL_LEADER,
-    KILL_STORAGE,
-    PAUSE_STORAGE, PARTITION_STORAGE, KILL_GATEWAY, PAUSE_GATEWAY, PARTITION_GATEWAY, KILL_MANAGER,
-    PAUSE_MANAGER, PARTITION_MANAGER
-  }
+  @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(ServerlessFaults::prepareCluster);
 
   private final ServerlessCluster cluster = CLUSTER.get();
   private final TestCluster processes = cluster.processes();
   private final long seed = Sizes.seed("ServerlessHistoryIT");
   private final Random random = new Random(seed);
+  private final ServerlessFaults faults = new ServerlessFaults(cluster, TABLE, random);
 
   @Test
   void faultsLoseNoWriteAndAllowNoStaleRead() throws Exception {
@@ -96,7 +83,7 @@ class ServerlessHistoryIT {
     cluster.createTable("split");
     try (RespConnection minority = cluster.connect("split")) {
       Replies.awaitSuccess(minority, "SET", "key", "old");
-      processes.network().isolate(List.of(cluster.gateway(), find(() -> cluster.compute("split"))));
+      processes.network().isolate(List.of(cluster.gateway(), ServerlessFaults.find(() -> cluster.compute("split"))));
       try (RespConnection majority = TestCluster.connect(processes.node(1), "split", "")) {
         Replies.awaitSuccess(majority, "SET", "key", "new");
       }
@@ -121,7 +108,7 @@ class ServerlessHistoryIT {
   /** Most faults stay in place until writes succeed despite them. The others end at a random point of the failover. */
   private void run(Fault fault, HistoryLoad load) {
     cluster.awaitState(TABLE, "active");
-    Member victim = victim(fault);
+    Member victim = faults.victim(fault);
     boolean suspend = random.nextBoolean();
     // A table cannot wake without the manager.
     boolean brief = random.nextInt(3) == 0 || (suspend && victim == processes.manager());
@@ -131,60 +118,12 @@ class ServerlessHistoryIT {
       cluster.api().post("/tables/" + TABLE + "/suspend", Map.of()).good();
       Pause.millis(random.nextInt(MAX_SUSPEND_HEAD_START_MS));
     }
-    Runnable repair = inject(fault, victim);
+    Runnable repair = faults.inject(fault, victim);
     Pause.millis(random.nextInt(MAX_BRIEF_FAULT_MS));
     if (!brief) {
       load.awaitWork();
     }
     repair.run();
-  }
-
-  private Member victim(Fault fault) {
-    return switch (fault) {
-      case KILL_COMPUTE, PAUSE_COMPUTE, PARTITION_COMPUTE -> find(() -> cluster.compute(TABLE));
-      case KILL_WAL_LEADER, PAUSE_WAL_LEADER, PARTITION_WAL_LEADER ->
-        find(() -> cluster.node(cluster.status().get("walGroups").get(0).path("leader").asInt(0)));
-      case KILL_STORAGE, PAUSE_STORAGE, PARTITION_STORAGE ->
-        find(() -> cluster.node(cluster.view(TABLE).get("storageNode").asInt()));
-      case KILL_GATEWAY, PAUSE_GATEWAY, PARTITION_GATEWAY -> cluster.gateway();
-      case KILL_MANAGER, PAUSE_MANAGER, PARTITION_MANAGER -> processes.manager();
-    };
-  }
-
-  private static Member find(Callable<Optional<Member>> lookup) {
-    return Awaitility.await().atMost(ServerlessCluster.TIMEOUT).pollDelay(Duration.ZERO)
-        .until(lookup, Optional::isPresent).orElseThrow();
-  }
-
-  /** Returns what ends the fault. */
-  private Runnable inject(Fault fault, Member victim) {
-    return switch (fault) {
-      case KILL_COMPUTE -> {
-        victim.kill();
-        yield cluster::awaitIdleCompute;
-      }
-      case KILL_WAL_LEADER, KILL_STORAGE, KILL_GATEWAY, KILL_MANAGER -> {
-        victim.kill();
-        yield victim::start;
-      }
-      case PAUSE_COMPUTE, PAUSE_WAL_LEADER, PAUSE_STORAGE, PAUSE_GATEWAY, PAUSE_MANAGER ->
-        pause(victim.process());
-      case PARTITION_COMPUTE, PARTITION_WAL_LEADER, PARTITION_STORAGE, PARTITION_GATEWAY,
-          PARTITION_MANAGER -> {
-        processes.network().cutOff(victim);
-        yield processes.network()::heal;
-      }
-    };
-  }
-
-  private static Runnable pause(JavaProcess process) {
-    try {
-      process.freeze();
-      return process::thaw;
-    } catch (IllegalStateException | UncheckedIOException gone) {
-      // The suspend won the race, and the released compute node has exited.
-      return () -> process.awaitExit(ServerlessCluster.TIMEOUT);
-    }
   }
 
   private void awaitRecovery(List<Member> entries) throws IOException {
