@@ -134,7 +134,9 @@ public final class CommandFeed implements CommandTaker {
       marks.forget();
       return;
     }
-    put(slot, new Step(marks.key(slot, after), Role.ALONE, List.<byte[][]>of(request.args()), after), null);
+    Role role = keys.length > 0 && marks.isAtomic() ? Role.COMMANDS : Role.ALONE;
+    put(slot, new Step(marks.key(slot, after), role,
+        new ArrayList<>(List.<byte[][]>of(expiry.rewrite(request))), after), null);
     lanes.drain();
   }
 

@@ -2,6 +2,7 @@ package io.pika.cli.transfer;
 
 import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.redis.RedisConnection;
+import io.pika.core.model.CrossSlot;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.Request;
@@ -19,7 +20,7 @@ public final class DryLog implements CommandTaker {
   private static final Duration REPLY = Duration.ofSeconds(30);
   private static final int MAX_SLOTS = 16384;
 
-  private record Layout(int slots, boolean servesCrossSlot) {}
+  private record Layout(int slots, CrossSlot mode) {}
 
   private final Tally tally;
   private final RedisAddress table;
@@ -62,9 +63,10 @@ public final class DryLog implements CommandTaker {
       layout = readLayout();
     }
     return isOneSlot(request, keys, layout.slots)
-        || layout.servesCrossSlot && CrossSlotCommands.serves(command)
+        || layout.mode == CrossSlot.ATOMIC
+        || layout.mode == CrossSlot.SERVE && CrossSlotCommands.serves(command)
             ? null
-            : "CROSSSLOT its keys are in different slots; import an RDB file, or into a table of one slot";
+            : "CROSSSLOT its keys are in different slots; run ./pika table cross-slot TABLE atomic";
   }
 
   private static boolean isOneSlot(Request request, int[] keys, int slots) {
@@ -75,13 +77,21 @@ public final class DryLog implements CommandTaker {
   private Layout readLayout() {
     try (RedisConnection connection = RedisConnection.open(table, REPLY)) {
       connection.demand("PING");
-      // These two tags are in different slots whenever there are several.
-      return new Layout(Marks.slots(connection),
-          !connection.call("SINTERCARD", "2", "pika:import:{a}", "pika:import:{b}").isError());
+      return new Layout(Marks.slots(connection), mode(connection));
     } catch (IOException unavailable) {
-      tally.note("assuming a table of " + MAX_SLOTS + " slots, because: " + unavailable.getMessage());
-      return new Layout(MAX_SLOTS, false);
+      tally.note("assuming a table with cross-slot atomic, because: " + unavailable.getMessage());
+      return new Layout(MAX_SLOTS, CrossSlot.ATOMIC);
     }
+  }
+
+  private static CrossSlot mode(RedisConnection connection) throws IOException {
+    if (Marks.isAtomic(connection)) {
+      return CrossSlot.ATOMIC;
+    }
+    // These two tags are in different slots whenever there are several.
+    return connection.call("SINTERCARD", "2", "pika:import:{a}", "pika:import:{b}").isError()
+        ? CrossSlot.REFUSE
+        : CrossSlot.SERVE;
   }
 
   @Override

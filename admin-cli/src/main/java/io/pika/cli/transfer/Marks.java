@@ -27,8 +27,12 @@ public final class Marks {
   private final String run;
   private final byte[][] names;
   private final long[] done;
+  private final boolean atomic;
 
-  private Marks(RedisAddress table, String run, int slots, String shardSuffix) {
+  private Marks(RedisAddress table, String run, RedisConnection connection, String shardSuffix)
+      throws IOException {
+    int slots = slots(connection);
+    this.atomic = slots > 1 && isAtomic(connection);
     this.table = table;
     this.run = run;
     this.names = names(slots, shardSuffix);
@@ -39,7 +43,7 @@ public final class Marks {
   /** What earlier starts of this import have done. */
   public static Marks load(RedisAddress table, String run, String shardSuffix) throws IOException {
     try (RedisConnection connection = RedisConnection.open(table, REPLY)) {
-      Marks marks = new Marks(table, run, slots(connection), shardSuffix);
+      Marks marks = new Marks(table, run, connection, shardSuffix);
       for (byte[] name : marks.names) {
         connection.send(ascii("GET"), name);
       }
@@ -53,6 +57,14 @@ public final class Marks {
 
   int slots() {
     return names.length;
+  }
+
+  /** Whether a mark can share a transaction with keys of other slots. */
+  boolean isAtomic() { return atomic; }
+
+  /** Only a table with cross-slot transactions lets a client watch two slots. These tags never share one of several slots. */
+  static boolean isAtomic(RedisConnection connection) throws IOException {
+    return !connection.call("WATCH", PREFIX + "{a}", PREFIX + "{b}").isError();
   }
 
   /** Up to which offset a slot was done when this import was started; what comes later is not in here. */

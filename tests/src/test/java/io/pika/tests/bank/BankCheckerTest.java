@@ -29,7 +29,8 @@ final class BankCheckerTest {
   @Test
   void tornAndStaleAuditsAreCaught() {
     assertThatThrownBy(() -> BankChecker.checkAudit(0, List.of(-5L, 0L), 1)).hasMessageContaining("total");
-    assertThatThrownBy(() -> BankChecker.checkAudit(1, List.of(0L, 0L), 0)).hasMessageContaining("an audit saw");
+    assertThatThrownBy(() -> BankChecker.checkAudit(1, List.of(0L, 0L), 0))
+        .hasMessageContaining("an audit saw");
   }
 
   private static void check(Outcome outcome, long from, long to, String... journal) {

@@ -81,8 +81,9 @@ final class BankClient {
       case SCRIPT -> transfer(transfer -> script(transfer, 3));
       case SCRIPT_WITH_UNDECLARED_KEYS -> transfer(transfer -> script(transfer, random.nextInt(3)));
       case AUDIT_BY_MULTI -> audit(committed, readAll("LLEN %s"));
-      case AUDIT_BY_SCRIPT -> audit(committed, call(Stream.of(List.of("EVAL_RO", AUDIT, "0"), ACCOUNTS, JOURNALS)
-          .flatMap(List::stream).toArray(String[]::new)).items());
+      case AUDIT_BY_SCRIPT ->
+        audit(committed, call(Stream.of(List.of("EVAL_RO", AUDIT, "0"), ACCOUNTS, JOURNALS)
+            .flatMap(List::stream).toArray(String[]::new)).items());
     };
   }
 
@@ -90,7 +91,8 @@ final class BankClient {
     int from = random.nextInt(ACCOUNTS.size());
     int to = (from + random.nextInt(1, ACCOUNTS.size())) % ACCOUNTS.size();
     int journal = random.nextBoolean() ? from % BRANCHES : random.nextInt(BRANCHES);
-    Transfer transfer = new Transfer(Long.toHexString(random.nextLong()), ACCOUNTS.get(from), ACCOUNTS.get(to),
+    Transfer transfer = new Transfer(Long.toHexString(random.nextLong()), ACCOUNTS.get(from),
+        ACCOUNTS.get(to),
         JOURNALS.get(journal), random.nextInt(1, 1000));
     Outcome outcome = Outcome.UNKNOWN;
     try {
@@ -106,14 +108,17 @@ final class BankClient {
 
   private RespValue increment(Transfer transfer) throws IOException {
     return exec(List.of("DECRBY " + transfer.from() + " " + transfer.amount(),
-        "INCRBY " + transfer.to() + " " + transfer.amount(), "RPUSH " + transfer.journal() + " " + transfer.id()));
+        "INCRBY " + transfer.to() + " " + transfer.amount(),
+        "RPUSH " + transfer.journal() + " " + transfer.id()));
   }
 
   private RespValue checkAndSet(Transfer transfer) throws IOException {
     call("WATCH", transfer.from(), transfer.to());
     List<RespValue> balances = call("MGET", transfer.from(), transfer.to()).items();
-    return exec(List.of("MSET %s %s %s %s".formatted(transfer.from(), balance(balances.get(0)) - transfer.amount(),
-        transfer.to(), balance(balances.get(1)) + transfer.amount()), "RPUSH " + transfer.journal() + " " + transfer.id()));
+    return exec(List.of(
+        "MSET %s %s %s %s".formatted(transfer.from(), balance(balances.get(0)) - transfer.amount(),
+            transfer.to(), balance(balances.get(1)) + transfer.amount()),
+        "RPUSH " + transfer.journal() + " " + transfer.id()));
   }
 
   private RespValue script(Transfer transfer, int declaredKeys) throws IOException {
@@ -126,7 +131,8 @@ final class BankClient {
   }
 
   private static boolean audit(long committedBefore, List<RespValue> seen) {
-    BankChecker.checkAudit(committedBefore, seen.stream().limit(ACCOUNTS.size()).map(BankClient::balance).toList(),
+    BankChecker.checkAudit(committedBefore,
+        seen.stream().limit(ACCOUNTS.size()).map(BankClient::balance).toList(),
         seen.stream().skip(ACCOUNTS.size()).mapToLong(RespValue::number).sum());
     return true;
   }
@@ -139,7 +145,8 @@ final class BankClient {
       balances.put(ACCOUNTS.get(i), balance(seen.get(i)));
     }
     checker.checkEnd(balances,
-        seen.stream().skip(ACCOUNTS.size()).flatMap(journal -> journal.items().stream()).map(RespValue::text).toList());
+        seen.stream().skip(ACCOUNTS.size()).flatMap(journal -> journal.items().stream()).map(RespValue::text)
+            .toList());
   }
 
   /** Succeeds only if no slot stays locked. The numbered keys reach every slot of a hash table with up to 64. */
@@ -149,7 +156,8 @@ final class BankClient {
   }
 
   private List<RespValue> readAll(String journalCommand) throws IOException {
-    return exec(Stream.concat(ACCOUNTS.stream().map(key -> "GET " + key), JOURNALS.stream().map(journalCommand::formatted))
+    return exec(Stream
+        .concat(ACCOUNTS.stream().map(key -> "GET " + key), JOURNALS.stream().map(journalCommand::formatted))
         .toList()).items();
   }
 

@@ -51,7 +51,8 @@ final class BankIT {
   void acksMajorityTableKeepsItsTotal() throws IOException {
     try (TestCluster cluster = ReplicaFaults.prepareCluster()) {
       cluster.startAll();
-      cluster.api().post("/tables", Map.of("name", "acks", "slots", SLOTS, "replicas", 3, "acks", "majority")).good();
+      cluster.api().post("/tables", Map.of("name", "acks", "slots", SLOTS, "replicas", 3, "acks", "majority"))
+          .good();
       cluster.awaitTable("acks", "");
       ReplicaFaults faults = new ReplicaFaults(cluster, "acks", random, MAX_FAULT, MAX_FAULT);
       run(cluster, cluster.nodes(), "acks", withResets(cluster, Stream.of(ReplicaFaults.Kind.values())
@@ -84,7 +85,8 @@ final class BankIT {
       TestCluster processes = cluster.processes();
       run(processes, List.of(cluster.gateway(), processes.node(1)), "sharded", withResets(processes,
           Stream.of(ServerlessFaults.Fault.values()).map(kind -> new Fault(kind.name(), load -> {
-            ServerlessCluster.await("the table has two writers", () -> processes.table("sharded").get("leaders").size() == 2);
+            ServerlessCluster.await("the table has two writers",
+                () -> processes.table("sharded").get("leaders").size() == 2);
             load.awaitProgress();
             Runnable repair = faults.inject(kind, faults.victim(kind));
             Pause.millis(random.nextLong(MAX_FAULT.toMillis()));
@@ -103,20 +105,23 @@ final class BankIT {
       cluster.awaitTable("hash", "");
       Resharding hash = new Resharding(cluster, "hash", random);
       run(cluster, cluster.nodes(), "hash",
-          rounds(Stream.of(new Fault("MOVE", _ -> hash.move()), new Fault("DOUBLE_OR_MOVE", _ -> hash.doubleOrMove())), FAULTS / 2));
+          rounds(Stream.of(new Fault("MOVE", _ -> hash.move()),
+              new Fault("DOUBLE_OR_MOVE", _ -> hash.doubleOrMove())), FAULTS / 2));
 
       RangeTable.create(cluster, "range",
           Map.of("replicas", 2, "acks", "1", "splitAt", List.of(BankClient.prefix(3), BankClient.prefix(6))));
       Resharding range = new Resharding(cluster, "range", random);
       run(cluster, cluster.nodes(), "range",
-          rounds(Stream.of(new Fault("MOVE", _ -> range.move()), new Fault("SPLIT_AND_MERGE", _ -> range.splitAndMerge())), FAULTS / 2));
+          rounds(Stream.of(new Fault("MOVE", _ -> range.move()),
+              new Fault("SPLIT_AND_MERGE", _ -> range.splitAndMerge())), FAULTS / 2));
     }
   }
 
   /** Every second fault resets the connections between all nodes, which loses messages at arbitrary steps of the protocol. */
   private List<Fault> withResets(TestCluster cluster, Stream<Fault> kinds) {
     Fault reset = new Fault("RESET_CONNECTIONS",
-        _ -> cluster.nodes().forEach(from -> cluster.nodes().forEach(to -> cluster.network().disconnect(from, to))));
+        _ -> cluster.nodes()
+            .forEach(from -> cluster.nodes().forEach(to -> cluster.network().disconnect(from, to))));
     return rounds(kinds, FAULTS / 2).stream().flatMap(fault -> Stream.of(fault, reset)).toList();
   }
 
@@ -131,7 +136,8 @@ final class BankIT {
     return schedule.subList(0, count);
   }
 
-  private void run(TestCluster cluster, List<Member> entries, String table, List<Fault> schedule) throws IOException {
+  private void run(TestCluster cluster, List<Member> entries, String table, List<Fault> schedule)
+      throws IOException {
     BankLoad load = new BankLoad(entries, table, random);
     try {
       try (load) {

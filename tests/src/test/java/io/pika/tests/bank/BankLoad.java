@@ -77,7 +77,8 @@ final class BankLoad implements AutoCloseable {
     TestCluster.await("every client has advanced from " + before, TIMEOUT, () -> {
       rethrowFailure();
       return Stream.of(Operation.values())
-          .allMatch(operation -> successes.getOrDefault(operation, 0L) >= before.getOrDefault(operation, 0L) + 2);
+          .allMatch(
+              operation -> successes.getOrDefault(operation, 0L) >= before.getOrDefault(operation, 0L) + 2);
     });
   }
 

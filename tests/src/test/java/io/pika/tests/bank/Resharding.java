@@ -23,8 +23,9 @@ record Resharding(TestCluster cluster, String table, Random random) {
     List<Integer> others = cluster.nodes().stream().map(cluster::id).filter(id -> id != leader).toList();
     int first = range.get("from").asInt();
     int last = random.nextInt(first, range.get("to").asInt() + 1);
-    finish(cluster.api().post("/moves", Map.of("table", table, "slots", first + "-" + last, "from", leader, "to",
-        others.get(random.nextInt(others.size())))));
+    finish(
+        cluster.api().post("/moves", Map.of("table", table, "slots", first + "-" + last, "from", leader, "to",
+            others.get(random.nextInt(others.size())))));
   }
 
   /** Moves instead once the table has all the slots it may get. */
@@ -39,8 +40,9 @@ record Resharding(TestCluster cluster, String table, Random random) {
   void splitAndMerge() {
     RangeTable ranges = new RangeTable(cluster, table);
     List<String> starts = ranges.column("start");
-    ranges.split(random.ints(1, BankClient.BRANCHES).mapToObj(BankClient::prefix).filter(at -> !starts.contains(at))
-        .findFirst().orElseThrow());
+    ranges.split(
+        random.ints(1, BankClient.BRANCHES).mapToObj(BankClient::prefix).filter(at -> !starts.contains(at))
+            .findFirst().orElseThrow());
     ranges.merge(starts.get(random.nextInt(1, starts.size())));
   }
 
@@ -48,7 +50,8 @@ record Resharding(TestCluster cluster, String table, Random random) {
   void spreadLeaders() {
     if (cluster.table(table).get("leaders").size() == 1) {
       int leader = cluster.table(table).at("/leaders/0/node").asInt();
-      int other = cluster.nodes().stream().map(cluster::id).filter(id -> id != leader).findFirst().orElseThrow();
+      int other = cluster.nodes().stream().map(cluster::id).filter(id -> id != leader).findFirst()
+          .orElseThrow();
       finish(cluster.api().post("/moves", Map.of("table", table, "slots",
           "0-" + (cluster.table(table).get("slots").asInt() / 2 - 1), "from", leader, "to", other)));
     }

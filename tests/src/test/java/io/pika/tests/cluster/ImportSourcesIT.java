@@ -7,6 +7,7 @@ import static io.pika.tests.cluster.ImportTarget.url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pika.core.model.CrossSlot;
 import io.pika.proxy.protocol.Request;
 import io.pika.testkit.process.FreePort;
 import io.pika.testkit.process.JavaProcess;
@@ -264,7 +265,8 @@ class ImportSourcesIT {
   @Test
   void dryRunPredictsRefusals(TestCluster cluster) throws IOException {
     String log = log("SET a v", "RENAME a b", "MSET a 1 b 2", "BITOP OR a a b");
-    ImportTarget refusing = ImportTarget.create(cluster, "import-dry", directory);
+    cluster.createTable("import-dry", 4, CrossSlot.REFUSE);
+    ImportTarget refusing = new ImportTarget(cluster, "import-dry", directory);
     cluster.createCrossSlotTable("import-dry-cross", 4);
     cluster.createTable("import-dry-one", 1, "");
     for (String mode : List.of("--dry-run", "--replace")) {
@@ -276,6 +278,16 @@ class ImportSourcesIT {
       new ImportTarget(cluster, "import-dry-one", directory).run(0, log, mode);
     }
     assertThat(refusing.run(1, log("NOSUCH a"), "--dry-run")).contains("1 times NOSUCH refused");
+  }
+
+  @Test
+  void anAtomicTableTakesCommandsAcrossSlots(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-atomic", directory);
+    String log = log("RPUSH a 1 2", "RPOPLPUSH a b", "RENAME a c", "MSETEX 2 a 1 d 2 PXAT 1000", "PERSIST d");
+    table.run(0, log, "--dry-run");
+    table.run(0, log);
+    assertThat(table.contents()).containsOnlyKeys("b", "c", "d");
+    assertThat(table.call("LRANGE b 0 -1").items()).containsExactly(RespValue.bulk("2"));
   }
 
   @Test

@@ -1,25 +1,16 @@
 package io.pika.tests.faults;
 
-import io.pika.testkit.process.AdminApi;
-import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.tests.Sizes;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Three replicas and {@code acks majority} under faults of leaders, links and the manager, one and two at once: what was acknowledged

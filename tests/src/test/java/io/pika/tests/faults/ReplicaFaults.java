@@ -3,8 +3,6 @@ package io.pika.tests.faults;
 import io.pika.testkit.process.AdminApi;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
-import io.pika.tests.Sizes;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,15 +12,11 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /** Injects one fault at a time into a table with three replicas on three nodes, and repairs it. */
-public record ReplicaFaults(TestCluster cluster, String table, Random random, Duration maxFault, Duration maxFreeze) {
+public record ReplicaFaults(TestCluster cluster, String table, Random random, Duration maxFault,
+    Duration maxFreeze) {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   public enum Kind {

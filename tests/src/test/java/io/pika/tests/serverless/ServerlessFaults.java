@@ -1,33 +1,14 @@
 package io.pika.tests.serverless;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.Member;
-import io.pika.testkit.process.Pause;
 import io.pika.testkit.process.ServerlessCluster;
-import io.pika.testkit.process.TestCluster;
-import io.pika.testkit.wire.RespConnection;
-import io.pika.testkit.wire.RespValue;
-import io.pika.tests.Sizes;
-import io.pika.tests.faults.FaultTally;
-import io.pika.tests.faults.HistoryLoad;
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 /** Kills, pauses or partitions one of the processes that serve a serverless table. */

@@ -2,7 +2,6 @@ package io.pika.tests.serverless;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.Pause;
 import io.pika.testkit.process.ServerlessCluster;
@@ -14,19 +13,14 @@ import io.pika.tests.faults.FaultTally;
 import io.pika.tests.faults.HistoryLoad;
 import io.pika.tests.serverless.ServerlessFaults.Fault;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.Callable;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,7 +35,8 @@ class ServerlessHistoryIT {
   private static final int MAX_BRIEF_FAULT_MS = 1500;
   private static final int MAX_SUSPEND_HEAD_START_MS = 60;
 
-  @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(ServerlessFaults::prepareCluster);
+  @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(
+      ServerlessFaults::prepareCluster);
 
   private final ServerlessCluster cluster = CLUSTER.get();
   private final TestCluster processes = cluster.processes();
@@ -83,7 +78,8 @@ class ServerlessHistoryIT {
     cluster.createTable("split");
     try (RespConnection minority = cluster.connect("split")) {
       Replies.awaitSuccess(minority, "SET", "key", "old");
-      processes.network().isolate(List.of(cluster.gateway(), ServerlessFaults.find(() -> cluster.compute("split"))));
+      processes.network()
+          .isolate(List.of(cluster.gateway(), ServerlessFaults.find(() -> cluster.compute("split"))));
       try (RespConnection majority = TestCluster.connect(processes.node(1), "split", "")) {
         Replies.awaitSuccess(majority, "SET", "key", "new");
       }
