@@ -96,7 +96,8 @@ final class LogLane {
     }
     open.read();
     RedisReply done = open.read();
-    if (done instanceof Err(String text) && step.commands().size() == 1 && text.startsWith("ERR") && text.contains("cross-slot transaction")) {
+    if (done instanceof Err(String text) && step.commands().size() == 1 && text.startsWith("ERR")
+        && text.contains("cross-slot transaction")) {
       // It is over a size or time limit, which a retry would exceed again.
       tally.refused(name(step.commands().getFirst()), text);
       return null;
