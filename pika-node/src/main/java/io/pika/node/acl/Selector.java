@@ -6,11 +6,14 @@ import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.CommandSpec;
 import io.pika.proxy.protocol.Flag;
 import io.pika.proxy.protocol.Glob;
+import io.pika.proxy.protocol.KeyAccess;
 import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.protocol.SubCommand;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
@@ -185,13 +188,30 @@ final class Selector {
         if (key.position() >= request.size()) {
           continue;
         }
-        byte[] name = request.arg(key.position());
-        if (!anyWithinBudget(keys, pattern -> pattern.admits(name, key.access(), budget))) {
+        if (!admitsKey(request.arg(key.position()), key.access(), budget)) {
           return new Denial(Denial.Reason.KEY, key.position());
         }
       }
     }
     return allChannels ? null : channelDenial(request, command, budget);
+  }
+
+  /** Like {@link #denial} for a fast-path request, but ignores the rules that allow a first argument. */
+  boolean permits(StreakRequests requests, int first, IntConsumer budget) {
+    if (!allCommands && !mayRun(CommandRows.place(requests.command(first)))) {
+      return false;
+    }
+    for (int row = first; !allKeys && row < first + requests.rows(first); row++) {
+      byte[] key = Arrays.copyOfRange(requests.bytes(), requests.keyFrom(row), requests.keyTo(row));
+      if (!admitsKey(key, requests.access(row), budget)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean admitsKey(byte[] key, KeyAccess access, IntConsumer budget) {
+    return anyWithinBudget(keys, pattern -> pattern.admits(key, access, budget));
   }
 
   private boolean mayRun(Request request, Command command, @Nullable SubCommand subCommand) {
@@ -241,7 +261,12 @@ final class Selector {
   /** A rule that the budget cannot pay for grants nothing. */
   private static <T> boolean anyWithinBudget(List<T> rules, Predicate<T> grants) {
     try {
-      return rules.stream().anyMatch(grants);
+      for (T rule : rules) {
+        if (grants.test(rule)) {
+          return true;
+        }
+      }
+      return false;
     } catch (RefusalException exhausted) {
       return false;
     }

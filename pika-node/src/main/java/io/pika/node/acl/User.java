@@ -6,6 +6,7 @@ import io.pika.node.acl.UserFlags.Sanitizing;
 import io.pika.node.isolation.PatternBudgets;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.protocol.SubCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,12 +98,32 @@ public final class User {
 
   /** Null when it may run the request, whose command is known; arguments that are missing are not judged. */
   public @Nullable Denial denial(Request request) {
+    return denial(request, budgets);
+  }
+
+  /** Whether it may run the request. False also if matching would use the tenant's budget, which only {@link #denial} charges. */
+  public boolean surelyPermits(Request request) {
+    return denial(request, PatternBudgets::free) == null;
+  }
+
+  /** The same for the fast-path request that starts at a row. A hot path. */
+  public boolean surelyPermits(StreakRequests requests, int first) {
+    IntConsumer budget = PatternBudgets.free();
+    for (Selector selector : selectors) {
+      if (selector.permits(requests, first, budget)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private @Nullable Denial denial(Request request, Supplier<IntConsumer> source) {
     Command command = request.command();
     if (everything || command == null) {
       return null;
     }
     SubCommand subCommand = request.subCommand();
-    IntConsumer budget = budgets.get();
+    IntConsumer budget = source.get();
     Denial chosen = new Denial(Denial.Reason.COMMAND, 0);
     for (Selector selector : selectors) {
       Denial denial = selector.denial(request, command, subCommand, budget);

@@ -57,6 +57,11 @@ public final class CommitQueues implements Followers {
   public boolean isSharedLog() { return true; }
 
   @Override
+  public int commitGroup(int table, int slot) {
+    return 0;
+  }
+
+  @Override
   public boolean mustHave(int table, int slot, long position) {
     Latest latest = tables.get(table);
     return latest == null || position < latest.fromPosition || latest.queue.mustWait(position);

@@ -16,6 +16,7 @@ import io.pika.node.store.api.RowCacheStats;
 import io.pika.node.store.api.StoreStats;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.StreakRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -79,7 +80,7 @@ final class EmptyEngine implements Engine {
     }
 
     @Override
-    public @Nullable FastPathBatch add(Table table, int protocol, ByteBuf in, IntFunction<ByteBuf> buffers,
+    public @Nullable FastPathBatch add(Table table, int protocol, ByteBuf in, StreakRequests.Filter filter, IntFunction<ByteBuf> buffers,
         FastPathBatch.@Nullable Waiter waiter) {
       return null;
     }

@@ -41,6 +41,11 @@ public final class PatternBudgets {
     this.nowMs = nowMs;
   }
 
+  /** The steps that any request may take without being charged. */
+  public static IntConsumer free() {
+    return Glob.budget(FREE_STEPS);
+  }
+
   /** For one request of the default tenant. Cheap matches are free, because a request may hold a million keys. */
   public static IntConsumer ofDefaultTenant() {
     IntConsumer budget = Glob.budget(DEFAULT_TENANT_STEPS);

@@ -54,6 +54,17 @@ final class RaftFollowers implements Followers {
   }
 
   @Override
+  public boolean isWritable(int table, int slot) {
+    return GroupLayout.rangeOf(topology, table, slot) != null || binlog.isWritable(table, slot);
+  }
+
+  @Override
+  public int commitGroup(int table, int slot) {
+    SlotRange range = GroupLayout.rangeOf(topology, table, slot);
+    return range == null ? binlog.commitGroup(table, slot) : range.from();
+  }
+
+  @Override
   public void whenKept(int table, int from, int to, long position, Kept then) {
     whenKept(table, from, to, 0, position, then);
   }

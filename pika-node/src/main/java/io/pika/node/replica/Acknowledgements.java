@@ -189,7 +189,26 @@ public final class Acknowledgements implements Followers, Topology.Listener {
   }
 
   @Override
+  public int commitGroup(int table, int slot) {
+    Table known = topology.table(table);
+    return known != null && asks(known) ? slot : NO_GROUP;
+  }
+
+  @Override
+  public boolean isWritable(int table, int slot) {
+    return shortage(table, slot) == null;
+  }
+
+  @Override
   public Reply.@Nullable Err tooFew(int table, int slot) {
+    Shortage shortage = shortage(table, slot);
+    return shortage != null && lacksForLong(shortage.slot) ? refusal(shortage.needed, shortage.inSync) : null;
+  }
+
+  private record Shortage(LedSlot slot, int needed, int inSync) {}
+
+  /** Null if the slot has enough in-sync followers. */
+  private @Nullable Shortage shortage(int table, int slot) {
     Table known = topology.table(table);
     SlotRange range = range(known, slot);
     if (known == null || range == null || !asks(known)) {
@@ -202,11 +221,11 @@ public final class Acknowledgements implements Followers, Topology.Listener {
     Slot place = new Slot(table, slot);
     int there = followersAt(range, place, 0);
     LedSlot here = ledAt(place, range.epoch());
-    if (there >= needed) {
-      here.lackingSinceMs = -1;
-      return null;
+    if (there < needed) {
+      return new Shortage(here, needed, there);
     }
-    return lacksForLong(here) ? refusal(needed, there) : null;
+    here.lackingSinceMs = -1;
+    return null;
   }
 
   /** For a while they may come back, and a write waits for them. */

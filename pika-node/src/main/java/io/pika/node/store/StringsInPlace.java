@@ -52,7 +52,7 @@ public final class StringsInPlace {
 
   /** Asked before a slot is looked at. */
   public interface Admission {
-    boolean admits(int table, int slot, long epoch);
+    boolean admits(Batch batch, int table, int slot, long epoch);
   }
 
   /** One array for whatever comes from the read tier: a new one for each value would lie where the processor's caches have nothing. */
@@ -114,7 +114,7 @@ public final class StringsInPlace {
   public boolean enter(int number, int table, int slot, long epoch) {
     SlotView view = batch.knownView(table, slot);
     if (view == null) {
-      if (!admission.admits(table, slot, epoch)) {
+      if (!admission.admits(batch, table, slot, epoch)) {
         return false;
       }
       view = batch.view(table, slot);
@@ -125,6 +125,20 @@ public final class StringsInPlace {
     }
     views[number] = view;
     return true;
+  }
+
+  /** Of a key that has entered. */
+  public int slot(int number) {
+    return views[number].state().slot();
+  }
+
+  public long epoch(int number) {
+    return views[number].admittedAt;
+  }
+
+  /** The end of the newest log frame with a record of the key's slot. */
+  public long position(int number) {
+    return views[number].state().position();
   }
 
   /**

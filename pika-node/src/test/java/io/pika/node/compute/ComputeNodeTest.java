@@ -38,6 +38,7 @@ import io.pika.node.wal.Wal;
 import io.pika.node.wal.WalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.StreakRequests;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -133,7 +134,7 @@ class ComputeNodeTest {
     reported(ComputeEvent.COMPUTE_SERVING);
     FastPathExecutor fast = new FastPathExecutor(1, executor);
     FastPathBatch batch = Objects.requireNonNull(fast.add(Objects.requireNonNull(topology.table(TABLE)), 2,
-        Request.of("SET", "k", "v").raw(), Unpooled::buffer, null));
+        Request.of("SET", "k", "v").raw(), StreakRequests.Filter.ALL, Unpooled::buffer, null));
     fast.run();
     assertThat(batch.size()).isOne();
     assertThat(batch.isSafe()).isFalse();

@@ -162,6 +162,31 @@ class MeteringTest {
         .containsExactly("1:1", "2:2");
   }
 
+  private RespConnection aclUser() throws IOException {
+    leader.shopper().call("ACL", "SETUSER", "ann", "on", ">secret", "~k*", "+@all");
+    RespConnection client = leader.connect();
+    client.call("AUTH", "ann@shop", "secret");
+    assertThat(cost(client, "SET", "k", "old")).isEqualTo(2);
+    return client;
+  }
+
+  @Test
+  void quotasStopAnAclUserOnTheFastPath() throws IOException {
+    RespConnection full = aclUser();
+    RespConnection throttled = aclUser();
+
+    manager.restrictions.addFullTables(ServedNode.SHOP);
+    report(leader);
+    assertThat(full.call("SET", "k", "new").text()).startsWith("OOM");
+
+    manager.restrictions.clear();
+    limit(leader, 1, 1);
+    report(leader);
+    assertThat(leader.shopper().call("SET", "debt", "v".repeat(1 << 20))).isEqualTo(RespValue.OK);
+    assertThat(throttled.call("SET", "k", "new").text()).startsWith("THROTTLED");
+    assertThat(leader.server.statistics().commandsInStreaks.sum()).isEqualTo(2);
+  }
+
   @Test
   void messagesAreEgress() throws IOException {
     RespConnection subscriber = leader.shopper();

@@ -50,6 +50,14 @@ public final class StreakRequests {
   /** Up to where bytes have been copied. */
   private int limit;
 
+  /** Decides which requests may take the fast path. A batch ends before the first that may not. */
+  public interface Filter {
+    Filter ALL = (_, _) -> true;
+
+    /** @param first the request's first row */
+    boolean admits(StreakRequests requests, int first);
+  }
+
   /** What follows a key. */
   private enum Shape {
     KEYS(0), PAIRS(1), LIFE(1), LIFE_VALUE(2), VALUE_UNIT_LIFE(3);
@@ -265,6 +273,12 @@ public final class StreakRequests {
 
   public Command command(int row) {
     return FORMS[forms[row]].command;
+  }
+
+  /** As {@link KeyFinder} reports it. No form of SET here has the GET option. */
+  public KeyAccess access(int row) {
+    Command command = command(row);
+    return command == Command.SET ? KeyAccess.OW_UPDATE : command.keys().getFirst().access();
   }
 
   public int keyFrom(int row) {

@@ -50,6 +50,11 @@ public final class StreakRouter {
 
   /** Of what is at the reader index, which does not move. Null: there is none that is worth it, all is led here, or the table must wake first. */
   public @Nullable SplitStreak cut(Table table, ByteBuf in, ByteBufAllocator allocator) {
+    return cut(table, in, StreakRequests.Filter.ALL, allocator);
+  }
+
+  /** The same, up to the first request that the filter does not admit. */
+  public @Nullable SplitStreak cut(Table table, ByteBuf in, StreakRequests.Filter filter, ByteBufAllocator allocator) {
     if (Activator.isInactive(table)) {
       return null;
     }
@@ -58,7 +63,7 @@ public final class StreakRouter {
     List<SplitStreak.Part> parts = new ArrayList<>();
     List<SplitStreak.Part> partOf = new ArrayList<>();
     int rows = 0;
-    while (rows < MOST_ROWS && requests.next()) {
+    while (rows < MOST_ROWS && requests.next() && filter.admits(requests, rows)) {
       SplitStreak.Part part = route(table, rows, parts);
       if (part == null) {
         break;

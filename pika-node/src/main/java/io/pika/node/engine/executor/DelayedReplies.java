@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -95,36 +96,31 @@ public final class DelayedReplies {
     }
   }
 
+  /** The fast path refuses nothing, so it leaves a slot that lacks followers to the general path. */
   boolean admitsFastPath(int table, int slot) {
-    if (!followers.areAsked()) {
-      return true;
-    }
-    return followers.isSharedLog()
-        ? followers.tooFew(table, slot) == null
-        : !followers.mustHave(table, slot, Long.MAX_VALUE);
+    return !followers.areAsked() || followers.isWritable(table, slot);
   }
 
-  /** Whether streaks that have just run may be answered at once. */
+  /** Whether replies that wait for no follower may leave at once. */
   public boolean areSafe(long position, long lease) {
-    return store.log().isSafe(position) && leadership.holds(lease) && !followers.isSharedLog();
+    return store.log().isSafe(position) && leadership.holds(lease);
   }
 
-  /** See {@code FastPathExecutor.whenSafe}. It waits for a shared log, never for followers. */
-  public void whenSafe(int table, int[] slots, long position, long lease,
-      Consumer<Reply.@Nullable Err> then) {
-    store.log().whenSafe(position, failure -> {
-      if (failure != null) {
-        then.accept(SlotExecutor.misconf(failure));
-      } else if (followers.isSharedLog()) {
-        followers.whenKept(table, slots[0], slots[0], position, then::accept);
-      } else {
-        then.accept(leadership.holds(lease) || !needsLease(table, slots) ? null : SlotExecutor.NO_LEASE);
-      }
-    });
+  /** The first step of the commit wait: this node's log. */
+  public void whenLogged(long position, Followers.Kept then) {
+    store.log().whenSafe(position, failure -> then.settled(failure == null ? null : SlotExecutor.misconf(failure)));
   }
 
-  private boolean needsLease(int table, int[] slots) {
-    return Arrays.stream(slots).anyMatch(slot -> leadership.needsLease(table, slot));
+  /** The second step: the slot's followers, its raft group or the WAL. */
+  public void whenCommitted(int table, int slot, long epoch, long position, Followers.Kept then) {
+    followers.whenKept(table, slot, slot, epoch, position, then);
+  }
+
+  /** The last step. Null if the lease was held since the commands ran, or none of the slots needs one. */
+  public Reply.@Nullable Err leaseError(long lease, int table, int... slots) {
+    return leadership.holds(lease) || Arrays.stream(slots).noneMatch(slot -> leadership.needsLease(table, slot))
+        ? null
+        : SlotExecutor.NO_LEASE;
   }
 
   /** What followers need not have is told at once, whoever shares a batch with it. */
@@ -147,7 +143,7 @@ public final class DelayedReplies {
         waiter -> shares.getOrDefault(Slot.of(waiter.task), rest).add(waiter.task,
             BlockedClients.reply(waiter)));
     settle(rest, executed.lease(), null);
-    shares.forEach((slot, share) -> followers.whenKept(slot.table(), slot.slot(), slot.slot(), share.epoch,
+    shares.forEach((slot, share) -> whenCommitted(slot.table(), slot.slot(), share.epoch,
         share.position,
         unknown -> settle(share, executed.lease(), unknown)));
   }
@@ -244,9 +240,7 @@ public final class DelayedReplies {
         && leadership.check(task.table(), task.from(), task.epoch()) == Verdict.WRONG_EPOCH) {
       return SlotExecutor.NO_LEASE;
     }
-    return leadership.holds(lease) || !leadership.needsLease(task.table(), task.from())
-        ? reply
-        : SlotExecutor.NO_LEASE;
+    return Objects.requireNonNullElse(leaseError(lease, task.table(), task.from()), reply);
   }
 
   /** One receiver that fails does not take the others' replies with it. */

@@ -32,10 +32,15 @@ public final class FastPathBatch {
   int requestBytes;
   long requestUnits;
   long lastRequestUnits;
-  /** Of the log: what the replies wait for. */
-  long position;
+  /** Of the log: what the replies wait for. Negative until their waits are planned. */
+  long position = -1;
   long lease;
   boolean isSafe;
+  /** Null if the replies wait only for the log and the lease. */
+  @Nullable PendingCommits pending;
+  /** Where each command's rows end, counted from the batch's first row. Filled only if commits are pending. */
+  int[] rowEnds = NO_NUMBERS;
+  private Reply.@Nullable Err sharedError;
 
   /** Whose streak it is; runs what it is given on the event loop, later. */
   public interface Waiter extends Executor {
@@ -109,13 +114,41 @@ public final class FastPathBatch {
     return replyEnds;
   }
 
-  /** Every command is answered so instead. On the heap: there may be no other memory. */
-  void fail(Reply.Err error) {
-    replies.release();
+  /** After the commit wait: the error that has replaced a command's reply, or null. */
+  public Reply.@Nullable Err error(int command) {
+    Reply.Err own = pending == null ? null : pending.error(command == 0 ? 0 : rowEnds[command - 1], rowEnds[command]);
+    return own == null ? sharedError : own;
+  }
+
+  /**
+   * Replaces the replies of the commands that did not commit. Returns one of their errors, or null.
+   *
+   * @param error of the log or the lease, which fails all commands
+   */
+  Reply.@Nullable Err settle(Reply.@Nullable Err error) {
+    sharedError = error;
+    Reply.Err uncommitted = pending == null ? null : pending.error(0, to - from);
+    if (uncommitted != null || error != null) {
+      replaceFailedReplies();
+    }
+    return uncommitted == null ? error : uncommitted;
+  }
+
+  /** On the heap: there may be no other memory. */
+  private void replaceFailedReplies() {
+    ByteBuf made = replies;
     replies = Unpooled.buffer();
+    int start = 0;
     for (int i = 0; i < replyEnds.length; i++) {
-      ReplyEncoder.write(error, protocol, replies);
+      Reply.Err error = error(i);
+      if (error == null) {
+        replies.writeBytes(made, start, replyEnds[i] - start);
+      } else {
+        ReplyEncoder.write(error, protocol, replies);
+      }
+      start = replyEnds[i];
       replyEnds[i] = replies.writerIndex();
     }
+    made.release();
   }
 }

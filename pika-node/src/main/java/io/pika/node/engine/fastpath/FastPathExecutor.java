@@ -3,10 +3,12 @@ package io.pika.node.engine.fastpath;
 import io.netty.buffer.ByteBuf;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
+import io.pika.node.engine.executor.DelayedReplies;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.executor.StripeGates;
 import io.pika.node.engine.executor.StripeSet;
 import io.pika.node.engine.replay.FrameReplies;
+import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.engine.task.Slot;
 import io.pika.node.log.LogException;
@@ -83,13 +85,13 @@ public final class FastPathExecutor implements FastPath {
   }
 
   @Override
-  public @Nullable FastPathBatch add(Table table, int protocol, ByteBuf in, IntFunction<ByteBuf> buffers,
+  public @Nullable FastPathBatch add(Table table, int protocol, ByteBuf in, StreakRequests.Filter filter, IntFunction<ByteBuf> buffers,
       FastPathBatch.@Nullable Waiter waiter) {
     int from = requests.size();
     int to = from;
     requests.open(in);
     int count = 0;
-    for (; requests.next() && route(table, to); count++) {
+    for (; requests.next() && filter.admits(requests, to) && route(table, to); count++) {
       to = requests.size();
     }
     requests
@@ -197,12 +199,7 @@ public final class FastPathExecutor implements FastPath {
       }
       long position = batch.commit();
       done = true;
-      boolean isSafe = general.answers().areSafe(position, lease);
-      for (FastPathBatch streak : streaks) {
-        streak.isSafe = isSafe;
-        streak.position = position;
-        streak.lease = lease;
-      }
+      planWaits(strings, position, lease);
     } catch (LogException | StoreException | TableGoneException | TooMuchWorkException
         | CacheMissException e) {
       LOG.debug("Streaks go the general way, which tells what is wrong: {}", e.getMessage());
@@ -219,11 +216,28 @@ public final class FastPathExecutor implements FastPath {
     return done;
   }
 
+  /** The records are in the log, so a failure here must neither run the commands again nor release their replies. */
+  private void planWaits(StringsInPlace strings, long position, long lease) {
+    Followers followers = general.followers();
+    boolean isSafe = general.answers().areSafe(position, lease);
+    for (FastPathBatch streak : streaks) {
+      streak.pending = followers.areAsked() ? PendingCommits.of(streak, strings, followers) : null;
+      streak.isSafe = isSafe && streak.pending == null;
+      streak.position = position;
+      streak.lease = lease;
+    }
+  }
+
+  /** Records inherited from an earlier leader are left to the general path, which confirms them. */
+  private boolean admits(Batch batch, int table, int slot, long epoch) {
+    return general.needsNothingMore(table, slot, epoch) && !general.oneSlot().isUnconfirmed(batch, table, slot, epoch);
+  }
+
   private FastPathCommands commandsFor(int keys) {
     if (commands == null || --batchesLeft == 0 || !commands.strings().hasRoomFor(keys)) {
       batchesLeft = BATCHES_ALIKE;
       commands = new FastPathCommands(requests, slots,
-          new StringsInPlace(store, requests.bytes(), 2 * keys, general::needsNothingMore, overwritten));
+          new StringsInPlace(store, requests.bytes(), 2 * keys, this::admits, overwritten));
     }
     return commands;
   }
@@ -297,9 +311,15 @@ public final class FastPathExecutor implements FastPath {
     }
     streak.commands = new Command[count];
     streak.replyEnds = new int[count];
+    if (streak.pending != null) {
+      streak.rowEnds = new int[count];
+    }
     for (int i = 0, row = streak.from; i < count; i++, row += requests.rows(row)) {
       streak.commands[i] = requests.command(row);
       streak.replyEnds[i] = replyEnds[row];
+      if (streak.pending != null) {
+        streak.rowEnds[i] = row + requests.rows(row) - streak.from;
+      }
       long replyBytes = replyEnds[row] - (i == 0 ? 0L : streak.replyEnds[i - 1]);
       streak.lastRequestUnits = RequestUnits.of(streak.commands[i],
           bytes(row, row + requests.rows(row)) + replyBytes);
@@ -310,11 +330,20 @@ public final class FastPathExecutor implements FastPath {
 
   @Override
   public void whenSafe(FastPathBatch streak, Consumer<Reply.@Nullable Err> then) {
-    general.answers().whenSafe(streak.table(), streak.slots, streak.position, streak.lease, instead -> {
-      if (instead != null) {
-        streak.fail(instead);
+    if (streak.position < 0) {
+      then.accept(streak.settle(SlotExecutor.INTERNAL));
+      return;
+    }
+    DelayedReplies answers = general.answers();
+    Runnable committed = () -> then.accept(streak.settle(answers.leaseError(streak.lease, streak.table(), streak.slots)));
+    answers.whenLogged(streak.position, error -> {
+      if (error != null) {
+        then.accept(streak.settle(error));
+      } else if (streak.pending == null) {
+        committed.run();
+      } else {
+        streak.pending.await(answers, committed);
       }
-      then.accept(instead);
     });
   }
 }

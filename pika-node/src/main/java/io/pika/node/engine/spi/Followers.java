@@ -12,6 +12,9 @@ public interface Followers {
   /** Instead of a number of followers. */
   int NOT_LED_HERE = -1;
 
+  /** The commit group of a slot whose replies never wait. */
+  int NO_GROUP = -1;
+
   /** No table asks. */
   Followers NOT_ASKED = new Followers() {
     @Override
@@ -52,8 +55,8 @@ public interface Followers {
   boolean areAsked();
 
   /**
-   * Whether the slots of a table commit through one fenced log, the WAL service. Then a position is committed for all slots at once, so the fast path
-   * can wait for it, and the records inherited from earlier epochs are committed already.
+   * Whether the slots of a table commit through one fenced log, the WAL service. Then the records inherited
+   * from earlier epochs are committed already.
    */
   default boolean isSharedLog() { return false; }
 
@@ -65,6 +68,16 @@ public interface Followers {
 
   /** Why no write may begin in a slot that is led here: its table asks for more followers than there are. Null: it may. */
   Reply.@Nullable Err tooFew(int table, int slot);
+
+  /** Whether {@link #tooFew} would certainly admit a write. It counts no refusal. */
+  default boolean isWritable(int table, int slot) {
+    return tooFew(table, slot) == null;
+  }
+
+  /** Slots of a table with the same group and epoch commit together, so a wait for one of them covers the others. */
+  default int commitGroup(int table, int slot) {
+    return slot;
+  }
 
   /**
    * Calls back when enough followers have all records of some slots up to a position of this node's log; not under slots' locks.

@@ -13,6 +13,7 @@ import io.pika.proxy.protocol.CommandSpec;
 import io.pika.proxy.protocol.Flag;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.protocol.Support;
 import java.io.ByteArrayOutputStream;
@@ -65,10 +66,22 @@ public final class CommandChecks {
     return access.refusal(session) == null;
   }
 
-  /** The session's table, if no command on one key would be refused to it or queued; else null. */
+  /** The session's table, if nothing but an ACL rule would refuse or queue a command on one key; else null. */
   public @Nullable Table tableIfUnchecked(Session session) {
-    boolean isPlain = session.user() == null && session.queue() == null && !session.isSubscriber();
+    boolean isPlain = session.queue() == null && !session.isSubscriber();
     return isPlain && gate.isOpen() && admits(session) ? access.find(session.table()) : null;
+  }
+
+  /** The session's current ACL rules. What they do not admit goes to {@link #refusal}, which decides and logs. */
+  public StreakRequests.Filter fastPathFilter(Session session) {
+    User user = users.of(session);
+    return user == null || user.mayDoEverything() ? StreakRequests.Filter.ALL : user::surelyPermits;
+  }
+
+  /** The same for a parsed request. */
+  public boolean surelyPermits(Session session, Request request) {
+    User user = users.of(session);
+    return user == null || (user.surelyPermits(request) && SortRights.refusal(user, request) == null);
   }
 
   /** Why the request is not carried out; null when nothing is against it. A hot path. */

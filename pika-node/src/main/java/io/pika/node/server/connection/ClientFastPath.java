@@ -98,10 +98,11 @@ final class ClientFastPath implements FastPathBatch.Waiter {
       return;
     }
     session.routesBy(table.partitionVersion());
-    running = loop.executor().add(table, session.protocol(), input.unread(), buffers,
+    StreakRequests.Filter filter = server.dispatcher().fastPathFilter(session);
+running = loop.executor().add(table, session.protocol(), input.unread(), filter, buffers,
         hasWaited ? null : this);
-    if (running == null && !session.readsCopies() && table.acks().equals(Acks.NONE)) {
-      sendAway(table, loop);
+    if (running == null && !session.readsCopies() ) {
+sendAway(table, filter, loop);
     }
     if (running == null && !isAway) {
       meter().endBatch(0, 0);
@@ -127,8 +128,8 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     }
   }
 
-  private void sendAway(Table table, EventLoopFastPath loop) {
-    SplitStreak streak = loop.router().cut(table, input.unread(), connection.channel().alloc());
+  private void sendAway(Table table, StreakRequests.Filter filter, EventLoopFastPath loop) {
+    SplitStreak streak = loop.router().cut(table, input.unread(), filter, connection.channel().alloc());
     if (streak == null) {
       return;
     }
@@ -200,15 +201,24 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     try {
       count(streak.commands(), requests, place);
       if (error != null) {
-        Arrays.stream(streak.commands())
-            .forEach(command -> server.statistics().failed(place.table(), command));
-        // The first one is counted as any reply's.
-        IntStream.range(1, streak.size())
-            .forEach(_ -> server.statistics().error(place.table(), error.code()));
+        countErrors(streak, place.table());
       }
     } finally {
       requests.release();
       place.complete(new Reply.Raw(streak.replies()));
+    }
+  }
+
+  private void countErrors(FastPathBatch streak, int table) {
+    for (int i = 0; i < streak.size(); i++) {
+      Reply.Err error = streak.error(i);
+      if (error != null) {
+        server.statistics().failed(table, streak.commands()[i]);
+        // The first one is counted as any reply's.
+        if (i > 0) {
+          server.statistics().error(table, error.code());
+        }
+      }
     }
   }
 

@@ -140,6 +140,10 @@ public final class Dispatcher {
         : table;
   }
 
+  StreakRequests.Filter fastPathFilter(Session session) {
+    return checks.fastPathFilter(session);
+  }
+
   /**
   * Takes a request that was read together with one that had {@link Next#FOLLOW}, without checking again what that one has passed.
   * Whatever has changed meanwhile, such as a password, did so after both were sent. A hot path.
@@ -148,7 +152,7 @@ public final class Dispatcher {
   */
   boolean follow(ClientConnection connection, Request request) {
     Command command = request.command();
-    if (command == null || !PLAIN.contains(command) || !command.spec().hasArity(request.size())
+    if (command == null || !PLAIN.contains(command) || !command.spec().hasArity(request.size()) || !checks.surelyPermits(connection.session(), request)
         || hasOtherSlots(connection)) {
       return false;
     }
@@ -246,7 +250,7 @@ public final class Dispatcher {
     if (command == Command.QUIT) {
       return Next.CLOSE;
     }
-    if (PLAIN.contains(command) && !observed && session.user() == null
+    if (PLAIN.contains(command) && !observed 
         && !pauses.holds(session.table(), true)) {
       return Next.FOLLOW;
     }

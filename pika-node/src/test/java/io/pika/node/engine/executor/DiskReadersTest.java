@@ -15,6 +15,7 @@ import io.pika.node.engine.task.RunResult;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.engine.task.TaskOwner;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.StreakRequests;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -151,7 +152,7 @@ class DiskReadersTest {
     IntStream.range(from, to).forEach(i -> in.writeBytes(Request.of("GET", "key" + i).raw()));
     Table table = new Table(1, "t", 1, TableState.READY, false, "",
         List.of(new SlotRange(0, 0, 1, 1, List.of(1))));
-    return Objects.requireNonNull(streaks.add(table, 2, in, _ -> Unpooled.buffer(), waiter));
+    return Objects.requireNonNull(streaks.add(table, 2, in, StreakRequests.Filter.ALL, _ -> Unpooled.buffer(), waiter));
   }
 
   private int readAll(int keys, int slots) throws InterruptedException {

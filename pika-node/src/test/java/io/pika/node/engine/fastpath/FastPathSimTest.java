@@ -25,6 +25,7 @@ import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.ReplyEncoder;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.routing.SlotHash;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -83,7 +84,7 @@ class FastPathSimTest {
       return clients.stream().map(requests -> {
         ByteBuf in = Unpooled.buffer();
         requests.forEach(request -> in.writeBytes(request.raw()));
-        return streaks.add(TABLE, 2, in, _ -> Unpooled.buffer(), null);
+        return streaks.add(TABLE, 2, in, StreakRequests.Filter.ALL, _ -> Unpooled.buffer(), null);
       }).toList();
     }
 
