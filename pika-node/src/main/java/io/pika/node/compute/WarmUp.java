@@ -25,6 +25,7 @@ import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.StreakRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -104,7 +105,7 @@ public final class WarmUp {
   }
 
   private static void execute(FastPathExecutor commands, String... words) {
-    commands.add(SAMPLE, 2, Request.of(words).raw(), Unpooled::buffer, null);
+    commands.add(SAMPLE, 2, Request.of(words).raw(), StreakRequests.Filter.ALL, Unpooled::buffer, null);
     commands.run();
   }
 

@@ -80,7 +80,8 @@ final class EmptyEngine implements Engine {
     }
 
     @Override
-    public @Nullable FastPathBatch add(Table table, int protocol, ByteBuf in, StreakRequests.Filter filter, IntFunction<ByteBuf> buffers,
+    public @Nullable FastPathBatch add(Table table, int protocol, ByteBuf in, StreakRequests.Filter filter,
+        IntFunction<ByteBuf> buffers,
         FastPathBatch.@Nullable Waiter waiter) {
       return null;
     }

@@ -49,6 +49,7 @@ public final class StringsInPlace {
   private int entryTo;
   /** Of its record in the active layer. */
   private int address;
+  private int writes;
 
   /** Asked before a slot is looked at. */
   public interface Admission {
@@ -242,17 +243,22 @@ public final class StringsInPlace {
     return batch.nowMs();
   }
 
-  /** Begins a command in the slot of the key: what is put until the {@link #end} is one record. */
+  /** Begins a command in the slot of the key: what is put until the {@link #end} is one record. It continues a record that is open. */
   public void begin() {
-    batch.begin(views[current], views[current].admittedAt);
+    writes++;
+    if (!batch.isRunning()) {
+      batch.begin(views[current], views[current].admittedAt);
+    }
   }
 
   public void end() {
     batch.end();
   }
 
-  /** Whether a command has begun and not ended. */
-  public boolean isWriting() { return batch.isRunning(); }
+  /** Changes whenever a command writes. */
+  public int writes() {
+    return writes;
+  }
 
   /** Writes the key. @param value may be the one that it has */
   public void put(byte[] value, int from, int to, long expireAtMs) {

@@ -13,10 +13,14 @@ import org.junit.jupiter.api.Test;
 
 /** The fast path admits exactly the requests that the general check permits, unless matching is expensive. */
 final class FastPathRulesPropertyTest {
-  private static final List<String> RULES = List.of("~a*", "%R~a", "%W~a", "%R~b*", "%W~?", "~[ab]b", "~*", "%R~*", "+@all",
-      "+@read", "+@write", "+@string", "-set", "-mget", "-incr", "+expire", "(~b +@all)", "(%W~a* +@write)", "(%R~ab +mget)");
-  private static final List<String> FORMS = List.of("GET k", "SET k v", "SET k v EX 1", "SET k v PX 1", "SETEX k 1 v",
-      "PSETEX k 1 v", "EXPIRE k 1", "MGET k k k", "MSET k v k v", "INCR k", "DECR k", "INCRBY k 1", "DECRBY k 1");
+  private static final List<String> RULES = List.of("~a*", "%R~a", "%W~a", "%R~b*", "%W~?", "~[ab]b", "~*",
+      "%R~*", "+@all",
+      "+@read", "+@write", "+@string", "-set", "-mget", "-incr", "+expire", "(~b +@all)", "(%W~a* +@write)",
+      "(%R~ab +mget)");
+  private static final List<String> FORMS = List.of("GET k", "SET k v", "SET k v EX 1", "SET k v PX 1",
+      "SETEX k 1 v",
+      "PSETEX k 1 v", "EXPIRE k 1", "MGET k k k", "MSET k v k v", "INCR k", "DECR k", "INCRBY k 1",
+      "DECRBY k 1");
   private static final List<String> KEYS = List.of("a", "b", "ab", "bb", "c", "");
 
   private final Random random = new Random(52);
@@ -45,7 +49,8 @@ final class FastPathRulesPropertyTest {
       User user = user(rules);
       requests.keep(0);
       for (String form : FORMS) {
-        String[] words = Stream.of(form.split(" ", -1)).map(word -> word.equals("k") ? any(KEYS) : word).toArray(String[]::new);
+        String[] words = Stream.of(form.split(" ", -1)).map(word -> word.equals("k") ? any(KEYS) : word)
+            .toArray(String[]::new);
         Request request = Request.of(words);
         boolean expected = user.denial(request) == null;
         assertThat(admits(user, request)).as("%s: %s", rules, List.of(words)).isEqualTo(expected);

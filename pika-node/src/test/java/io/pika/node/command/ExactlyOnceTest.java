@@ -208,6 +208,30 @@ class ExactlyOnceTest {
   }
 
   @Test
+  void frameOfOneSlotStoresOneEntryUpToItsLastWrite() {
+    slot.bench.bench.nowMs = 0x1122334455L;
+    assertThat(frame(List.of("GET n", "INCR n", "GET n"))).isEqualTo(3);
+
+    assertThat(storedReplies())
+        .containsExactly("0401010203040506070800000000ffff 0200000000000000000000001122334455"
+            + "00000005242d310d0a" + "000000043a310d0a");
+  }
+
+  @Test
+  void commandsThatAFrameLeftUndoneRunOnceInItsReplays() {
+    List<String> lines = List.of("INCR n", "INCRBY n x", "INCR n");
+    assertThat(frame(lines)).isOne();
+
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      failOver();
+      assertThat(call("INCR n", tag(0, attempt).withPart(1))).isEqualTo(":1");
+      assertThat(call("INCR n", tag(0, attempt).withPart(3))).isEqualTo(":2");
+    }
+    assertThat(call("INCR n", new RequestTag(SESSION, 0, 1, 9, 0, 1, false))).as("the cell's next user")
+        .isEqualTo(":3");
+  }
+
+  @Test
   void frameThatArrivesAfterItsReplayDoesNotRun() {
     call("INCR n", tag(0, 1).withPart(1));
     assertThat(frame(List.of("INCR n", "INCR n"))).isZero();

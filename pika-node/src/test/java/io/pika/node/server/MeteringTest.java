@@ -163,7 +163,7 @@ class MeteringTest {
   }
 
   private RespConnection aclUser() throws IOException {
-    leader.shopper().call("ACL", "SETUSER", "ann", "on", ">secret", "~k*", "+@all");
+    leader.shopper().call("ACL", "SETUSER", "ann", "on", "nopass", "~k*", "+@all");
     RespConnection client = leader.connect();
     client.call("AUTH", "ann@shop", "secret");
     assertThat(cost(client, "SET", "k", "old")).isEqualTo(2);

@@ -54,7 +54,8 @@ public final class StreakRouter {
   }
 
   /** The same, up to the first request that the filter does not admit. */
-  public @Nullable SplitStreak cut(Table table, ByteBuf in, StreakRequests.Filter filter, ByteBufAllocator allocator) {
+  public @Nullable SplitStreak cut(Table table, ByteBuf in, StreakRequests.Filter filter,
+      ByteBufAllocator allocator) {
     if (Activator.isInactive(table)) {
       return null;
     }

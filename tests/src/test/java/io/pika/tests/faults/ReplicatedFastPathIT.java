@@ -25,13 +25,17 @@ class ReplicatedFastPathIT {
   void pipelinesTakeTheFastPathAndAreAnsweredOnlyWithAMajority() throws IOException {
     try (TestCluster cluster = TestCluster.of(3).start()) {
       for (String log : LOGS) {
-        cluster.api().post("/tables", Map.of("name", log, "slots", 1, "replicas", 3, "acks", "majority", "log", log)).good();
+        cluster.api()
+            .post("/tables", Map.of("name", log, "slots", 1, "replicas", 3, "acks", "majority", "log", log))
+            .good();
         cluster.awaitTable(log, "");
         try (RespConnection owner = TestCluster.connect(cluster.node(1), log, "")) {
-          assertThat(owner.call("ACL", "SETUSER", "ann", "on", ">secret", "~a*", "+@all")).isEqualTo(RespValue.OK);
+          assertThat(owner.call("ACL", "SETUSER", "ann", "on", "nopass", "~a*", "+@all"))
+              .isEqualTo(RespValue.OK);
         }
         for (Member node : cluster.nodes()) {
-          TestCluster.await("a pipeline on the fast path of " + node.name(), TIMEOUT, () -> runsFast(node, log));
+          TestCluster.await("a pipeline on the fast path of " + node.name(), TIMEOUT,
+              () -> runsFast(node, log));
         }
         checkWithoutFollowers(cluster, log);
       }
@@ -52,7 +56,8 @@ class ReplicatedFastPathIT {
       }
       List<RespValue> replies = pipeline(client, "SET", "b", "denied");
       assertThat(replies.getLast().text()).startsWith("NOPERM");
-      return replies.subList(0, PIPELINE).stream().noneMatch(RespValue::isError) && fastCommands(node) == before + PIPELINE;
+      return replies.subList(0, PIPELINE).stream().noneMatch(RespValue::isError)
+          && fastCommands(node) == before + PIPELINE;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -81,6 +86,7 @@ class ReplicatedFastPathIT {
     } finally {
       followers.forEach(node -> node.process().thaw());
     }
-    TestCluster.await("all nodes are up", TIMEOUT, () -> cluster.nodes().stream().allMatch(node -> runsFast(node, table)));
+    TestCluster.await("all nodes are up", TIMEOUT,
+        () -> cluster.nodes().stream().allMatch(node -> runsFast(node, table)));
   }
 }

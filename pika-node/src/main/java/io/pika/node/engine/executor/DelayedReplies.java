@@ -108,7 +108,8 @@ public final class DelayedReplies {
 
   /** The first step of the commit wait: this node's log. */
   public void whenLogged(long position, Followers.Kept then) {
-    store.log().whenSafe(position, failure -> then.settled(failure == null ? null : SlotExecutor.misconf(failure)));
+    store.log().whenSafe(position,
+        failure -> then.settled(failure == null ? null : SlotExecutor.misconf(failure)));
   }
 
   /** The second step: the slot's followers, its raft group or the WAL. */
@@ -118,9 +119,10 @@ public final class DelayedReplies {
 
   /** The last step. Null if the lease was held since the commands ran, or none of the slots needs one. */
   public Reply.@Nullable Err leaseError(long lease, int table, int... slots) {
-    return leadership.holds(lease) || Arrays.stream(slots).noneMatch(slot -> leadership.needsLease(table, slot))
-        ? null
-        : SlotExecutor.NO_LEASE;
+    return leadership.holds(lease)
+        || Arrays.stream(slots).noneMatch(slot -> leadership.needsLease(table, slot))
+            ? null
+            : SlotExecutor.NO_LEASE;
   }
 
   /** What followers need not have is told at once, whoever shares a batch with it. */

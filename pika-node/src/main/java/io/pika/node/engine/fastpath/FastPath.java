@@ -21,7 +21,8 @@ public interface FastPath {
    * @return null if no request qualifies
    */
   @Nullable
-  FastPathBatch add(Table table, int protocol, ByteBuf in, StreakRequests.Filter filter, IntFunction<ByteBuf> buffers,
+  FastPathBatch add(Table table, int protocol, ByteBuf in, StreakRequests.Filter filter,
+      IntFunction<ByteBuf> buffers,
       FastPathBatch.@Nullable Waiter waiter);
 
   /** Like {@link #add}, for a {@code StreakFrame} that names the slot and epoch of each key. */

@@ -116,7 +116,9 @@ public final class FastPathBatch {
 
   /** After the commit wait: the error that has replaced a command's reply, or null. */
   public Reply.@Nullable Err error(int command) {
-    Reply.Err own = pending == null ? null : pending.error(command == 0 ? 0 : rowEnds[command - 1], rowEnds[command]);
+    Reply.Err own = pending == null
+        ? null
+        : pending.error(command == 0 ? 0 : rowEnds[command - 1], rowEnds[command]);
     return own == null ? sharedError : own;
   }
 

@@ -85,7 +85,8 @@ public final class FastPathExecutor implements FastPath {
   }
 
   @Override
-  public @Nullable FastPathBatch add(Table table, int protocol, ByteBuf in, StreakRequests.Filter filter, IntFunction<ByteBuf> buffers,
+  public @Nullable FastPathBatch add(Table table, int protocol, ByteBuf in, StreakRequests.Filter filter,
+      IntFunction<ByteBuf> buffers,
       FastPathBatch.@Nullable Waiter waiter) {
     int from = requests.size();
     int to = from;
@@ -230,7 +231,8 @@ public final class FastPathExecutor implements FastPath {
 
   /** Records inherited from an earlier leader are left to the general path, which confirms them. */
   private boolean admits(Batch batch, int table, int slot, long epoch) {
-    return general.needsNothingMore(table, slot, epoch) && !general.oneSlot().isUnconfirmed(batch, table, slot, epoch);
+    return general.needsNothingMore(table, slot, epoch)
+        && !general.oneSlot().isUnconfirmed(batch, table, slot, epoch);
   }
 
   private FastPathCommands commandsFor(int keys) {
@@ -282,19 +284,34 @@ public final class FastPathExecutor implements FastPath {
     FrameReplies stored = streak.tag == null || next == streak.to
         ? null
         : new FrameReplies(general.replies(), streak.tag, new Slot(streak.table(), slots[next]), epochs[next],
-            batch, streak.replies);
+            batch, streak.replies, span(streak));
+    int writes = running.strings().writes();
     while (next < streak.to && streak.replies.writerIndex() < REPLY_BYTES
         && (stored == null || !stored.isFenced()) && running.run(next, streak.protocol, streak.replies)) {
-      if (stored != null && running.strings().isWriting()) {
-        stored.wrote(slots[next]);
-      } else if (stored != null) {
+      if (stored == null) {
+        batch.endIfBegun();
+      } else if (writes == running.strings().writes()) {
         stored.read(slots[next]);
+      } else {
+        writes = running.strings().writes();
+        stored.wrote(slots[next]);
       }
-      batch.endIfBegun();
       replyEnds[next] = streak.replies.writerIndex();
       next += requests.rows(next);
     }
+    if (stored != null) {
+      stored.end(slots[streak.from]);
+    }
     streak.to = next;
+  }
+
+  private FrameReplies.Span span(FastPathBatch streak) {
+    for (int row = streak.from + 1; row < streak.to; row++) {
+      if (slots[row] != slots[streak.from]) {
+        return FrameReplies.Span.SEVERAL_SLOTS;
+      }
+    }
+    return FrameReplies.Span.ONE_SLOT;
   }
 
   /** It gets what is to be known of it when the columns are another one's. */
@@ -335,7 +352,8 @@ public final class FastPathExecutor implements FastPath {
       return;
     }
     DelayedReplies answers = general.answers();
-    Runnable committed = () -> then.accept(streak.settle(answers.leaseError(streak.lease, streak.table(), streak.slots)));
+    Runnable committed = () -> then
+        .accept(streak.settle(answers.leaseError(streak.lease, streak.table(), streak.slots)));
     answers.whenLogged(streak.position, error -> {
       if (error != null) {
         then.accept(streak.settle(error));

@@ -6,6 +6,7 @@ import io.pika.node.store.Batch;
 import io.pika.node.store.InternalKeys;
 import io.pika.proxy.peer.RequestTag;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,14 @@ import java.util.Map;
  * sends nothing else until it is answered, so no reply has to outlive the batch. Used under the locks of the frame's slots.
  */
 public final class FrameReplies {
+  /** The slots of a frame's keys. */
+  public enum Span {
+    /** The whole frame is one record with one entry for all replies. */
+    ONE_SLOT,
+    /** Each write is a record, and each reply an entry. */
+    SEVERAL_SLOTS
+  }
+
   private record Unlogged(RequestTag tag, int from, int to) {}
 
   private final ReplyLog log;
@@ -23,13 +32,18 @@ public final class FrameReplies {
   private final long epoch;
   private final Batch batch;
   private final ByteBuf replies;
+  private final Span span;
   private final Map<Integer, List<Unlogged>> unloggedBySlot = new HashMap<>();
   /** Of the next command. */
   private RequestTag tag;
   private int replyFrom;
+  /** In a frame of one slot: the commands up to its last write. */
+  private int written;
 
   /** All slots of a serverless table on one node have the same epoch. */
-  public FrameReplies(ReplyLog log, RequestTag frame, Slot first, long epoch, Batch batch, ByteBuf replies) {
+  public FrameReplies(ReplyLog log, RequestTag frame, Slot first, long epoch, Batch batch, ByteBuf replies,
+      Span span) {
+    this.span = span;
     this.log = log;
     this.session = log.session(frame, first, epoch, batch.nowMs());
     this.table = first.table();
@@ -47,18 +61,44 @@ public final class FrameReplies {
 
   /** The next command has written its reply, and has no effects. */
   public void read(int slot) {
-    unloggedBySlot.computeIfAbsent(slot, _ -> new ArrayList<>()).add(next());
+    unlogged(slot).add(next());
   }
 
-  /** The next command has written its reply, and its record is still open. */
+  /** The next command has written its reply, and its record is still open. This or {@link #end} closes it. */
   public void wrote(int slot) {
-    InternalKeys keys = new InternalKeys(batch, table, slot);
-    List<Unlogged> earlier = unloggedBySlot.remove(slot);
-    if (earlier != null) {
-      earlier.forEach(each -> put(keys, each));
+    List<Unlogged> unlogged = unlogged(slot);
+    unlogged.add(next());
+    if (span == Span.ONE_SLOT) {
+      written = unlogged.size();
+      return;
     }
-    put(keys, next());
+    InternalKeys keys = new InternalKeys(batch, table, slot);
+    unlogged.forEach(each -> put(keys, each));
+    unlogged.clear();
+    endRecord(slot, keys);
+  }
+
+  /** No further command runs. Reads after the last write are safe to repeat, so their replies are not stored. */
+  public void end(int firstSlot) {
+    if (written == 0) {
+      return;
+    }
+    List<Unlogged> unlogged = unlogged(firstSlot);
+    int[] ends = new int[written];
+    Arrays.setAll(ends, i -> unlogged.get(i).to);
+    InternalKeys keys = new InternalKeys(batch, table, firstSlot);
+    keys.put(StoredReply.frameKey(tag),
+        StoredReply.frameValue(tag, replies, unlogged.getFirst().from, ends, batch.nowMs()));
+    endRecord(firstSlot, keys);
+  }
+
+  private void endRecord(int slot, InternalKeys keys) {
     log.sweeps().written(new Slot(table, slot), epoch, keys.index(), batch.nowMs());
+    batch.end();
+  }
+
+  private List<Unlogged> unlogged(int slot) {
+    return unloggedBySlot.computeIfAbsent(slot, _ -> new ArrayList<>());
   }
 
   private Unlogged next() {

@@ -44,7 +44,7 @@ public final class ReplyLog {
   /** Looks up a replay's stored reply only to add it to the batch's cache misses. */
   public static void prefetch(SlotTask task, Batch batch) {
     if (task.tagged() != null && task.tagged().tag().isReplay()) {
-      var _ = new InternalKeys(batch, task.table(), task.slot()).get(StoredReply.key(task.tagged().tag()));
+      var _ = StoredReply.find(new InternalKeys(batch, task.table(), task.slot()), task.tagged().tag());
     }
   }
 

@@ -19,11 +19,16 @@ import org.jspecify.annotations.Nullable;
  * key:   | 0x04 | 0x01 | session 8 | cell 4 | part 2 |
  * value: | version 1 | sequence 8 | timeMs 8 | reply |
  * </pre>
+ *
+ * A fast-path frame within one slot has a single entry, under part 0xFFFF. Its version is 2, and in place of the reply it has
+ * {@code | length 4 | reply |} for each of the frame's first commands.
  */
 final class StoredReply {
   /** As counted by {@link ReplySize}. */
   static final int MAX_BYTES = 1 << 20;
   private static final byte VERSION = 1;
+  private static final byte FRAME_VERSION = 2;
+  private static final int FRAME_PART = 0xFFFF;
   private static final int KEY_BYTES = 16;
   private static final int HEADER_BYTES = 17;
   private static final Reply.Err TOO_LONG = Reply
@@ -61,13 +66,51 @@ final class StoredReply {
     return value;
   }
 
-  /** Null if the value belongs to an earlier user of the cell. */
-  static @Nullable Reply reply(RequestTag tag, byte[] value) {
+  static byte[] frameKey(RequestTag tag) {
+    return key(tag.withPart(FRAME_PART));
+  }
+
+  /** The replies are adjacent in the buffer: the first starts at {@code from}. */
+  static byte[] frameValue(RequestTag tag, ByteBuf replies, int from, int[] ends, long nowMs) {
+    byte[] value = new byte[HEADER_BYTES + Integer.BYTES * ends.length + ends[ends.length - 1] - from];
+    ByteBuffer out = ByteBuffer.wrap(value).put(FRAME_VERSION).putLong(tag.sequence()).putLong(nowMs);
+    int start = from;
+    for (int end : ends) {
+      out.putInt(end - start);
+      replies.getBytes(start, value, out.position(), end - start);
+      out.position(out.position() + end - start);
+      start = end;
+    }
+    return value;
+  }
+
+  /** The reply of an earlier attempt, or null if none is stored. It may miss the cache. */
+  static @Nullable Reply find(InternalKeys keys, RequestTag tag) {
+    Reply inFrame = tag.part() == 0 ? null : reply(tag, keys.get(frameKey(tag)));
+    return inFrame == null ? reply(tag, keys.get(key(tag))) : inFrame;
+  }
+
+  private static @Nullable Reply partOfFrame(byte[] value, int part) {
+    ByteBuf in = Unpooled.wrappedBuffer(value).skipBytes(HEADER_BYTES);
+    for (int position = 1; position < part && in.isReadable(); position++) {
+      in.skipBytes(in.readInt());
+    }
+    return in.isReadable() ? Reply.raw(in.readSlice(in.readInt())) : null;
+  }
+
+  /** Null if the value is absent, or belongs to an earlier user of the cell. */
+  private static @Nullable Reply reply(RequestTag tag, byte @Nullable [] value) {
+    if (value == null) {
+      return null;
+    }
     if (!isReadable(value)) {
       return UNREADABLE;
     }
     if (sequence(value) != tag.sequence()) {
       return null;
+    }
+    if (value[0] == FRAME_VERSION) {
+      return partOfFrame(value, tag.part());
     }
     return value.length == HEADER_BYTES
         ? TOO_LONG
@@ -79,7 +122,7 @@ final class StoredReply {
   }
 
   private static boolean isReadable(byte[] value) {
-    return value.length >= HEADER_BYTES && value[0] == VERSION;
+    return value.length >= HEADER_BYTES && (value[0] == VERSION || value[0] == FRAME_VERSION);
   }
 
   static long session(byte[] key) {

@@ -39,8 +39,7 @@ public final class TaggedRun {
 
   /** The reply of an earlier attempt, or null if the command has to run. Only a replay reads the store, and may miss the cache. */
   public @Nullable Reply recall() {
-    byte[] value = request.tag().isReplay() ? keys.get(StoredReply.key(request.tag())) : null;
-    Reply reply = value == null ? null : StoredReply.reply(request.tag(), value);
+    Reply reply = request.tag().isReplay() ? StoredReply.find(keys, request.tag()) : null;
     stored = reply != null;
     return reply;
   }

@@ -2,7 +2,6 @@ package io.pika.node.server.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.pika.core.model.Acks;
 import io.pika.core.model.Table;
 import io.pika.node.engine.fastpath.FastPathBatch;
 import io.pika.node.engine.fastpath.FastPathExecutor;
@@ -20,10 +19,8 @@ import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.RequestParser;
 import io.pika.proxy.protocol.StreakRequests;
 import io.pika.proxy.routing.SplitStreak;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,10 +96,10 @@ final class ClientFastPath implements FastPathBatch.Waiter {
     }
     session.routesBy(table.partitionVersion());
     StreakRequests.Filter filter = server.dispatcher().fastPathFilter(session);
-running = loop.executor().add(table, session.protocol(), input.unread(), filter, buffers,
+    running = loop.executor().add(table, session.protocol(), input.unread(), filter, buffers,
         hasWaited ? null : this);
-    if (running == null && !session.readsCopies() ) {
-sendAway(table, filter, loop);
+    if (running == null && !session.readsCopies()) {
+      sendAway(table, filter, loop);
     }
     if (running == null && !isAway) {
       meter().endBatch(0, 0);

@@ -152,7 +152,8 @@ public final class Dispatcher {
   */
   boolean follow(ClientConnection connection, Request request) {
     Command command = request.command();
-    if (command == null || !PLAIN.contains(command) || !command.spec().hasArity(request.size()) || !checks.surelyPermits(connection.session(), request)
+    if (command == null || !PLAIN.contains(command) || !command.spec().hasArity(request.size())
+        || !checks.surelyPermits(connection.session(), request)
         || hasOtherSlots(connection)) {
       return false;
     }
@@ -250,7 +251,7 @@ public final class Dispatcher {
     if (command == Command.QUIT) {
       return Next.CLOSE;
     }
-    if (PLAIN.contains(command) && !observed 
+    if (PLAIN.contains(command) && !observed
         && !pauses.holds(session.table(), true)) {
       return Next.FOLLOW;
     }

@@ -152,7 +152,8 @@ class DiskReadersTest {
     IntStream.range(from, to).forEach(i -> in.writeBytes(Request.of("GET", "key" + i).raw()));
     Table table = new Table(1, "t", 1, TableState.READY, false, "",
         List.of(new SlotRange(0, 0, 1, 1, List.of(1))));
-    return Objects.requireNonNull(streaks.add(table, 2, in, StreakRequests.Filter.ALL, _ -> Unpooled.buffer(), waiter));
+    return Objects
+        .requireNonNull(streaks.add(table, 2, in, StreakRequests.Filter.ALL, _ -> Unpooled.buffer(), waiter));
   }
 
   private int readAll(int keys, int slots) throws InterruptedException {

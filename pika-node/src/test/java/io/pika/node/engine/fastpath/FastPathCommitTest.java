@@ -82,7 +82,8 @@ class FastPathCommitTest {
     }
 
     @Override
-    public void whenFollowed(int table, int from, int to, long position, int count, long timeoutMs, IntConsumer then) {
+    public void whenFollowed(int table, int from, int to, long position, int count, long timeoutMs,
+        IntConsumer then) {
       throw new UnsupportedOperationException();
     }
   }
@@ -100,12 +101,14 @@ class FastPathCommitTest {
   }
 
   private FastPathBatch run(String... commands) {
-    Table table = new Table(1, "t", 2, TableState.READY, false, "", List.of(new SlotRange(0, 1, engine.epoch, 1, List.of(1))));
+    Table table = new Table(1, "t", 2, TableState.READY, false, "",
+        List.of(new SlotRange(0, 1, engine.epoch, 1, List.of(1))));
     ByteBuf in = Unpooled.buffer();
     for (String command : commands) {
       in.writeBytes(Request.of(command.split(" ", -1)).raw());
     }
-    FastPathBatch batch = Objects.requireNonNull(fastPath.add(table, 2, in, StreakRequests.Filter.ALL, _ -> Unpooled.buffer(), null));
+    FastPathBatch batch = Objects
+        .requireNonNull(fastPath.add(table, 2, in, StreakRequests.Filter.ALL, _ -> Unpooled.buffer(), null));
     fastPath.run();
     return batch;
   }

@@ -190,25 +190,29 @@ class FastPathTest {
   @Test
   void anAclUsersBatchEndsAtADeniedKeyWhichIsLoggedOnce() throws IOException {
     RespConnection owner = node.shopper();
-    owner.call("ACL", "SETUSER", "ann", "on", ">secret", "~a*", "+@all");
+    owner.call("ACL", "SETUSER", "ann", "on", "nopass", "~a*", "+@all");
     RespConnection ann = node.connect();
     ann.call("AUTH", "ann@shop", "secret");
 
-    send(ann, request("INCR", "a").repeat(10) + request("MSET", "a", "0", "b", "0") + request("SADD", "as", "m")
-        + request("SADD", "b", "m") + request("INCR", "a"));
+    send(ann,
+        request("INCR", "a").repeat(10) + request("MSET", "a", "0", "b", "0") + request("SADD", "as", "m")
+            + request("SADD", "b", "m") + request("INCR", "a"));
     ann.shutdownOutput();
 
-    assertThat(new String(ann.readToEnd(), StandardCharsets.ISO_8859_1).lines().skip(9).map(line -> line.split(" ", -1)[0]))
+    assertThat(new String(ann.readToEnd(), StandardCharsets.ISO_8859_1).lines().skip(9)
+        .map(line -> line.split(" ", -1)[0]))
         .containsExactly(":10", "-NOPERM", ":1", "-NOPERM", ":11");
     assertThat(inStreaks()).isEqualTo(10);
     assertThat(owner.call("EXISTS", "b").number()).isZero();
-    assertThat(owner.call("ACL", "LOG").items().stream().mapToLong(entry -> entry.items().get(1).number()).sum()).isEqualTo(2);
+    assertThat(
+        owner.call("ACL", "LOG").items().stream().mapToLong(entry -> entry.items().get(1).number()).sum())
+        .isEqualTo(2);
   }
 
   @Test
   void aRevokedRightHoldsForTheNextBatch() throws IOException {
     RespConnection owner = node.shopper();
-    owner.call("ACL", "SETUSER", "ann", "on", ">secret", "~*", "&*", "+@all");
+    owner.call("ACL", "SETUSER", "ann", "on", "nopass", "~*", "&*", "+@all");
     RespConnection ann = node.connect();
     ann.call("AUTH", "ann@shop", "secret");
     assertThat(ann.call("INCR", "a").number()).isOne();
