@@ -100,6 +100,18 @@ final class NodeRolesTest {
   }
 
   @Test
+  void aDrainWaitsWhileTheWalLeaderDoesNotKnowItsVoters() throws Exception {
+    sim.startServers();
+    sim.start(NodeRole.WAL);
+    sim.raftReconfigures = false;
+    long job = sim.accepted(drain(1));
+    sim.run(5000);
+    sim.reportsVoters = false;
+    sim.run(3000);
+    assertThat(sim.term().controller().waiting(job)).contains("WAL group 1");
+  }
+
+  @Test
   void aRemovedWalMemberIsReplacedOnceANodeJoins() throws Exception {
     sim.startServers();
     sim.kill(2);

@@ -65,6 +65,7 @@ final class ServerlessSim implements AutoCloseable {
   final Topology topology = new Topology();
   final EmbeddedMetadataStore store;
   boolean raftReconfigures = true;
+  boolean reportsVoters = true;
   /** Takes effect when the manager restarts. */
   int maxComputeNodes = 3;
   PoolDemand.Bounds poolSize = PoolDemand.Bounds.fixed(2);
@@ -389,7 +390,7 @@ final class ServerlessSim implements AutoCloseable {
     voters.forEach((group, ids) -> {
       List<Integer> running = running(ids);
       if (running.contains(id)) {
-        heartbeat.addWalGroupsBuilder().setGroup(group).addAllVoters(ids)
+        heartbeat.addWalGroupsBuilder().setGroup(group).addAllVoters(reportsVoters ? ids : List.of())
             .setLeader(running.size() >= 2 && running.getFirst() == id);
       }
     });

@@ -120,12 +120,13 @@ public final class WalPlanner {
     return groupsOf(node).findFirst();
   }
 
-  /** Includes groups that the node is leaving, until their leader confirms the change. */
+  /** Includes groups that the node is leaving, until their leader confirms the change. A leader that has just joined reports no voters yet. */
   private Stream<WalGroup> groupsOf(int node) {
     NodeRecord record = state.node(node);
     boolean isWalServer = record != null && record.has(NodeRole.WAL);
     return state.config().walGroups().stream().filter(group -> group.members().contains(node)
-        || leader(group).map(leader -> leader.getVotersList().contains(node))
+        || leader(group).filter(leader -> leader.getVotersCount() > 0)
+            .map(leader -> leader.getVotersList().contains(node))
             .orElse(isWalServer && mustLeave(node)));
   }
 
