@@ -12,8 +12,12 @@ public enum CurrentServer {
 
   /** Tests that need the program are skipped where it is missing. They run in their module's directory. */
   public Optional<Path> program() {
+    return program(Path.of(".."));
+  }
+
+  public Optional<Path> program(Path checkout) {
     String name = name().toLowerCase(Locale.ROOT);
-    return Optional.of(Path.of("../target/tools", name, "bin", name + "-server").toAbsolutePath())
+    return Optional.of(checkout.resolve("target/tools", name, "bin", name + "-server").toAbsolutePath())
         .filter(Files::isExecutable);
   }
 

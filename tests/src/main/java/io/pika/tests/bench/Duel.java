@@ -12,6 +12,7 @@ import io.pika.tests.bench.server.Rival;
 import io.pika.tests.bench.server.Target;
 import io.pika.tests.bench.server.Workplace;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,6 +42,15 @@ final class Duel {
     }
   }
 
+  /** This build beside the one in another checkout. */
+  Report besideBuild(Path baseline) throws IOException, InterruptedException {
+    List<String> facts = facts("baseline " + baseline.getFileName());
+    try (Workplace workplace = Workplace.in(surroundings.root())) {
+      return compare("Two builds", facts, pika(workplace).target("current", 1),
+          pika(baseline, workplace).target("baseline", 1));
+    }
+  }
+
   /** The same node twice: through another node, which leads nothing, and directly. */
   Report throughOther() throws IOException, InterruptedException {
     List<String> facts = facts("all slots at node 1; fsync " + plan.against().fsync());
@@ -54,7 +64,11 @@ final class Duel {
   }
 
   private PikaServers pika(Workplace workplace) throws IOException, InterruptedException {
-    return PikaServers.start(surroundings.root(), workplace,
+    return pika(surroundings.root(), workplace);
+  }
+
+  private PikaServers pika(Path checkout, Workplace workplace) throws IOException, InterruptedException {
+    return PikaServers.start(checkout, workplace,
         Map.of("fsync", plan.against().fsync(), "memory", memory + "mb"));
   }
 

@@ -2,15 +2,15 @@ package io.pika.tests.bench;
 
 import io.pika.tests.bench.load.Distribution;
 import io.pika.tests.bench.report.Report;
-import io.pika.tests.bench.run.Floors;
+import io.pika.tests.bench.run.Measurement;
 import io.pika.tests.bench.run.RunPlan;
 import io.pika.tests.bench.run.Workload;
+import io.pika.tests.bench.server.Builds;
 import io.pika.tests.bench.server.Rival;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -18,11 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "guard", mixinStandardHelpOptions = true, sortOptions = false, description = {
-    "See whether a change made the node slower: a short comparison with redis-server, whose ratios must not fall below those"
-        + " in build-config/bench-floors.txt.",
-    "The exit code is 0 when none does, else 1. One that is a little below on a machine that others use proves nothing: run it"
-        + " again."}, footer = {"", "Examples:", "  ./pika bench guard", "  ./pika bench guard --rounds 9",
-            "  ./pika bench guard --write      after it got faster: new floors, from what is measured now"})
+    "Check whether a change made the node slower, by running it beside the previous build.",
+    "The exit code is 1 if a case has lost more than 15%% and was slower in every round."}, footer = {"",
+        "Examples:",
+        "  ./pika bench guard", "  ./pika bench guard --baseline main --rounds 9"})
 final class GuardCommand implements Callable<Integer> {
   private static final List<Workload> WATCHED = List.of(Workload.GET, Workload.SET, Workload.INCR,
       Workload.HSET,
@@ -38,7 +37,9 @@ final class GuardCommand implements Callable<Integer> {
 
   @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Turns of each server. Default: ${DEFAULT-VALUE}.") private int rounds;
 
-  @Option(names = "--write", description = "Write the floors anew instead of judging.") private boolean write;
+  @Option(names = "--write", description = "Pin HEAD as this checkout's baseline, and measure nothing.") private boolean write;
+
+  @Option(names = "--baseline", paramLabel = "BUILD", description = "A git revision or a built checkout. Default: the pinned commit; else HEAD if there are uncommitted changes; else its parent.") private String baseline = "";
 
   GuardCommand(Surroundings surroundings) {
     this.surroundings = surroundings;
@@ -46,40 +47,36 @@ final class GuardCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path file = surroundings.root().resolve("build-config/bench-floors.txt");
-    Floors floors = Floors.parse(Files.readAllLines(file));
+    Builds builds = new Builds(surroundings.root());
+    Path pin = surroundings.root().resolve("target/bench-baseline");
+    if (write) {
+      Files.writeString(pin, builds.commit("HEAD"));
+      surroundings.out().println("HEAD is the baseline until you delete " + pin);
+      return 0;
+    }
+    if (baseline.isEmpty()) {
+      baseline = Files.exists(pin) ? Files.readString(pin).strip() : builds.previousCommit();
+    }
+    surroundings.err().println("preparing the baseline " + baseline);
     RunPlan plan = new RunPlan(WATCHED, PIPELINES, List.of(RunPlan.USUAL_VALUE_BYTES), CONNECTIONS, KEYS,
         Distribution.UNIFORM, Math.max(1, rounds), Duration.ofSeconds(1), WARM_UP_TURNS, Rival.NONE,
         RunPlan.Pacing.FULL);
-    Report found = new Duel(surroundings, plan, MEMORY).beside();
+    Report found = new Duel(surroundings, plan, MEMORY).besideBuild(builds.obtain(baseline));
     if (!found.failures().isEmpty()) {
       throw new IOException("not everything could be measured: " + found.failures());
     }
-    if (write) {
-      rewrite(file, Floors.below(found.measurements()));
-      return 0;
-    }
-    return tell(floors.judge(found.measurements()));
+    return report(found.measurements());
   }
 
-  /** The comments at the head of the file stay. */
-  private void rewrite(Path file, Floors floors) throws IOException {
-    List<String> lines = new ArrayList<>(
-        Files.readAllLines(file).stream().filter(line -> line.startsWith("#")).toList());
-    lines.addAll(floors.lines());
-    Files.write(file, lines);
-    surroundings.out().println("new floors are in " + file);
-  }
-
-  private int tell(List<Floors.Finding> findings) {
-    surroundings.out().printf(Locale.ROOT, "%-12s %8s %8s%n", "", "ratio", "floor");
-    for (Floors.Finding each : findings) {
-      surroundings.out().printf(Locale.ROOT, "%-12s %8.2f %8.2f  %s%n", each.title(), each.ratio(),
-          each.floor(),
-          each.isBelow() ? "BELOW" : "good");
+  private int report(List<Measurement> measurements) {
+    for (Measurement each : measurements) {
+      surroundings.out().printf(Locale.ROOT, "%-12s %5.2f (%.2f to %.2f)  %s%n", each.subject().title(),
+          each.ratio(),
+          each.lowestRatio(), each.highestRatio(), each.isRegression() ? "SLOWER" : "good");
     }
-    long below = findings.stream().filter(Floors.Finding::isBelow).count();
-    surroundings.out().println(below == 0 ? "nothing is slower than it was" : below + " below the floor");
-    return below == 0 ? 0 : 1;
+    long slower = measurements.stream().filter(Measurement::isRegression).count();
+    surroundings.out()
+        .println(slower == 0 ? "nothing is slower than it was" : slower + " slower than the baseline");
+    return slower == 0 ? 0 : 1;
   }
 }

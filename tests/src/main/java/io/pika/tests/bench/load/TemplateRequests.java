@@ -1,24 +1,30 @@
 package io.pika.tests.bench.load;
 
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
 
-/** Copies of a template, one buffer for each connection. */
+/** Copies of one or more templates, one buffer for each connection. */
 public final class TemplateRequests implements Requests {
-  private final Template template;
+  private final Template[] templates;
   private final Draw draw;
   private final Values values;
-  private final int batch;
+
   private final ByteBuffer[] buffers;
 
   public TemplateRequests(Template template, Draw draw, int connections, int batch) {
-    this.template = template;
+    this(Collections.nCopies(batch, template), draw, connections);
+  }
+
+  /** Each batch has one request per template. */
+  public TemplateRequests(List<Template> batch, Draw draw, int connections) {
+    this.templates = batch.toArray(Template[]::new);
     this.draw = draw;
-    this.batch = batch;
-    values = new Values(template.size());
+    values = new Values(batch.stream().mapToInt(Template::size).max().orElseThrow());
     buffers = new ByteBuffer[connections];
     for (int i = 0; i < connections; i++) {
-      buffers[i] = ByteBuffer.allocateDirect(Math.multiplyExact(batch, template.size()));
-      for (int j = 0; j < batch; j++) {
+      buffers[i] = ByteBuffer.allocateDirect(Math.toIntExact(batch.stream().mapToLong(Template::size).sum()));
+      for (Template template : templates) {
         buffers[i].put(template.bytes());
       }
     }
@@ -26,14 +32,16 @@ public final class TemplateRequests implements Requests {
 
   @Override
   public int batch() {
-    return batch;
+    return templates.length;
   }
 
   @Override
   public ByteBuffer next(int connection) {
     ByteBuffer buffer = buffers[connection];
-    for (int i = 0; i < batch; i++) {
-      template.patch(buffer, i * template.size(), draw, values);
+    int offset = 0;
+    for (Template template : templates) {
+      template.patch(buffer, offset, draw, values);
+      offset += template.size();
     }
     return buffer.rewind();
   }

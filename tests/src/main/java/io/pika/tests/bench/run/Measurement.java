@@ -12,6 +12,13 @@ import java.util.stream.Stream;
  * @param askedPerSecond the rate at which requests came; zero: as fast as they were answered
  */
 public record Measurement(Case subject, double askedPerSecond, Figures ours, Figures theirs) {
+  private static final double REGRESSION_RATIO = 0.85;
+
+  /** Whether the first server is clearly slower. Noise rarely favors one side in every round. */
+  public boolean isRegression() {
+    return ratio() < REGRESSION_RATIO && highestRatio() < 1;
+  }
+
   /** Requests per second of the node for each of redis-server's; median of the rounds. */
   public double ratio() {
     return Median.of(ratios(Turn::perSecond));

@@ -13,10 +13,15 @@ public final class Quiet {
 
   /** Until the server takes next to nothing of the processor; not longer than that. */
   public static void await(Target target, Duration longest) throws InterruptedException {
+    await(target, longest, LOOKS_IN_A_ROW);
+  }
+
+  /** @param samples how many consecutive samples of 100 ms must be idle */
+  public static void await(Target target, Duration longest, int samples) throws InterruptedException {
     long deadline = System.nanoTime() + longest.toNanos();
     double before = target.figures().cpuSeconds();
     int quiet = 0;
-    while (quiet < LOOKS_IN_A_ROW && System.nanoTime() < deadline) {
+    while (quiet < samples && System.nanoTime() < deadline) {
       Thread.sleep(LOOK);
       double now = target.figures().cpuSeconds();
       quiet = now - before <= IDLE_SHARE_OF_A_CORE * LOOK.toMillis() / 1000 ? quiet + 1 : 0;

@@ -22,10 +22,19 @@ public final class RedisReplicas {
 
   /** Returns when all replicas follow. */
   public static RedisReplicas start(Workplace workplace, int count) throws IOException, InterruptedException {
-    RedisServer leader = server(workplace);
+    return start(() -> server(workplace), count);
+  }
+
+  /** Starts one server, which the caller closes. */
+  public interface Starter {
+    RedisServer start() throws IOException;
+  }
+
+  public static RedisReplicas start(Starter starter, int count) throws IOException, InterruptedException {
+    RedisServer leader = starter.start();
     List<RedisServer> replicas = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      RedisServer replica = server(workplace);
+      RedisServer replica = starter.start();
       replicas.add(replica);
       try (RespConnection client = replica.connect()) {
         RespValue answer = client.call("REPLICAOF", "127.0.0.1", Integer.toString(leader.port()));

@@ -37,6 +37,15 @@ class MeasurementTest {
   }
 
   @Test
+  void onlyALargeLossInEveryRoundIsARegression() {
+    Case set = new Case(Workload.SET, 16, 100);
+    Figures baseline = figures(100, 50, 100);
+    assertThat(new Measurement(set, 0, figures(80, 40, 95), baseline).isRegression()).isTrue();
+    assertThat(new Measurement(set, 0, figures(90, 45, 90), baseline).isRegression()).isFalse();
+    assertThat(new Measurement(set, 0, figures(60, 55, 60), baseline).isRegression()).isFalse();
+  }
+
+  @Test
   void titleNamesTheSizeOnlyWhereItMatters() {
     assertThat(new Case(Workload.SET, 16, 100).title()).isEqualTo("SET P16");
     assertThat(new Case(Workload.SET, 1, 4096).title()).isEqualTo("SET P1 4096 B");

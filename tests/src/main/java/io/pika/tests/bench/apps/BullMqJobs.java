@@ -1,0 +1,25 @@
+package io.pika.tests.bench.apps;
+
+import io.pika.tests.bench.server.Subprocess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Jobs per second of a real BullMQ producer and worker, with a constant backlog. */
+public record BullMqJobs(Path checkout, int backlog) implements Rounds.Run {
+  private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(5);
+
+  @Override
+  public double rate(Side side, Duration time, int round) throws IOException, InterruptedException {
+    Path apps = checkout.resolve("tests/apps");
+    if (!Files.isDirectory(apps.resolve("node_modules/bullmq"))) {
+      throw new IOException("BullMQ is not installed; run bash tests/apps/prepare.sh");
+    }
+    ProcessBuilder node = new ProcessBuilder("node", "bullmq-bench.js", Long.toString(time.toMillis()),
+        Integer.toString(backlog))
+        .directory(apps.toFile());
+    node.environment().put("REDIS_URL", "redis://127.0.0.1:" + side.target().port() + "/" + side.database());
+    return Double.parseDouble(Subprocess.output(node, SETUP_TIMEOUT.plus(time)).lines().toList().getLast());
+  }
+}

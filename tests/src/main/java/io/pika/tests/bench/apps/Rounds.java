@@ -1,0 +1,109 @@
+package io.pika.tests.bench.apps;
+
+import io.pika.tests.bench.load.Distribution;
+import io.pika.tests.bench.load.Extent;
+import io.pika.tests.bench.load.SequentialDraw;
+import io.pika.tests.bench.run.Median;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Runs cases on all sides in alternating turns, and prints a Markdown row for each. */
+public final class Rounds {
+  private final List<Side> sides;
+  private final Timing timing;
+  private final PrintWriter out;
+
+  /** The warm-up is for the JIT compiler; see {@link #measure(String, Run)}. */
+  public record Timing(int rounds, Duration turn, Duration warmUp) {}
+
+  /** One turn of one side. Returns its rate per second. */
+  public interface Run {
+    double rate(Side side, Duration time, int round) throws IOException, InterruptedException;
+  }
+
+  public Rounds(List<Side> sides, Timing timing, PrintWriter out) {
+    this.sides = List.copyOf(sides);
+    this.timing = timing;
+    this.out = out;
+  }
+
+  public void header(String title) {
+    out.printf("%n| %s | %s |%n|---|%s%n", title, String.join(" | ", sides.stream().map(Side::name).toList()),
+        "---|".repeat(sides.size()));
+  }
+
+  Rounds asAclUser() throws IOException {
+    List<Side> users = new ArrayList<>();
+    for (Side side : sides) {
+      users.add(side.asAclUser());
+    }
+    return new Rounds(users, timing, out);
+  }
+
+  /** Sends one request for each key, once. */
+  public void fill(String title, Traffic traffic, int keys, int members)
+      throws IOException, InterruptedException {
+    out.println(row(title,
+        List.of(round((side, _, _) -> side.run(traffic, new SequentialDraw(members), Extent.of(keys)), 0))));
+  }
+
+  public void measure(String title, Traffic traffic, int keys, int members)
+      throws IOException, InterruptedException {
+    measure(title, _ -> traffic, keys, members);
+  }
+
+  public void measure(String title, Function<Side, Traffic> traffic, int keys, int members)
+      throws IOException, InterruptedException {
+    measure(title, (side, time, round) -> side.run(traffic.apply(side),
+        Distribution.UNIFORM.draw(keys, members, round), Extent.of(time)));
+  }
+
+  /** Only Pika's sides, which have a table name, warm up. */
+  public void measure(String title, Run run) throws IOException, InterruptedException {
+    for (Side side : sides) {
+      if (timing.warmUp().isPositive() && !side.target().table().isEmpty()) {
+        run.rate(side, timing.warmUp(), 0);
+        side.rest();
+      }
+    }
+    List<List<Double>> rates = new ArrayList<>();
+    for (int round = 1; round <= timing.rounds(); round++) {
+      rates.add(round(run, round));
+    }
+    out.println(row(title, rates));
+  }
+
+  private List<Double> round(Run run, int round) throws IOException, InterruptedException {
+    List<Double> rates = new ArrayList<>();
+    for (Side side : sides) {
+      rates.add(run.rate(side, timing.turn(), round));
+      side.rest();
+    }
+    return rates;
+  }
+
+  public void memory() {
+    out.printf("| resident memory | %s |%n", String.join(" | ",
+        sides.stream().map(side -> (side.target().figures().rssBytes() >> 20) + " MB").toList()));
+  }
+
+  /** Each side's median rate, and the median of the first side's ratios to it. */
+  static String row(String title, List<List<Double>> rounds) {
+    return IntStream.range(0, rounds.getFirst().size()).mapToObj(side -> cell(rounds, side))
+        .collect(Collectors.joining(" | ", "| " + title + " | ", " |"));
+  }
+
+  private static String cell(List<List<Double>> rounds, int side) {
+    String rate = String.format(Locale.ROOT, "%,.0f/s",
+        Median.of(rounds.stream().mapToDouble(rates -> rates.get(side))));
+    double ratio = Median.of(rounds.stream().mapToDouble(rates -> rates.getFirst() / rates.get(side)));
+    return side == 0 ? rate : rate + String.format(Locale.ROOT, " (%.2f)", ratio);
+  }
+}
