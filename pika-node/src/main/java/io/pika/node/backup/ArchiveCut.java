@@ -1,10 +1,10 @@
 package io.pika.node.backup;
 
-import io.pika.node.backup.TransactionStep.Commit;
-import io.pika.node.backup.TransactionStep.Decide;
-import io.pika.node.backup.TransactionStep.Discard;
-import io.pika.node.backup.TransactionStep.Forget;
-import io.pika.node.backup.TransactionStep.Prepare;
+import io.pika.node.backup.CommitStep.Commit;
+import io.pika.node.backup.CommitStep.Decide;
+import io.pika.node.backup.CommitStep.Discard;
+import io.pika.node.backup.CommitStep.Forget;
+import io.pika.node.backup.CommitStep.Prepare;
 import io.pika.node.transaction.protocol.TransactionId;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -27,7 +27,7 @@ final class ArchiveCut {
   static final long MAX_CLOCK_SKEW_MS = 30_000;
   private static final int MAX_WAITING = 500_000;
 
-  record LoggedSteps(int slot, long index, long timeMs, List<TransactionStep> steps) {}
+  record LoggedSteps(int slot, long index, long timeMs, List<CommitStep> steps) {}
 
   private record InSlot(TransactionId id, int slot) {}
 
@@ -44,7 +44,7 @@ final class ArchiveCut {
   }
 
   /** Takes a step without waiting. The rows of the backup's image enter this way. */
-  void apply(int slot, TransactionStep step) {
+  void apply(int slot, CommitStep step) {
     switch (step) {
       case Prepare prepare -> prepared.put(slot, prepare);
       case Decide decide -> {
@@ -119,7 +119,7 @@ final class ArchiveCut {
     waitingCount--;
   }
 
-  private boolean isReady(int slot, TransactionStep step) {
+  private boolean isReady(int slot, CommitStep step) {
     return switch (step) {
       case Prepare _,Discard _ -> true;
       case Decide decide -> decide.participants().stream().allMatch(each -> hasPrepared(decide.id(), each));

@@ -115,7 +115,7 @@ final class ArchiveReplay {
   }
 
   private void track(RecordView record) throws StorageException {
-    List<TransactionStep> steps = ends.isEmpty() ? TransactionStep.in(record) : List.of();
+    List<CommitStep> steps = ends.isEmpty() ? CommitStep.in(record) : List.of();
     if (steps.isEmpty()) {
       return;
     }
@@ -133,7 +133,7 @@ final class ArchiveReplay {
       progress.checkNotCancelled();
       try (ImageCursor rows = image.scan(slot.getSlot(), TransactionKeys.prepared(), TransactionKeys.end())) {
         while (rows.next()) {
-          start.apply(slot.getSlot(), TransactionStep.ofRow(rows.keyBytes(), rows.valueBytes()));
+          start.apply(slot.getSlot(), CommitStep.ofRow(rows.keyBytes(), rows.valueBytes()));
         }
       }
     }

@@ -69,7 +69,7 @@ final class ServerlessTables {
       for (SlotCheckpoint slot : slots) {
         for (; more && entries.slot() == slot.getSlot(); more = entries.next()) {
           progress.copied(entries.key());
-          if (entries.key().get(0) != Layout.INTERNAL || TransactionStep.isRow(entries.key())) {
+          if (entries.key().get(0) != Layout.INTERNAL || CommitStep.isRow(entries.key())) {
             image.add(slot.getSlot(), entries.key(), entries.value());
           }
         }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ArchiveCutPropertyTest {
   private static final int SLOTS = 4;
 
-  private record Event(int slot, int index, TransactionStep step, List<Event> causes) {}
+  private record Event(int slot, int index, CommitStep step, List<Event> causes) {}
 
   private final List<Event> history = new ArrayList<>();
   private int[] lengths = new int[SLOTS];
@@ -48,7 +48,7 @@ class ArchiveCutPropertyTest {
     ArchiveCut cut = new ArchiveCut(ArchiveCut.MAX_CLOCK_SKEW_MS + 1);
     for (int index = 0; index < 2; index++) {
       cut.add(new LoggedSteps(0, index, index,
-          List.of(new TransactionStep.Decide(new TransactionId(1, index), List.of(1)))));
+          List.of(new CommitStep.Decide(new TransactionId(1, index), List.of(1)))));
     }
     assertThat(cut.finish()).isEqualTo(Map.of(0, 1L));
   }
@@ -73,18 +73,18 @@ class ArchiveCutPropertyTest {
       int primary = slots.getFirst();
       List<Integer> others = slots.subList(1, random.nextInt(1, SLOTS + 1));
       List<Event> prepares = others.stream()
-          .map(slot -> log(slot, new TransactionStep.Prepare(id, primary), List.of())).toList();
+          .map(slot -> log(slot, new CommitStep.Prepare(id, primary), List.of())).toList();
       if (random.nextInt(5) == 0) {
         others.forEach(this::discard);
         continue;
       }
-      Event decision = log(primary, new TransactionStep.Decide(id, others), prepares);
+      Event decision = log(primary, new CommitStep.Decide(id, others), prepares);
       List<Event> commits = others.stream()
           .map(slot -> random.nextInt(5) == 0
               ? discard(slot)
-              : log(slot, new TransactionStep.Commit(), List.of(decision)))
+              : log(slot, new CommitStep.Commit(), List.of(decision)))
           .toList();
-      forgets.add(() -> log(primary, new TransactionStep.Forget(id), commits));
+      forgets.add(() -> log(primary, new CommitStep.Forget(id), commits));
       while (!forgets.isEmpty() && random.nextBoolean()) {
         forgets.removeLast().run();
       }
@@ -92,10 +92,10 @@ class ArchiveCutPropertyTest {
   }
 
   private Event discard(int slot) {
-    return log(slot, new TransactionStep.Discard(), List.of());
+    return log(slot, new CommitStep.Discard(), List.of());
   }
 
-  private Event log(int slot, TransactionStep step, List<Event> causes) {
+  private Event log(int slot, CommitStep step, List<Event> causes) {
     history.add(new Event(slot, lengths[slot]++, step, causes));
     return history.getLast();
   }

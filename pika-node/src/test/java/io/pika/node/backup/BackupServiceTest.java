@@ -290,7 +290,8 @@ class BackupServiceTest {
       switch (step) {
         case 0 -> rows.put(TransactionKeys.prepared(), new PreparedRow(id, 1, 0, 0, Bytes.EMPTY).encode());
         case 1 -> rows.put(DecisionRow.key(id), new DecisionRow(id, 0, SLOTS, List.of(1)).encode());
-        default -> rows.deleteIf(TransactionKeys.prepared(), (_, _) -> true);
+        case 2 -> rows.delete(TransactionKeys.prepared());
+        default -> rows.delete(DecisionRow.key(id));
       }
     });
   }

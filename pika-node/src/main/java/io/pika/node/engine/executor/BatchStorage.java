@@ -4,6 +4,7 @@ import io.pika.core.bytes.Bytes;
 import io.pika.node.engine.task.SlotTask;
 import io.pika.node.store.Batch;
 import io.pika.node.store.InternalKeys;
+import io.pika.node.store.SplitKeySpace;
 import io.pika.node.store.transaction.TransactionKeys;
 import io.pika.node.transaction.keyspace.SlotReads;
 import io.pika.node.transaction.keyspace.WriteSet;
@@ -70,6 +71,12 @@ final class BatchStorage implements ParticipantStorage {
   @Override
   public void apply(Bytes writes, long nowMs) {
     rows.writeAt(nowMs, WriteSet.decode(writes.array())::applyTo);
+  }
+
+  @Override
+  public void commit(PreparedRow row) {
+    rows.writeAt(row.nowMs(),
+        keys -> WriteSet.decode(row.writes().array()).applyTo(SplitKeySpace.of(batch, keys, row.slot())));
   }
 
   @Override

@@ -290,7 +290,9 @@ final class Execution {
       if (SlotExecutor.isRefused(task, refused)) {
         continue;
       }
-      Verdict verdict = enter(batch, task.table(), task.slot(), task.epoch());
+      Verdict verdict = locks.isPaused(task)
+          ? Verdict.NOT_LEADER
+          : enter(batch, task.table(), task.slot(), task.epoch());
       if (verdict != Verdict.LEADS) {
         refused.put(Slot.of(task), verdict);
         continue;

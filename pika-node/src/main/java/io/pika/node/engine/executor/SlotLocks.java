@@ -12,6 +12,7 @@ import io.pika.node.store.Store;
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.TableGoneException;
+import io.pika.node.store.transaction.TransactionGate;
 import io.pika.node.store.transaction.TransactionKeys;
 import io.pika.node.transaction.participant.LockQueue;
 import io.pika.node.transaction.participant.Participant;
@@ -131,6 +132,21 @@ public final class SlotLocks {
       }
     }
     return entry.participant;
+  }
+
+  /** Whether a backup or a merge refuses the task for the moment. Called under the slot's stripe lock. */
+  boolean isPaused(SlotTask task) {
+    if (!(task.job() instanceof TransactionStep(Message message))) {
+      return false;
+    }
+    TransactionGate.Step step = switch (message) {
+      case Message.Prepare _ -> TransactionGate.Step.PREPARE;
+      case Message.Decide _ -> TransactionGate.Step.DECIDE;
+      case Message.Commit _ -> TransactionGate.Step.COMMIT;
+      case Message.Lock _,Message.Read _,Message.Release _,Message.Abort _,Message.Resolve _,Message.Forget _ ->
+        null;
+    };
+    return step != null && !store.transactionGate().admits(task.table(), task.slot(), step);
   }
 
   /** Whether the task must wait in its slot's queue. It reads as {@link #isLocked} does. */

@@ -167,7 +167,9 @@ public final class Participant {
 
   private Response commit(Message.Commit commit, ParticipantStorage storage) {
     if (holder instanceof Prepared prepared && prepared.id().equals(commit.id())) {
-      apply(prepared.row.writes(), prepared.row.nowMs(), storage);
+      if (prepared.row.writes().size() > 0) {
+        storage.commit(prepared.row);
+      }
       storage.deleteRow(TransactionKeys.prepared());
       hold(null, storage);
     }

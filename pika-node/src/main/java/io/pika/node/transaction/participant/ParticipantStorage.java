@@ -2,6 +2,7 @@ package io.pika.node.transaction.participant;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.node.transaction.protocol.Message;
+import io.pika.node.transaction.protocol.PreparedRow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,11 @@ public interface ParticipantStorage {
 
   /** Applies a non-empty write set. */
   void apply(Bytes writes, long nowMs);
+
+  /** Applies a non-empty prepared write set. A storage whose slots can split must allow for a split since PREPARE. */
+  default void commit(PreparedRow row) {
+    apply(row.writes(), row.nowMs());
+  }
 
   /** Runs the action if the message is rolled back. Later actions run first. */
   void onRollback(Runnable action);

@@ -32,6 +32,7 @@ import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.node.store.api.WatchStamp;
 import io.pika.node.store.engine.FakeRemoteEngine;
+import io.pika.node.store.transaction.TransactionGate;
 import io.pika.node.transaction.keyspace.TableKeySpace;
 import io.pika.node.transaction.keyspace.TransactionMemory;
 import io.pika.node.transaction.participant.Participant;
@@ -45,6 +46,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -171,6 +173,23 @@ class SlotLocksTest {
     lock(FIRST);
     assertThat(ask(late)).isEqualTo(Response.ABORTED);
     assertThat(get().text()).isEqualTo("old");
+  }
+
+  @Test
+  void aPauseRefusesOnlyTheStepsThatABackupMustNotMiss() {
+    prepare(FIRST, keys -> put(keys, "new"));
+    TransactionGate.Pause pause = store().transactionGate().pause(TABLE, List.of(SLOT),
+        EnumSet.allOf(TransactionGate.Step.class));
+    assertThat(send(new Message.Commit(FIRST)).text()).isEqualTo("-NOT_LEADER");
+    ask(new Message.Abort(FIRST));
+    assertThat(get().text()).isEqualTo("old");
+    Response.Locked lock = lock(SECOND);
+    assertThat(send(new Message.Prepare(SECOND, lock.token(), OTHER_SLOT, 0, Bytes.EMPTY)).text())
+        .isEqualTo("-NOT_LEADER");
+    Message decide = decision(SECOND, lock, "second");
+    assertThat(send(decide).text()).isEqualTo("-NOT_LEADER");
+    pause.end();
+    assertThat(ask(decide)).isEqualTo(Response.COMMITTED);
   }
 
   @Test

@@ -11,17 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A step of two-phase commit, as a log record or a stored row shows it. */
-sealed interface TransactionStep {
-  record Prepare(TransactionId id, int primary) implements TransactionStep {}
+sealed interface CommitStep {
+  record Prepare(TransactionId id, int primary) implements CommitStep {}
 
-  record Decide(TransactionId id, List<Integer> participants) implements TransactionStep {}
+  record Decide(TransactionId id, List<Integer> participants) implements CommitStep {}
 
-  record Commit() implements TransactionStep {}
+  record Commit() implements CommitStep {}
 
   /** Deletes the prepared row and changes no data: an abort, or the commit of writes without effects. */
-  record Discard() implements TransactionStep {}
+  record Discard() implements CommitStep {}
 
-  record Forget(TransactionId id) implements TransactionStep {}
+  record Forget(TransactionId id) implements CommitStep {}
 
   /** Whether a slot-relative key is that of a prepared row or a decision. */
   static boolean isRow(ByteBuffer key) {
@@ -30,7 +30,7 @@ sealed interface TransactionStep {
   }
 
   /** The step that wrote a row. */
-  static TransactionStep ofRow(byte[] key, byte[] value) {
+  static CommitStep ofRow(byte[] key, byte[] value) {
     if (TransactionKeys.isPrepared(key)) {
       PreparedRow row = PreparedRow.decode(value);
       return new Prepare(row.id(), row.primary());
@@ -40,7 +40,7 @@ sealed interface TransactionStep {
   }
 
   /** Empty for an ordinary record. */
-  static List<TransactionStep> in(RecordView record) {
+  static List<CommitStep> in(RecordView record) {
     Finder finder = new Finder();
     record.replay(finder);
     if (finder.deletesPrepared) {
@@ -56,7 +56,7 @@ sealed interface TransactionStep {
   }
 
   final class Finder implements RecordView.Effects {
-    private final List<TransactionStep> steps = new ArrayList<>();
+    private final List<CommitStep> steps = new ArrayList<>();
     private boolean deletesPrepared;
     private boolean changesData;
 
