@@ -18,6 +18,7 @@ import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.slot.HeavyKeys;
 import io.pika.node.store.slot.NonBlockingReader;
+import io.pika.node.store.slot.SlotChanges;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.Snapshots;
@@ -76,20 +77,6 @@ public final class Batch {
     @Override
     public void run() {
       layer.restore(key, before);
-    }
-  }
-
-  private record UndoInPlace(Memtable layer, Overwritten overwritten) implements Runnable {
-    @Override
-    public void run() {
-      overwritten.restore(layer);
-    }
-  }
-
-  private record UndoRange(Memtable layer, Memtable.Removed removed) implements Runnable {
-    @Override
-    public void run() {
-      layer.restore(removed);
     }
   }
 
@@ -184,6 +171,14 @@ public final class Batch {
     meter.pause(work);
   }
 
+  /** Runs writes that neither the work bound nor the effect limit may refuse. */
+  void unlimited(Runnable writes) {
+    long limit = effectLimit;
+    effectLimit = Long.MAX_VALUE;
+    meter.pause(writes);
+    effectLimit = limit;
+  }
+
   /**
    * A slot whose lock is held.
    *
@@ -276,6 +271,7 @@ public final class Batch {
 
   /** Ends the command and keeps its effects. Returns whether there are any. */
   public boolean end() {
+    running().flushCollections();
     SlotChanges changes = running().changes;
     SlotState slot = running().state();
     current = null;
@@ -318,6 +314,7 @@ public final class Batch {
 
   /** Where the running command is: what it changes from here on can be taken back alone. */
   public Savepoint savepoint() {
+    running().flushCollections();
     return new Savepoint(changed, records.size(), undos.size(), running().state().keys());
   }
 
@@ -404,7 +401,7 @@ public final class Batch {
 
   /** What was kept last is about to be written over in this layer. */
   void overwrites(Memtable layer, Overwritten kept) {
-    undos.add(new UndoInPlace(layer, kept));
+    undos.add(() -> kept.restore(layer));
   }
 
   private Memtable recordPut(SlotState slot, HashedKey key, byte[] value) {
@@ -425,7 +422,8 @@ public final class Batch {
     record(slot).deleteRange(from, to);
     slot.requestFlush();
     Memtable layer = slot.writable();
-    undos.add(new UndoRange(layer, layer.deleteRange(from, to)));
+    Memtable.Removed removed = layer.deleteRange(from, to);
+    undos.add(() -> layer.restore(removed));
   }
 
   /** May turn out too early if the effect is taken back; that is allowed. */
@@ -473,7 +471,7 @@ public final class Batch {
     return effectBytes() > effectLimit / 4;
   }
 
-  private long effectBytes() {
+  long effectBytes() {
     return Math.max(records.size() - recordBefore + messageBytes,
         (long) LEAST_EFFECT_BYTES * (undos.size() - undosBefore));
   }

@@ -105,7 +105,7 @@ public final class ColdKeys {
     for (int i = 0; i < values.size(); i++) {
       Key each = keys.get(i);
       byte[] entry = values.get(i);
-      if (entry != null && !each.names.isEmpty() && Layout.isCollection(entry)) {
+      if (entry != null && !each.names.isEmpty() && Layout.hasSeparateRows(entry)) {
         long collection = Layout.collectionOf(entry);
         each.names.forEach(name -> elements.add(each.element(collection, name)));
       }

@@ -10,6 +10,7 @@ import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.KeyVisitor;
 import io.pika.node.store.api.ScanPage;
 import io.pika.node.store.format.Layout;
+import io.pika.node.store.format.PackedRows;
 import io.pika.node.store.slot.ElementWalks;
 import io.pika.node.store.slot.OrphanedKeys;
 import io.pika.node.store.slot.SlotCursor;
@@ -37,6 +38,8 @@ public final class ImageKeySpace implements KeySpace {
   private final ImageWindow walks;
   private final ImageWindow lookups;
   private Map.@Nullable Entry<byte[], Entry> current;
+  /** Null unless the current key is a packed collection. */
+  private @Nullable PackedRows currentRows;
 
   /**
    * Opens the view.
@@ -60,13 +63,13 @@ public final class ImageKeySpace implements KeySpace {
     }
     byte[] marker = lookUp(Layout.STRAYS_KEY);
     OrphanedKeys orphans = marker == null ? null : OrphanedKeys.decode(marker);
-    List<Map.Entry<byte[], Entry>> batch = new ArrayList<>();
+    List<Map.Entry<byte[], byte[]>> batch = new ArrayList<>();
     long bytes = 0;
     try (ImageWalk rows = rows(Layout.META_FROM, Layout.META_TO, KeyRange.Order.UP)) {
       while (rows.next()) {
         byte[] key = Layout.userKey(rows.key());
         if (!Layout.expired(rows.value(), nowMs) && (orphans == null || orphans.isOwn(slot, key))) {
-          batch.add(Map.entry(key, Layout.entry(rows.value())));
+          batch.add(Map.entry(key, rows.value()));
           bytes += key.length + rows.value().length + ENTRY_OVERHEAD_BYTES;
         }
         if (bytes >= BATCH_BYTES) {
@@ -79,12 +82,15 @@ public final class ImageKeySpace implements KeySpace {
   }
 
   /** Elements are stored by collection id, so this order lets one read serve several small collections. */
-  private void drain(List<Map.Entry<byte[], Entry>> batch, BiConsumer<byte[], Entry> visitor) {
+  private void drain(List<Map.Entry<byte[], byte[]>> batch, BiConsumer<byte[], Entry> visitor) {
     batch.sort(Comparator
-        .comparingLong(each -> each.getValue().type() == Entry.STRING ? 0 : each.getValue().head().id()));
-    for (Map.Entry<byte[], Entry> each : batch) {
-      current = each;
-      visitor.accept(each.getKey(), each.getValue());
+        .comparingLong(
+            each -> Layout.hasSeparateRows(each.getValue()) ? Layout.collectionOf(each.getValue()) : 0));
+    for (Map.Entry<byte[], byte[]> each : batch) {
+      Entry entry = Layout.entry(each.getValue());
+      current = Map.entry(each.getKey(), entry);
+      currentRows = Layout.isPacked(each.getValue()) ? PackedRows.of(each.getValue()) : null;
+      visitor.accept(each.getKey(), entry);
     }
     batch.clear();
   }
@@ -215,6 +221,7 @@ public final class ImageKeySpace implements KeySpace {
 
   private final class ImageElements implements Elements {
     private final long collection;
+    private final @Nullable PackedRows packed = currentRows;
 
     ImageElements(long collection) {
       this.collection = collection;
@@ -222,17 +229,23 @@ public final class ImageKeySpace implements KeySpace {
 
     @Override
     public byte @Nullable [] get(byte[] name) {
-      return lookUp(Layout.element(collection, name));
+      return packed != null ? packed.get(name) : lookUp(Layout.element(collection, name));
     }
 
     @Override
     public ElementWalk walk(byte[] from, byte @Nullable [] to) {
+      if (packed != null) {
+        return packed.walk(from, to);
+      }
       return rows(Layout.element(collection, from), ElementWalks.bound(collection, to), KeyRange.Order.UP)
           .through(walks);
     }
 
     @Override
     public ElementWalk walkBack(byte[] from, byte @Nullable [] to) {
+      if (packed != null) {
+        return packed.walkBack(from, to);
+      }
       return rows(Layout.element(collection, from), ElementWalks.bound(collection, to), KeyRange.Order.DOWN)
           .through(walks);
     }

@@ -101,7 +101,7 @@ public final class Prefetch {
     for (Lookup lookup : lookups) {
       SlotState slot = lookup.slot;
       byte[] entry = lookup.elements.isEmpty() ? null : slot.knownHead(lookup.key);
-      if (entry != null && Layout.isCollection(entry)) {
+      if (entry != null && Layout.hasSeparateRows(entry)) {
         long collection = Layout.collectionOf(entry);
         for (byte[] name : lookup.elements) {
           HashedKey key = HashedKey.of(Layout.element(collection, name));

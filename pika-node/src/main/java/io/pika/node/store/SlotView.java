@@ -1,7 +1,7 @@
 package io.pika.node.store;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.core.model.KeySpan;
+import io.pika.core.model.FeatureLevel;
 import io.pika.node.store.api.Cleanup;
 import io.pika.node.store.api.Elements;
 import io.pika.node.store.api.Entry;
@@ -19,17 +19,15 @@ import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.ExpiryField;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.memory.HashedKey;
-import io.pika.node.store.slot.KeyCursor;
-import io.pika.node.store.slot.OrphanedKeys;
-import io.pika.node.store.slot.RandomDraw;
-import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.CounterUndo;
+import io.pika.node.store.slot.SlotChanges;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.WatchLog;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
-import java.util.function.IntConsumer;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +40,8 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   static final int STRAYS_AT_ONCE = 512;
   /** Of a page of keys, or of what is looked at for strays: fewer are taken where they are long. */
   static final int BYTES_AT_ONCE = 1 << 20;
-  /** A page ends after this much work beyond one step per key, because event loops wait for its lock. */
-  private static final int PAGE_WORK = 8192;
-  /** Bound of the steps that look for a live key among expired ones. */
-  private static final int RANDOM_TRIES = 128;
-
+  /** A command with more effects unpacks the collections that it changes repeatedly. */
+  private static final int REWRITE_BYTES = 4 << 20;
   /** No epoch. */
   static final long NOT_ADMITTED = Long.MIN_VALUE;
 
@@ -59,6 +54,10 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   /** The last metadata key read and what was found: a command that reads a key and writes it looks once. */
   private byte @Nullable [] lastKey;
   private byte @Nullable [] lastFound;
+  /** Null until a command opens a packed or new collection. */
+  private @Nullable OpenCollections collections;
+  /** See {@link #isRewrittenTooOften}. */
+  private @Nullable Set<Long> rewritten;
   /** The epoch at which {@link StringsInPlace} may work here. */
   long admittedAt = NOT_ADMITTED;
   /** Records have moved since it looked ahead. */
@@ -130,11 +129,67 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   @Override
   public @Nullable Entry find(byte[] key) {
     byte[] found = read(key);
-    return found == null || Layout.expired(found, nowMs()) ? null : Layout.entry(found);
+    return found == null || Layout.expired(found, nowMs()) ? null : open(key, found);
+  }
+
+  /** Decodes an entry, and makes the elements in it available. */
+  Entry open(byte[] key, byte[] entry) {
+    if (Layout.isPacked(entry)) {
+      collections().open(key, entry);
+    }
+    return Layout.entry(entry);
+  }
+
+  private OpenCollections collections() {
+    if (collections == null) {
+      collections = new OpenCollections(batch, this);
+    }
+    return collections;
+  }
+
+  private @Nullable PackedElements opened(long collection) {
+    return collections == null ? null : collections.find(collection);
+  }
+
+  private @Nullable PackedElements opened(byte[] entry) {
+    return collections != null && Layout.isCollection(entry) ? opened(Layout.collectionOf(entry)) : null;
+  }
+
+  /** Writes and closes the open collections, at a savepoint or at the end of a command. */
+  void flushCollections() {
+    if (collections != null) {
+      collections.flush();
+      closeCollections();
+    }
+  }
+
+  private void closeCollections() {
+    if (collections != null) {
+      collections.close();
+      collections = null;
+    }
+  }
+
+  /** Writes an entry whose head has not changed. */
+  void replaceEntry(byte[] key, byte[] entry) {
+    batch.put(slot, batch.metaKey(slot, key), entry);
+    lastKey = key;
+    lastFound = entry;
+  }
+
+  /** Notes a rewrite of a packed entry. A long script that kept logging whole entries would exceed its effect limit. */
+  boolean isRewrittenTooOften(long collection) {
+    if (batch.effectBytes() < REWRITE_BYTES) {
+      return false;
+    }
+    if (rewritten == null) {
+      rewritten = new HashSet<>();
+    }
+    return !rewritten.add(collection);
   }
 
   /** The encoded entry of a key, expired or not. */
-  private byte @Nullable [] read(byte[] key) {
+  byte @Nullable [] read(byte[] key) {
     if (key == lastKey) {
       return lastFound;
     }
@@ -165,7 +220,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   }
 
   /** Reads the whole entry if its head was cut off before a {@link Cleanup}. */
-  private byte @Nullable [] withCleanup(byte[] key, byte @Nullable [] head) {
+  byte @Nullable [] withCleanup(byte[] key, byte @Nullable [] head) {
     return head != null && head.length == Layout.HEAD_BYTES && Layout.hasCleanup(head)
         ? batch.meter().read(SlotLookup.read(slot, HashedKey.of(Layout.meta(key)), engine))
         : head;
@@ -175,7 +230,12 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   public void put(byte[] key, Entry entry) {
     byte[] before = readHead(key);
     announceIfExpired(key, before);
-    write(key, before, Layout.encode(entry));
+    byte[] after = Layout.encode(entry);
+    if (before != null && Layout.isPacked(before) && sameCollection(before, after) && opened(after) == null) {
+      collections().open(key, Objects.requireNonNull(read(key)));
+    }
+    PackedElements open = opened(after);
+    write(key, before, open == null ? after : open.toEntry(after));
   }
 
   @Override
@@ -226,6 +286,10 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
         dropElements(before);
       }
       batch.put(slot, metaKey, after);
+    }
+    PackedElements open = opened(after);
+    if (open != null) {
+      open.attach(key, after);
     }
     if (!isDryRun()) {
       batch.heavyKeys().written(slot, key, before, after);
@@ -311,11 +375,20 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   @Override
   public long newCollection() {
-    return batch.newCollection(slot);
+    long id = batch.newCollection(slot);
+    if (featureLevel() >= FeatureLevel.SERVERLESS) {
+      collections().create(id);
+    }
+    return id;
   }
 
   @Override
   public Elements elements(long collection) {
+    PackedElements open = opened(collection);
+    return open == null ? separateRows(collection) : open;
+  }
+
+  SlotElements separateRows(long collection) {
     return new SlotElements(batch, engine, slot, collection);
   }
 
@@ -326,16 +399,29 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   /** The elements of what the entry says; those of a string are none. */
   void dropElements(byte[] entry) {
-    if (Layout.isCollection(entry)) {
-      new SlotElements(batch, engine, slot, Layout.collectionOf(entry)).clear();
+    if (Layout.hasSeparateRows(entry) || opened(entry) != null) {
+      dropElements(Layout.collectionOf(entry));
     }
     if (Layout.cleanup(entry) instanceof Cleanup.ExpiringFields fields) {
-      new SlotElements(batch, engine, slot, fields.index()).clear();
+      dropElements(fields.index());
+    }
+  }
+
+  private void dropElements(long collection) {
+    PackedElements open = opened(collection);
+    if (open == null) {
+      separateRows(collection).clear();
+    } else {
+      open.clear();
     }
   }
 
   /** Deletes a key whose elements have gone, or are to stay. */
   private void remove(byte[] key, byte[] before) {
+    PackedElements open = opened(before);
+    if (open != null) {
+      open.detach(key);
+    }
     unlist(key, Layout.expiryField(before, 0));
     Cleanups.relist(batch, this, key, before, null);
     batch.delete(slot, Layout.meta(key));
@@ -373,107 +459,17 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   @Override
   public ScanPage scan(byte @Nullable [] after, KeyFilter filter, int limit) {
-    List<byte[]> accepted = new ArrayList<>();
-    byte[] start = after == null ? Layout.META_FROM : Layout.meta(Arrays.copyOf(after, after.length + 1));
-    byte[] last = after;
-    int looked = 0;
-    if (slot.keys() == 0) {
-      return new ScanPage(accepted, null, 0);
-    }
-    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
-    // A cursor must not rest on an orphaned key beyond the range: after a merge it would skip keys.
-    KeySpan span = filter instanceof KeyFilter.Within narrow
-        ? bounds(strays).intersect(narrow.span())
-        : bounds(strays);
-    try (SlotCursor cursor = SlotCursor.ofHeads(batch.meter(), slot, engine)) {
-      long maxWork = batch.meter().spent() + PAGE_WORK;
-      IntConsumer patternSteps = this::patternWork;
-      cursor.seek(notBefore(span, start));
-      for (long bytes = 0; looked < limit && bytes < BYTES_AT_ONCE
-          && batch.meter().spent() - looked < maxWork;) {
-        if (!cursor.next()) {
-          return new ScanPage(accepted, null, looked);
-        }
-        looked++;
-        last = Layout.userKey(cursor.key());
-        if (span.hasEnd() && !span.contains(last)) {
-          return new ScanPage(accepted, null, looked);
-        }
-        bytes += last.length;
-        byte[] found = withCleanup(last, cursor.value());
-        if (found != null && isThere(strays, last, found) && filter.accepts(last, found[0], patternSteps)) {
-          accepted.add(last);
-        }
-      }
-    }
-    return new ScanPage(accepted, last, looked);
+    return new SlotKeys(batch, this, engine).scan(after, filter, limit);
   }
 
   @Override
   public byte @Nullable [] walk(KeyRange range, int limit, KeyVisitor visitor) {
-    if (!batch.mayMiss()) {
-      return visit(range, limit, visitor);
-    }
-    BufferedVisitor page = new BufferedVisitor();
-    return page.replay(visitor, visit(range, limit, page));
-  }
-
-  private byte @Nullable [] visit(KeyRange range, int limit, KeyVisitor visitor) {
-    if (slot.keys() == 0) {
-      return null;
-    }
-    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
-    try (SlotCursor entries = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
-      KeyCursor cursor = new KeyCursor(entries, range);
-      long maxWork = batch.meter().spent() + PAGE_WORK;
-      for (int looked = 0; cursor.next(); looked++) {
-        byte[] key = cursor.key();
-        boolean live = isThere(strays, key, cursor.value());
-        boolean full = looked == limit || looked > 0 && batch.meter().spent() - looked >= maxWork;
-        if (full || live && !visitor.take(key, Layout.entry(cursor.value()))) {
-          return key;
-        }
-      }
-    }
-    return null;
-  }
-
-  private KeySpan bounds(@Nullable OrphanedKeys strays) {
-    return strays == null ? KeySpan.ALL : strays.bounds(slot.slot());
-  }
-
-  private static byte[] notBefore(KeySpan span, byte[] metaKey) {
-    byte[] first = Layout.meta(span.start().array());
-    return Layout.ORDER.compare(metaKey, first) < 0 ? first : metaKey;
-  }
-
-  /** Whether clients see a key. @param strays null: all are the slot's own */
-  private boolean isThere(@Nullable OrphanedKeys strays, byte[] key, byte[] entry) {
-    return !Layout.expired(entry, nowMs()) && (strays == null || strays.isOwn(slot.slot(), key));
+    return new SlotKeys(batch, this, engine).walk(range, limit, visitor);
   }
 
   @Override
   public byte @Nullable [] randomKey(RandomGenerator random) {
-    if (slot.keys() == 0) {
-      return null;
-    }
-    try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
-      byte[] drawn = RandomDraw.draw(cursor, Layout.META_FROM, Layout.META_TO, random);
-      byte[] live = firstLive(cursor, drawn);
-      return live == null ? firstLive(cursor, Layout.META_FROM) : live;
-    }
-  }
-
-  private byte @Nullable [] firstLive(SlotCursor cursor, byte[] from) {
-    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
-    cursor.seek(notBefore(bounds(strays), from));
-    for (int i = 0; i < (strays == null ? RANDOM_TRIES : STRAYS_AT_ONCE) && cursor.next(); i++) {
-      byte[] key = Layout.userKey(cursor.key());
-      if (isThere(strays, key, cursor.value())) {
-        return key;
-      }
-    }
-    return null;
+    return new SlotKeys(batch, this, engine).randomKey(random);
   }
 
   @Override
@@ -496,7 +492,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
     if (log != null) {
       log.cleared(slot.index() + 1);
     }
-    lastKey = null;
+    forgetRead();
   }
 
   /** What is to be known of a key to tell later whether it was touched. */
@@ -545,6 +541,7 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
 
   /** What was read is not to be trusted after effects were taken back. */
   void forgetRead() {
+    closeCollections();
     lastKey = null;
   }
 

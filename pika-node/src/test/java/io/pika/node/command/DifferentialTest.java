@@ -9,6 +9,7 @@ import io.pika.node.command.reply.LongReplies;
 import io.pika.node.command.script.Scripts;
 import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.StoreOptions;
+import io.pika.node.store.format.PackedRows;
 import io.pika.proxy.rdb.Model;
 import io.pika.testkit.differential.BitmapGrammar;
 import io.pika.testkit.differential.Call;
@@ -18,6 +19,7 @@ import io.pika.testkit.differential.Differential.Difference;
 import io.pika.testkit.differential.GeoGrammar;
 import io.pika.testkit.differential.Grammar;
 import io.pika.testkit.differential.Grammars;
+import io.pika.testkit.differential.GrowthGrammar;
 import io.pika.testkit.differential.HashGrammar;
 import io.pika.testkit.differential.HyperLogLogGrammar;
 import io.pika.testkit.differential.ListGrammar;
@@ -106,6 +108,21 @@ class DifferentialTest {
   void everyReplyOverARemoteEngineIsRedisReply(@TempDir Path data) {
     try (Target tested = new RemoteTarget(new RemoteSlot(data))) {
       assertNoDifference(tested, PROGRAMS / 4);
+    }
+  }
+
+  @Test
+  void everyReplyAcrossThePackingLimitsIsRedisReply(@TempDir Path data) {
+    Grammar grammar = GrowthGrammar.across(PackedRows.MAX_ELEMENTS, PackedRows.MAX_BYTES);
+    try (Target judge = new RespTarget("127.0.0.1", redis.port());
+        Target local = new StoreTarget(inPieces, data.resolve("local"),
+            StoreBench.tinyWithThreads(new SplittableRandom(SEED)));
+        Target remote = new RemoteTarget(new RemoteSlot(data.resolve("remote")))) {
+      for (Target tested : List.of(local, remote)) {
+        assertThat(new Differential(judge, tested, Compatibility.JUDGEMENT)
+            .search(grammar, SEED, PROGRAMS / 10).map(Difference::toString))
+            .as("-Dpika.differential.seed=" + SEED).isEmpty();
+      }
     }
   }
 

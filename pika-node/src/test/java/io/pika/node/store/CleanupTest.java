@@ -3,35 +3,21 @@ package io.pika.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.pika.core.model.FeatureLevel;
-import io.pika.node.command.CommandHandlers;
-import io.pika.node.command.args.Limits;
-import io.pika.node.command.registry.HandlerRegistry;
-import io.pika.node.log.LogException;
 import io.pika.node.store.api.Cleanup;
 import io.pika.node.store.api.ElementSnapshot;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
-import io.pika.node.store.api.KeyEvent;
 import io.pika.node.store.api.KeyFilter;
-import io.pika.node.store.api.KeySpace;
-import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.api.WatchStamp;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.format.PackedRows;
 import io.pika.node.type.hash.Hashes;
 import io.pika.node.type.stream.OpenGroup;
 import io.pika.node.type.stream.OpenStream;
-import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
-import io.pika.proxy.protocol.ReplyEncoder;
-import io.pika.proxy.protocol.Request;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,49 +25,23 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Hash field expiry and large removals on a real store, with a manual clock and expirer. */
-class CleanupTest {
+class CleanupTest extends SlotFixture {
   private static final int BULK = 10_000;
-  private static final long START_MS = 1_000_000;
-  private static final long EFFECT_LIMIT_BYTES = 5 << 20;
-
-  @TempDir private Path directory;
-  private final AtomicLong now = new AtomicLong(START_MS);
-  private final HandlerRegistry handlers = CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20),
-      new Random(1));
-  private final List<String> events = new ArrayList<>();
-  private long effectLimitBytes = EFFECT_LIMIT_BYTES;
-  private Store store;
-
-  @BeforeEach
-  void open() {
-    store = Store.open(directory, StoreOptions.DEFAULT, () -> Instant.ofEpochMilli(now.get()));
-    store.followFeatureLevel(() -> FeatureLevel.MAX);
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
 
   @Test
   void storedFormatIsFixed() {
     run("HSET h a 1");
     assertThat(contents()).containsExactly(
-        "0168=02" + "0000000000000000" + "0000000000100000" + "0000000000000001", "02000000000010000061=31");
+        "0168=02" + "0000000000000000" + "0000000000100000" + "4000000000000001" + "010000" + "01"
+            + "002300240025" + "6131");
     run("HPEXPIREAT h 1048577 FIELDS 1 a");
     assertThat(contents()).containsExactly(
         "0168=02" + "0000000000000000" + "0000000000100000" + "8000000000000001" + "01" + "0000000000100001"
@@ -135,7 +95,7 @@ class CleanupTest {
 
   @Test
   void manyFieldsExpireInBoundedStepsAfterARestart() {
-    run("HSET h stays 1");
+    run("HSET h stays " + "v".repeat(PackedRows.MAX_BYTES));
     List<String> plain = contents();
     run("HSETEX h PX 10 FIELDS 3000" + repeat(0, 3000, i -> " f" + i + " v"));
     close();
@@ -169,8 +129,8 @@ class CleanupTest {
           Stream.of("a", "b", "c").map(field -> model.fields.getOrDefault(field, -2L).toString()).toList());
       if (random.nextInt(12) == 0) {
         expire();
-        assertThat(contents()).filteredOn(entry -> entry.startsWith("02")).as("step %d", step)
-            .hasSize(model.fields.values().stream().mapToInt(atMs -> atMs < 0 ? 1 : 3).sum());
+        assertThat(contents().stream().mapToInt(CleanupTest::elementsIn).sum()).as("step %d", step)
+            .isEqualTo(model.fields.values().stream().mapToInt(atMs -> atMs < 0 ? 1 : 3).sum());
       }
     }
     run("DEL h");
@@ -372,6 +332,14 @@ class CleanupTest {
     return reply;
   }
 
+  private static int elementsIn(String row) {
+    byte[] value = HexFormat.of().parseHex(row.substring(row.indexOf('=') + 1));
+    if (row.startsWith("01") && Layout.isPacked(value)) {
+      return PackedRows.of(value).count();
+    }
+    return row.startsWith("02") ? 1 : 0;
+  }
+
   /** Nine of every ten names, as arguments. */
   private static String removed(String suffix) {
     return repeat(0, BULK, i -> i % 10 == 5 ? "" : " " + i + suffix);
@@ -379,68 +347,5 @@ class CleanupTest {
 
   private static List<String> kept(String suffix) {
     return IntStream.range(0, BULK / 10).mapToObj(i -> 10 * i + 5 + suffix).toList();
-  }
-
-  private static String repeat(int from, int to, IntFunction<String> words) {
-    return IntStream.range(from, to).mapToObj(words).collect(Collectors.joining());
-  }
-
-  /** Runs the turns that the store has asked for, and returns their number. */
-  private int expire() {
-    int turns = 0;
-    while (!store.due().take(now.get(), 1).isEmpty()) {
-      inSlot((batch, keys) -> batch.expireDue(64));
-      turns++;
-    }
-    return turns;
-  }
-
-  /** The reply's strings and numbers; nil is -1. */
-  private List<String> run(String line) {
-    Request request = Request.of(line.split(" "));
-    ByteBuf out = Unpooled.buffer();
-    ReplyEncoder.write(
-        inSlot(
-            (batch, keys) -> Objects.requireNonNull(handlers.find(request)).run(new Args(request, 1), keys)),
-        2, out);
-    return out.toString(StandardCharsets.UTF_8).lines().filter(part -> !part.matches("[*$][0-9]+"))
-        .map(part -> part.replaceFirst("^[:$+]", "")).toList();
-  }
-
-  private List<String> contents() {
-    return inSlot((batch, keys) -> {
-      List<String> entries = new ArrayList<>();
-      try (SlotCursor cursor = new SlotCursor(batch.meter(), store.slots().state(1, 0), store.engine(),
-          Layout.DATA_FROM, Layout.DATA_TO)) {
-        cursor.seek(Layout.DATA_FROM);
-        while (cursor.next()) {
-          entries
-              .add(HexFormat.of().formatHex(cursor.key()) + "=" + HexFormat.of().formatHex(cursor.value()));
-        }
-      }
-      return entries;
-    });
-  }
-
-  private <T> T inSlot(BiFunction<Batch, KeySpace, T> work) {
-    int stripe = store.locks().stripe(1, 0);
-    store.locks().lock(stripe);
-    Batch batch = store.batch();
-    try {
-      KeySpace keys = batch.begin(1, 0, 1);
-      batch.limit(effectLimitBytes);
-      T result = work.apply(batch, keys);
-      batch.end();
-      batch.commit();
-      batch.announcements().forEach(each -> events.add(((KeyEvent) each).name()));
-      return result;
-    } catch (RuntimeException refused) {
-      batch.undo();
-      throw refused;
-    } catch (LogException failure) {
-      throw new AssertionError(failure);
-    } finally {
-      store.locks().unlock(stripe);
-    }
   }
 }

@@ -3,6 +3,7 @@ package io.pika.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.node.log.LogException;
 import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.ElementSnapshot;
@@ -13,6 +14,7 @@ import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.engine.EngineVolume;
 import io.pika.node.store.engine.MapEngine;
 import io.pika.node.store.format.Layout;
+import io.pika.node.store.format.PackedRows;
 import io.pika.node.store.rocksdb.RocksMemoryVolume;
 import io.pika.node.store.slot.SlotCursor;
 import io.pika.node.store.slot.SlotState;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Collections in the store against a slot in memory: random changes, walks in both directions over any range, flushes,
  * kills, full disks, refused commands. What is there is always the same, and nothing is left of deleted collections.
+ * Halfway through, the feature level rises, and new collections are packed until they outgrow their entries.
  */
 class CollectionSimTest {
   private static final int SEEDS = Integer.getInteger("pika.seeds", 8);
@@ -102,6 +105,7 @@ class CollectionSimTest {
     @Nullable ColdKeys cold;
     @Nullable Store coldIn;
     int coldReads;
+    int level = FeatureLevel.CLASSIC;
 
     Run(StoreBench bench, long seed) {
       this.bench = bench;
@@ -111,6 +115,7 @@ class CollectionSimTest {
     }
 
     void step() throws LogException {
+      bench.store().followFeatureLevel(() -> level);
       switch (random.nextInt(20)) {
         case 0, 1 -> bench.store().flush();
         case 2 -> {
@@ -190,10 +195,13 @@ class CollectionSimTest {
 
     private void assertAllAreClosed() {
       for (Snapped each : snapped) {
-        assertThatThrownBy(() -> each.snapshot.walk(each.from, each.to))
-            .isInstanceOf(ElementSnapshot.ClosedException.class);
+        if (!(each.snapshot instanceof PackedRows)) {
+          assertThatThrownBy(() -> each.snapshot.walk(each.from, each.to))
+              .isInstanceOf(ElementSnapshot.ClosedException.class);
+        }
       }
-      snapped.clear();
+      // Packed rows do not depend on the store, and must stay readable.
+      snapped.removeIf(each -> !(each.snapshot instanceof PackedRows));
     }
 
     /** Changes that do not reach the log leave nothing. */
@@ -364,7 +372,7 @@ class CollectionSimTest {
           bench.store().engine(), Layout.META_FROM, Layout.META_TO)) {
         cursor.seek(Layout.META_FROM);
         while (cursor.next()) {
-          if (Layout.isCollection(cursor.value())) {
+          if (Layout.hasSeparateRows(cursor.value())) {
             used.add(Layout.collectionOf(cursor.value()));
           }
         }
@@ -386,7 +394,8 @@ class CollectionSimTest {
       try (StoreBench bench = new StoreBench(directory.resolve("seed-" + seed),
           StoreBench.tiny(new SplittableRandom(-seed)), volume)) {
         Run run = new Run(bench, seed);
-        for (int i = 0; i < STEPS; i++) {
+        for (int i = 0; i < 2 * STEPS; i++) {
+          run.level = i < STEPS ? FeatureLevel.CLASSIC : FeatureLevel.MAX;
           run.step();
         }
         assertThat(run.snapshots).as("seed " + seed).isGreaterThan(5);

@@ -20,6 +20,9 @@ final class TypedKeys {
   /** What a node says that does not reach a slot's leader. */
   private static final List<String> UNAVAILABLE = List.of("CLUSTERDOWN", "IOERR", "TRYAGAIN");
   private static final int NAMES = 40;
+  /** Three long names make a packed collection too large for its entry. */
+  private static final int LONG_NAME_EVERY = 8;
+  private static final String PADDING = "x".repeat(1100);
   private static final List<String> SUFFIXES = List.of("h1", "h2", "s1", "s2", "z1", "z2", "l1", "l2", "x1",
       "b1");
 
@@ -150,7 +153,8 @@ final class TypedKeys {
   }
 
   private String name() {
-    return "m" + random.nextInt(NAMES);
+    int number = random.nextInt(NAMES);
+    return "m" + number + (number % LONG_NAME_EVERY == 0 ? PADDING : "");
   }
 
   private String names(int most) {

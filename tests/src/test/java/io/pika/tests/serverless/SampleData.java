@@ -11,6 +11,7 @@ import java.util.List;
 /** Keys of every data type, and the replies that reading them gave right after they were written. */
 final class SampleData {
   private static final int KEYS_PER_TYPE = 8;
+  private static final int GROWTH = 40;
   /** In both lists {@code #} stands for the key prefix. */
   private static final List<String> WRITES = List.of("SET #string #", "INCRBY #counter 42",
       "SET #expiring # EX 86400", "SET #deleted #", "DEL #deleted", "SETBIT #bitmap 1000000 1",
@@ -38,6 +39,19 @@ final class SampleData {
     List<RespValue> replies = run(client, name, READS);
     assertThat(replies).noneMatch(RespValue::isNull);
     return new SampleData(name, replies);
+  }
+
+  /** Grows the collections past the size up to which they are packed, and removes the new elements again. */
+  void growAndShrink(RespConnection client) throws IOException {
+    for (int i = 0; i < GROWTH; i++) {
+      run(client, name,
+          List.of("HSET #hash n" + i + " v", "RPUSH #list n" + i, "SADD #set n" + i, "ZADD #zset 4 n" + i));
+    }
+    for (int i = 0; i < GROWTH; i++) {
+      assertThat(run(client, name,
+          List.of("HDEL #hash n" + i, "LREM #list 0 n" + i, "SREM #set n" + i, "ZREM #zset n" + i)))
+          .containsOnly(new RespValue.Int(1));
+    }
   }
 
   void assertIntact(RespConnection client) throws IOException {

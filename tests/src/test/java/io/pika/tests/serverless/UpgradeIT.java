@@ -15,6 +15,7 @@ import io.pika.tests.Sizes;
 import io.pika.tests.faults.HistoryLoad;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -50,7 +51,7 @@ class UpgradeIT {
   }
 
   private void upgrade(ReleasedBuild released) throws Exception {
-    SampleData sample = start(released);
+    List<SampleData> samples = new ArrayList<>(List.of(start(released)));
     HistoryLoad load = new HistoryLoad(cluster, nodes, TABLE, new Random(Sizes.seed("UpgradeIT")));
     try (load) {
       load.awaitWork();
@@ -62,12 +63,14 @@ class UpgradeIT {
         assertRefused(cluster.api().post("/upgrade/finalize", Map.of()), "upgrade_incomplete");
         node.useCurrentBuild();
         restart(node);
+        samples.add(writeSample("mixed-" + samples.size()));
       }
       assertRefused(cluster.api().post("/tables", Map.of("name", "early", "serverless", true)),
           "upgrade_not_finalized");
       assertThat(cluster.api().post("/upgrade/finalize", Map.of()).good().get("featureLevel").asInt())
           .isEqualTo(FeatureLevel.SERVERLESS);
       load.awaitWork();
+      samples.add(writeSample("packed"));
       System.out.println("errors that clients saw during the upgrade: " + load.refusals());
 
       assertRefusesToRun(nodes.getLast(), released.jar("pika-node"), "this node is too old");
@@ -81,7 +84,11 @@ class UpgradeIT {
     load.check("UpgradeIT");
     assertServerlessTableWorks();
     try (RespConnection client = serverless.connect(TABLE)) {
-      sample.assertIntact(client);
+      for (SampleData sample : samples) {
+        sample.assertIntact(client);
+        sample.growAndShrink(client);
+        sample.assertIntact(client);
+      }
     }
   }
 
@@ -99,9 +106,13 @@ class UpgradeIT {
     // A rolling restart needs a second replica of every table.
     cluster.awaitTable("default", "");
     serverless.dropTable("default");
+    return writeSample("released");
+  }
+
+  private SampleData writeSample(String name) throws IOException {
     awaitInSync();
     try (RespConnection client = TestCluster.connect(nodes.getFirst(), TABLE, "")) {
-      return SampleData.write(client, "released");
+      return SampleData.write(client, name);
     }
   }
 
@@ -145,6 +156,9 @@ class UpgradeIT {
     serverless.startAll().createTable("fresh");
     try (RespConnection client = serverless.connect("fresh")) {
       SampleData sample = SampleData.write(client, "upgraded");
+      serverless.suspend("fresh");
+      sample.assertIntact(client);
+      sample.growAndShrink(client);
       serverless.suspend("fresh");
       sample.assertIntact(client);
     }

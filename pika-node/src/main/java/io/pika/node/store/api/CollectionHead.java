@@ -5,9 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the entry of a hash, list, set, sorted set or stream holds; its elements are keys of their own.
+ * What the entry of a hash, list, set, sorted set or stream holds; its elements are in {@link KeySpace#elements}.
  *
- * <pre>| id u64 | has cleanup u1 | size u63 | cleanup, if any | own |</pre>
+ * <pre>| id u64 | has cleanup u1 | 0 u1 | size u62 | cleanup, if any | own |</pre>
  *
  * @param id the number under which the elements are stored, from {@link KeySpace#newCollection}; it stays when the
  *     key is renamed, and is never used for another collection of the slot

@@ -88,7 +88,10 @@ public interface KeySpace {
   /** A number for the elements of a new collection: never used before in this slot. */
   long newCollection();
 
-  /** The elements of a collection. */
+  /**
+   * The elements of a collection. Small collections are stored in their entries, so the id must come from {@link #find}, {@link #walk}
+   * or {@link #newCollection} in this command, and after its last savepoint or rollback. The result may be changed only until the next one.
+   */
   Elements elements(long collection);
 
   /** Sets the instant at which a live key goes; 0: never. False if the key was not there. An instant that is not

@@ -2,6 +2,7 @@ package io.pika.node.store.collection;
 
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
+import io.pika.node.store.format.Layout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalInt;
@@ -27,8 +28,7 @@ public final class SortedSetLayout {
 
   /** Bits that sort, unsigned, as the scores do. The value after that of infinity belongs to no score. */
   public static long order(double score) {
-    long bits = Double.doubleToRawLongBits(score == 0 ? 0 : score);
-    return bits < 0 ? ~bits : bits ^ Long.MIN_VALUE;
+    return Layout.sortable(score);
   }
 
   /** Whether an entry of the member index has no counterpart in the score index. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * key in RocksDB: | table u32 | slot u16 | slot-relative key |
  * slot-relative:  | 0x00 |                             slot header
- *                 | 0x01 | key |                       metadata, and the value of a string: see Entry
+ *                 | 0x01 | key |                       metadata, and the value of a string or small collection: see Entry, PackedEntry
  *                 | 0x02 | collection u64 | name |   element of a collection: see CollectionHead
  *                 | 0x03 |                             there are keys that are not the slot's: see Strays
  *                 | 0x04 | kind u8 | name |            state of the compute nodes of a serverless table: see InternalKeys
@@ -75,6 +75,9 @@ public final class Layout {
   public static final int ENTRY_HEADER_BYTES = 9;
   /** Of an entry: all that there is of a collection's, and of a string's when it goes. */
   public static final int HEAD_BYTES = ENTRY_HEADER_BYTES + 2 * Long.BYTES;
+  /** The first byte of a collection's size, whose two highest bits are flags. */
+  static final int FLAGS_AT = ENTRY_HEADER_BYTES + Long.BYTES;
+  static final byte PACKED = 0x40;
   private static final int ELEMENT_HEADER_BYTES = 9;
 
   /**
@@ -203,12 +206,41 @@ public final class Layout {
 
   /** Count of a collection's elements. */
   public static long sizeOf(byte[] entryBytes) {
-    return (long) LONG.get(entryBytes, ENTRY_HEADER_BYTES + Long.BYTES) & Long.MAX_VALUE;
+    return (long) LONG.get(entryBytes, FLAGS_AT) & (Long.MAX_VALUE >>> 1);
+  }
+
+  /** Whether the entry contains its elements, see {@link PackedRows}. Its first {@link #HEAD_BYTES} are enough to tell. */
+  public static boolean isPacked(byte[] entryBytes) {
+    return isCollection(entryBytes) && (entryBytes[FLAGS_AT] & PACKED) != 0;
+  }
+
+  /** Whether the entry's elements are keys of their own. */
+  public static boolean hasSeparateRows(byte[] entryBytes) {
+    return isCollection(entryBytes) && !isPacked(entryBytes);
+  }
+
+  /** The entry that a packed collection would have with separate rows. */
+  public static byte[] withoutRows(byte[] packed) {
+    return withoutRows(packed, 0);
+  }
+
+  private static byte[] withoutRows(byte[] packed, int from) {
+    int own = PackedEntry.ownLength(packed);
+    byte[] head = Arrays.copyOfRange(packed, from, HEAD_BYTES + own);
+    head[FLAGS_AT - from] ^= PACKED;
+    System.arraycopy(packed, PackedEntry.OWN_AT, head, HEAD_BYTES - from, own);
+    return head;
+  }
+
+  /** Bits that sort, unsigned, as the scores do. */
+  public static long sortable(double score) {
+    long bits = Double.doubleToRawLongBits(score == 0 ? 0 : score);
+    return bits < 0 ? ~bits : bits ^ Long.MIN_VALUE;
   }
 
   /** Whether the entry has a {@link Cleanup}. Its first {@link #HEAD_BYTES} are enough to tell. */
   public static boolean hasCleanup(byte[] entryBytes) {
-    return isCollection(entryBytes) && entryBytes[ENTRY_HEADER_BYTES + Long.BYTES] < 0;
+    return isCollection(entryBytes) && entryBytes[FLAGS_AT] < 0;
   }
 
   public static @Nullable Cleanup cleanup(byte @Nullable [] entryBytes) {
@@ -285,8 +317,12 @@ public final class Layout {
     return bytes;
   }
 
+  /** Decodes an entry. The result does not show whether a collection is packed. */
   public static Entry entry(byte[] bytes) {
-    return new Entry(bytes[0], expireAt(bytes), Arrays.copyOfRange(bytes, ENTRY_HEADER_BYTES, bytes.length));
+    return new Entry(bytes[0], expireAt(bytes),
+        isPacked(bytes)
+            ? withoutRows(bytes, ENTRY_HEADER_BYTES)
+            : Arrays.copyOfRange(bytes, ENTRY_HEADER_BYTES, bytes.length));
   }
 
   /** The expiry instant in an encoded entry, without decoding the rest. */

@@ -57,6 +57,14 @@ public final class RecordText {
         }
         text.append('\n');
       }
+      case Put(byte[] key, byte[] value) when key[0] == Layout.META && Layout.isPacked(value) -> {
+        String collection = collections.get(Layout.collectionOf(value));
+        text.append("# ").append(collection).append(": all elements were replaced\n");
+        PackedRows rows = PackedRows.of(value);
+        for (int i = 0; i < rows.count(); i++) {
+          add(new Put(Layout.element(Layout.collectionOf(value), rows.name(i)), rows.value(i)), text);
+        }
+      }
       case Put(byte[] key, byte[] value) when key[0] == Layout.ELEMENT ->
         text.append("# ").append(collection(key)).append(": element ").append(quoted(Layout.nameOf(key)))
             .append(" is now ").append(quoted(value)).append('\n');

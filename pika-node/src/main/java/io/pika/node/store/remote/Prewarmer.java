@@ -123,7 +123,7 @@ public final class Prewarmer {
   }
 
   private static long estimatedBytes(TableReads.Row key) {
-    long elements = Layout.isCollection(key.value()) ? Layout.sizeOf(key.value()) : 0;
+    long elements = Layout.hasSeparateRows(key.value()) ? Layout.sizeOf(key.value()) : 0;
     return elements * ELEMENT_BYTES + Page.ROW_HEADER_BYTES + key.key().length + key.valueLength();
   }
 

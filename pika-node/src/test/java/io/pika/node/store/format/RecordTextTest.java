@@ -10,6 +10,7 @@ import io.pika.node.store.api.CollectionHead;
 import io.pika.node.store.api.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class RecordTextTest {
@@ -37,6 +38,16 @@ class RecordTextTest {
     assertThat(of(meta("name", Entry.string(bytes("a"), 7_000)), new Put(Layout.expiry(7_000, bytes("name")),
         Layout.NO_VALUE))).isEqualTo("SET \"name\" \"a\" PXAT 7000\n");
     assertThat(of(new Delete(Layout.meta(bytes("name"))))).isEqualTo("DEL \"name\"\n");
+  }
+
+  @Test
+  void aPackedCollectionIsListedWhole() {
+    Put head = meta("user", Entry.collection(Entry.HASH, new CollectionHead(99, 1, new byte[0]), 0));
+    byte[] packed = Objects
+        .requireNonNull(PackedRows.EMPTY.with(bytes("city"), bytes("Rome")).pack(head.value()));
+    assertThat(of(new Put(head.key(), packed)).lines()).containsExactly(
+        "# HASH \"user\": all elements were replaced",
+        "# HASH \"user\": element \"city\" is now \"Rome\"");
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.pika.node.store;
+package io.pika.node.store.slot;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.node.store.api.ChangeListener;
@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the keys that the running command changes, for a {@link ChangeListener}. Lives as long as its batch. */
-final class SlotChanges {
+public final class SlotChanges {
   private final ChangeListener listener;
   private final Map<Long, Bytes> collections = new HashMap<>();
   private final Set<Bytes> keys = new LinkedHashSet<>();
@@ -20,42 +20,42 @@ final class SlotChanges {
   /** Of commands that have ended. A batch that may still miss and be undone reports them when it commits. */
   private final List<Runnable> unreported = new ArrayList<>();
 
-  SlotChanges(ChangeListener listener) {
+  public SlotChanges(ChangeListener listener) {
     this.listener = listener;
   }
 
-  void found(byte[] key, byte @Nullable [] entry) {
+  public void found(byte[] key, byte @Nullable [] entry) {
     if (entry != null && Layout.isCollection(entry)) {
       collections.put(Layout.collectionOf(entry), Bytes.of(key));
     }
   }
 
-  void changed(byte[] key) {
+  public void changed(byte[] key) {
     keys.add(Bytes.of(key));
   }
 
   /** A collection that was never looked up is new, and is reported when its key is written. */
-  void changed(long collection) {
+  public void changed(long collection) {
     Bytes key = collections.get(collection);
     if (key != null) {
       keys.add(key);
     }
   }
 
-  void cleared() {
+  public void cleared() {
     cleared = true;
   }
 
-  void report() {
+  public void report() {
     unreported.forEach(Runnable::run);
     unreported.clear();
   }
 
-  void undoBatch() {
+  public void undoBatch() {
     unreported.clear();
   }
 
-  void endCommand() {
+  public void endCommand() {
     if (cleared) {
       unreported.add(listener::changedAll);
     } else {
@@ -64,7 +64,7 @@ final class SlotChanges {
     discard();
   }
 
-  void discard() {
+  public void discard() {
     keys.clear();
     cleared = false;
   }

@@ -1,4 +1,4 @@
-package io.pika.node.store;
+package io.pika.node.store.slot;
 
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.Entry;
@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Holds a page of a walk until all of it has been read, so that a visitor sees no key twice when the walk misses and repeats. */
-final class BufferedVisitor implements KeyVisitor {
+public final class BufferedVisitor implements KeyVisitor {
   private static final int MAX_BYTES = 1 << 20;
 
   private final List<Map.Entry<byte[], Entry>> page = new ArrayList<>();
@@ -25,7 +25,7 @@ final class BufferedVisitor implements KeyVisitor {
   }
 
   /** Returns the first key that the visitor did not take, or {@code next} if it took all. */
-  byte @Nullable [] replay(KeyVisitor visitor, byte @Nullable [] next) {
+  public byte @Nullable [] replay(KeyVisitor visitor, byte @Nullable [] next) {
     for (int i = 0; i < page.size(); i++) {
       byte[] key = page.get(i).getKey();
       try {

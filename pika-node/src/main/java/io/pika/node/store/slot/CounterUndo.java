@@ -1,29 +1,28 @@
-package io.pika.node.store;
+package io.pika.node.store.slot;
 
 import io.pika.node.store.api.KeyspaceCounters;
-import io.pika.node.store.slot.SlotState;
 
 /** Restores a slot's INFO counters, so that a command that misses and repeats counts once. */
-final class CounterUndo {
+public final class CounterUndo {
   private final SlotState slot;
   private final KeyspaceCounters beforeBatch;
   private KeyspaceCounters beforeCommand;
 
-  CounterUndo(SlotState slot) {
+  public CounterUndo(SlotState slot) {
     this.slot = slot;
     this.beforeBatch = slot.counters();
     this.beforeCommand = beforeBatch;
   }
 
-  void beginCommand() {
+  public void beginCommand() {
     beforeCommand = slot.counters();
   }
 
-  void undoCommand() {
+  public void undoCommand() {
     slot.restoreCounters(beforeCommand);
   }
 
-  void undoBatch() {
+  public void undoBatch() {
     slot.restoreCounters(beforeBatch);
   }
 }

@@ -1,0 +1,143 @@
+package io.pika.node.store;
+
+import io.pika.core.model.KeySpan;
+import io.pika.node.store.api.KeyFilter;
+import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.KeyVisitor;
+import io.pika.node.store.api.ScanPage;
+import io.pika.node.store.engine.KeyReader;
+import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.BufferedVisitor;
+import io.pika.node.store.slot.KeyCursor;
+import io.pika.node.store.slot.OrphanedKeys;
+import io.pika.node.store.slot.RandomDraw;
+import io.pika.node.store.slot.SlotCursor;
+import io.pika.node.store.slot.SlotState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Lists the live keys of a slot for its {@link SlotView}: scans, ordered walks and random picks. */
+final class SlotKeys {
+  /** A page ends after this much work beyond one step per key, because event loops wait for its lock. */
+  private static final int PAGE_WORK = 8192;
+  /** Bound of the steps that look for a live key among expired ones. */
+  private static final int RANDOM_TRIES = 128;
+
+  private final Batch batch;
+  private final SlotView view;
+  private final SlotState slot;
+  private final KeyReader engine;
+
+  SlotKeys(Batch batch, SlotView view, KeyReader engine) {
+    this.batch = batch;
+    this.view = view;
+    this.slot = view.state();
+    this.engine = engine;
+  }
+
+  ScanPage scan(byte @Nullable [] after, KeyFilter filter, int limit) {
+    List<byte[]> accepted = new ArrayList<>();
+    byte[] start = after == null ? Layout.META_FROM : Layout.meta(Arrays.copyOf(after, after.length + 1));
+    byte[] last = after;
+    int looked = 0;
+    if (slot.keys() == 0) {
+      return new ScanPage(accepted, null, 0);
+    }
+    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
+    // A cursor must not rest on an orphaned key beyond the range: after a merge it would skip keys.
+    KeySpan span = filter instanceof KeyFilter.Within narrow
+        ? bounds(strays).intersect(narrow.span())
+        : bounds(strays);
+    try (SlotCursor cursor = SlotCursor.ofHeads(batch.meter(), slot, engine)) {
+      long maxWork = batch.meter().spent() + PAGE_WORK;
+      IntConsumer patternSteps = view::patternWork;
+      cursor.seek(notBefore(span, start));
+      for (long bytes = 0; looked < limit && bytes < SlotView.BYTES_AT_ONCE
+          && batch.meter().spent() - looked < maxWork;) {
+        if (!cursor.next()) {
+          return new ScanPage(accepted, null, looked);
+        }
+        looked++;
+        last = Layout.userKey(cursor.key());
+        if (span.hasEnd() && !span.contains(last)) {
+          return new ScanPage(accepted, null, looked);
+        }
+        bytes += last.length;
+        byte[] found = view.withCleanup(last, cursor.value());
+        if (found != null && isThere(strays, last, found) && filter.accepts(last, found[0], patternSteps)) {
+          accepted.add(last);
+        }
+      }
+    }
+    return new ScanPage(accepted, last, looked);
+  }
+
+  byte @Nullable [] walk(KeyRange range, int limit, KeyVisitor visitor) {
+    if (!batch.mayMiss()) {
+      return visit(range, limit, visitor);
+    }
+    BufferedVisitor page = new BufferedVisitor();
+    return page.replay(visitor, visit(range, limit, page));
+  }
+
+  private byte @Nullable [] visit(KeyRange range, int limit, KeyVisitor visitor) {
+    if (slot.keys() == 0) {
+      return null;
+    }
+    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
+    try (SlotCursor entries = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
+      KeyCursor cursor = new KeyCursor(entries, range);
+      long maxWork = batch.meter().spent() + PAGE_WORK;
+      for (int looked = 0; cursor.next(); looked++) {
+        byte[] key = cursor.key();
+        boolean live = isThere(strays, key, cursor.value());
+        boolean full = looked == limit || (looked > 0 && batch.meter().spent() - looked >= maxWork);
+        if (full || (live && !visitor.take(key, view.open(key, cursor.value())))) {
+          return key;
+        }
+      }
+    }
+    return null;
+  }
+
+  private KeySpan bounds(@Nullable OrphanedKeys strays) {
+    return strays == null ? KeySpan.ALL : strays.bounds(slot.slot());
+  }
+
+  private static byte[] notBefore(KeySpan span, byte[] metaKey) {
+    byte[] first = Layout.meta(span.start().array());
+    return Layout.ORDER.compare(metaKey, first) < 0 ? first : metaKey;
+  }
+
+  /** Whether clients see a key. */
+  private boolean isThere(@Nullable OrphanedKeys strays, byte[] key, byte[] entry) {
+    return !Layout.expired(entry, view.nowMs()) && (strays == null || strays.isOwn(slot.slot(), key));
+  }
+
+  byte @Nullable [] randomKey(RandomGenerator random) {
+    if (slot.keys() == 0) {
+      return null;
+    }
+    try (SlotCursor cursor = new SlotCursor(batch.meter(), slot, engine, Layout.META_FROM, Layout.META_TO)) {
+      byte[] drawn = RandomDraw.draw(cursor, Layout.META_FROM, Layout.META_TO, random);
+      byte[] live = firstLive(cursor, drawn);
+      return live == null ? firstLive(cursor, Layout.META_FROM) : live;
+    }
+  }
+
+  private byte @Nullable [] firstLive(SlotCursor cursor, byte[] from) {
+    OrphanedKeys strays = OrphanedKeys.of(slot, engine);
+    cursor.seek(notBefore(bounds(strays), from));
+    for (int i = 0; i < (strays == null ? RANDOM_TRIES : SlotView.STRAYS_AT_ONCE) && cursor.next(); i++) {
+      byte[] key = Layout.userKey(cursor.key());
+      if (isThere(strays, key, cursor.value())) {
+        return key;
+      }
+    }
+    return null;
+  }
+}
