@@ -10,14 +10,31 @@ import java.util.List;
  *
  * @param sequence its place in the log, from 1
  * @param value for a range delete, the exclusive end of the range
+ * @param word0 with the next two, the key's first 24 bytes, so that most comparisons of a sort do not touch the key
  */
-record Change(int slot, long sequence, Type type, ByteBuffer key,
-    ByteBuffer value) implements Comparable<Change> {
+record Change(int slot, long sequence, Type type, ByteBuffer key, ByteBuffer value, long word0, long word1,
+    long word2) implements Comparable<Change> {
   enum Type {
     PUT, DELETE, DELETE_RANGE
   }
 
   private static final List<Type> TYPES = List.of(Type.values());
+
+  Change(int slot, long sequence, Type type, ByteBuffer key, ByteBuffer value) {
+    this(slot, sequence, type, key, value, word(key, 0), word(key, Long.BYTES), word(key, 2 * Long.BYTES));
+  }
+
+  /** Big-endian, and padded with zeros. */
+  private static long word(ByteBuffer key, int from) {
+    if (from + Long.BYTES <= key.limit()) {
+      return key.getLong(from);
+    }
+    long word = 0;
+    for (int at = from; at < from + Long.BYTES; at++) {
+      word = word << Byte.SIZE | (at < key.limit() ? Byte.toUnsignedLong(key.get(at)) : 0);
+    }
+    return word;
+  }
 
   /** The encoding is for sort runs, which do not outlive the process. */
   @SuppressWarnings("EnumOrdinal") // Only this process reads it back.
@@ -38,9 +55,22 @@ record Change(int slot, long sequence, Type type, ByteBuffer key,
     return slot != otherSlot ? Integer.compare(slot, otherSlot) : Keys.compare(key, otherKey);
   }
 
+  int compareKey(Change other) {
+    if (slot != other.slot) {
+      return Integer.compare(slot, other.slot);
+    }
+    if (word0 != other.word0) {
+      return Long.compareUnsigned(word0, other.word0);
+    }
+    if (word1 != other.word1) {
+      return Long.compareUnsigned(word1, other.word1);
+    }
+    return word2 != other.word2 ? Long.compareUnsigned(word2, other.word2) : Keys.compare(key, other.key);
+  }
+
   @Override
   public int compareTo(Change other) {
-    int order = compareKey(other.slot, other.key);
+    int order = compareKey(other);
     return order != 0 ? order : Long.compare(other.sequence, sequence);
   }
 }

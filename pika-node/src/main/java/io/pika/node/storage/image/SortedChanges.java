@@ -46,7 +46,7 @@ public final class SortedChanges implements AutoCloseable {
     for (Change change : unsorted) {
       if (change.type() == Change.Type.DELETE_RANGE) {
         change.write(run);
-      } else if (newest == null || newest.compareKey(change.slot(), change.key()) != 0) {
+      } else if (newest == null || newest.compareKey(change) != 0) {
         change.write(run);
         newest = change;
       }
