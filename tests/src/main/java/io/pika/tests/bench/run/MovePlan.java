@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param megabytes of values
  * @param requestsPerSecond of all clients together
- * @param before how long they are watched before anything moves
+ * @param before how long they are watched before anything moves; afterwards it is twice as long
  */
 public record MovePlan(int megabytes, int valueBytes, int clients, int requestsPerSecond, Duration before) {
   /** Digits of a key's number, as {@link io.pika.tests.bench.load.Template} writes them. */

@@ -6,6 +6,7 @@ import io.pika.tests.bench.load.Pace;
 import io.pika.tests.bench.load.SequentialDraw;
 import io.pika.tests.bench.load.Template;
 import io.pika.tests.bench.load.TemplateRequests;
+import io.pika.tests.bench.server.ProcessFigures;
 import io.pika.tests.bench.server.Quiet;
 import io.pika.tests.bench.server.Target;
 import java.io.IOException;
@@ -30,10 +31,14 @@ public final class Moving {
    *
    * @param before latency of clients until it began, in nanoseconds
    * @param during while it went on
-   * @param errors that clients got; what they try again by themselves is none
+   * @param after while the source deletes its copy
+  * @param cpuSeconds of the servers, from the start of the move to the end of that period
+  * @param writtenBytes to their disks in the same time
+  * @param errors that clients got; what they try again by themselves is none
    * @param firstError empty: there was none
    */
   public record Findings(String name, double seconds, long bytes, Histogram before, Histogram during,
+      Histogram after, double cpuSeconds, long writtenBytes,
       long errors, String firstError) {
     public double megabytesPerSecond() {
       return bytes / seconds / (1 << 20);
@@ -58,11 +63,17 @@ public final class Moving {
       clients.latency();
       Thread.sleep(plan.before());
       Histogram before = clients.latency();
+      ProcessFigures start = server.figures();
       long startNs = System.nanoTime();
       move.carryOut();
       double seconds = (System.nanoTime() - startNs) / 1e9;
-      return new Findings(server.name(), seconds, (long) plan.keys() * plan.valueBytes(), before,
-          clients.latency(), clients.errors(), clients.firstError());
+      Histogram during = clients.latency();
+      Thread.sleep(plan.before().multipliedBy(2));
+      ProcessFigures end = server.figures();
+      return new Findings(server.name(), seconds, (long) plan.keys() * plan.valueBytes(), before, during,
+          clients.latency(),
+          end.cpuSeconds() - start.cpuSeconds(), end.writtenBytes() - start.writtenBytes(), clients.errors(),
+          clients.firstError());
     }
   }
 }

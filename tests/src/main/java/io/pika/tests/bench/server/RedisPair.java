@@ -64,7 +64,7 @@ public final class RedisPair {
   }
 
   public Target first() {
-    return new Target("Redis Cluster", first.port(), List.of(first.pid()));
+    return new Target("Redis Cluster", first.port(), List.of(first.pid(), second.pid()));
   }
 
   /** {@code redis-cli --cluster reshard} of all slots. */
