@@ -12,6 +12,7 @@ import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.protocol.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -267,9 +268,12 @@ public final class Acknowledgements implements Followers, Topology.Listener {
     if (needed == 0) {
       return Long.MAX_VALUE;
     }
-    long[] positions = range.replicas().stream()
-        .filter(node -> node != self && !range.learners().contains(node))
-        .mapToLong(node -> shipped.acknowledged(node, slot)).sorted().toArray();
+    long[] positions = new long[range.replicas().size()];
+    for (int i = 0; i < positions.length; i++) {
+      int node = range.replicas().get(i);
+      positions[i] = node == self || range.learners().contains(node) ? -1 : shipped.acknowledged(node, slot);
+    }
+    Arrays.sort(positions);
     return positions.length < needed ? -1 : positions[positions.length - needed];
   }
 
@@ -339,7 +343,8 @@ public final class Acknowledgements implements Followers, Topology.Listener {
       end(before);
     }
     here.waits.add(wait);
-    if (isSettled(slot, here, timer.nowMs())) {
+    // Behind another wait, it is settled with that one at the earliest.
+    if (here.waits.size() == 1 && isSettled(slot, here, timer.nowMs())) {
       waitedFor.remove(slot);
     }
   }

@@ -154,9 +154,9 @@ public final class SlotExecutor {
   }
 
   /** Under the slot's lock: whether it is led here at this epoch, nobody waits in it or has locked it, and the fast path can commit there. */
-  public boolean needsNothingMore(int table, int slot, long epoch) {
+  public boolean needsNothingMore(Batch batch, int table, int slot, long epoch) {
     return leadership.check(table, slot, epoch) == Verdict.LEADS && !parking.hasWaiters(table, slot)
-        && answers.admitsFastPath(table, slot) && locks.isKnownUnlocked(store.batch(), table, slot, epoch);
+        && answers.admitsFastPath(table, slot) && locks.isKnownUnlocked(batch, table, slot, epoch);
   }
 
   /** For what is no command's batch. */

@@ -231,7 +231,7 @@ public final class FastPathExecutor implements FastPath {
 
   /** Records inherited from an earlier leader are left to the general path, which confirms them. */
   private boolean admits(Batch batch, int table, int slot, long epoch) {
-    return general.needsNothingMore(table, slot, epoch)
+    return general.needsNothingMore(batch, table, slot, epoch)
         && !general.oneSlot().isUnconfirmed(batch, table, slot, epoch);
   }
 

@@ -491,7 +491,7 @@ class SlotLocksTest {
     int stripe = store().locks().stripe(TABLE, SLOT);
     store().locks().lock(stripe);
     try {
-      return executor.needsNothingMore(TABLE, SLOT, engine.epoch);
+      return executor.needsNothingMore(store().batch(), TABLE, SLOT, engine.epoch);
     } finally {
       store().locks().unlock(stripe);
     }
