@@ -33,6 +33,8 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
   private static final long END_MS = 20_000;
   /** Between two rounds, and two parts of one: the disk is there for clients. */
   private static final long PAUSE_MS = 500;
+  /** Sweeps in a row that may wait for a move: about five minutes. */
+  private static final int MAX_DEFERRALS = 120;
 
   private final Topology topology;
   private final LongSupplier durableVersion;
@@ -43,8 +45,9 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
   private final LongAdder deleted = new LongAdder();
   private volatile boolean upToDate;
   private volatile long sweptVersion;
-  /** The running sweep has skipped a slot because the topology was not on disk yet. */
+  /** The running sweep has skipped a slot, because of a move or because the topology was not on disk yet. */
   private boolean skipped;
+  private int deferrals;
   private @Nullable Thread thread;
 
   /**
@@ -121,6 +124,7 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
       if (!skipped) {
         sweptVersion = version;
       }
+      deferrals = skipped ? deferrals + 1 : 0;
       return !skipped;
     } catch (IOException | RuntimeException failure) {
       LOG.warn("the data of slots that other nodes have now could not be deleted, will try again", failure);
@@ -153,6 +157,12 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
     }
   }
 
+  /** Each deletion makes RocksDB rewrite its upper levels, including slots that are about to leave too. So a move's slots are deleted together. */
+  private boolean isFillingLearners(Table table) {
+    return table.ranges().stream()
+        .anyMatch(range -> range.leader() == self.getAsInt() && !range.learners().isEmpty());
+  }
+
   private boolean isUnneeded(int table, int slot, long epoch) {
     Table now = topology.table(table);
     // A sweep takes its time, and this may be a newer table than the disk has.
@@ -161,6 +171,10 @@ final class SlotSweeper implements Topology.Listener, AutoCloseable {
       return false;
     }
     if (now == null || now.state() == TableState.DROPPING || slot >= now.slots()) {
+      return false;
+    }
+    if (deferrals < MAX_DEFERRALS && isFillingLearners(now)) {
+      skipped = true;
       return false;
     }
     SlotRange range = now.range(slot);

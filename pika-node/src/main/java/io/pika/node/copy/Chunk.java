@@ -1,9 +1,9 @@
 package io.pika.node.copy;
 
 import io.pika.node.store.api.SlotEntry;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -20,25 +20,28 @@ public record Chunk(byte[] bytes, int checksum) {
 
   /** One thread. */
   static final class Builder {
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final ByteBuffer lengths = ByteBuffer.allocate(ENTRY_BYTES);
+    private ByteBuffer out = ByteBuffer.allocate(ENTRY_BYTES);
 
-    Builder() {
-      out.write(0);
+    /** Starts a chunk in the buffer of the previous one, unless a large value has made that far too big. */
+    void start(int expectedBytes) {
+      out = out.capacity() > 4L * expectedBytes ? ByteBuffer.allocate(ENTRY_BYTES) : out;
+      out.clear().put((byte) 0);
     }
 
     void add(byte[] key, byte[] value) {
-      out.writeBytes(lengths.putInt(0, key.length).putInt(Integer.BYTES, value.length).array());
-      out.writeBytes(key);
-      out.writeBytes(value);
+      int end = out.position() + ENTRY_BYTES + key.length + value.length;
+      if (end > out.capacity()) {
+        out = ByteBuffer.allocate(Math.max(end, 2 * out.capacity())).put(out.flip());
+      }
+      out.putInt(key.length).putInt(value.length).put(key).put(value);
     }
 
     int size() {
-      return out.size();
+      return out.position();
     }
 
     Chunk build(boolean last) {
-      byte[] bytes = out.toByteArray();
+      byte[] bytes = Arrays.copyOf(out.array(), out.position());
       bytes[0] = (byte) (last ? 1 : 0);
       return new Chunk(bytes, checksum(bytes));
     }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class CopySource implements AutoCloseable {
   private final SlotImage image;
   private final int chunkBytes;
+  private final Chunk.Builder chunk = new Chunk.Builder();
   private final Contents.Sum sum = new Contents.Sum();
   /** The greatest key that was given. */
   private byte @Nullable [] furthest;
@@ -35,7 +36,7 @@ public final class CopySource implements AutoCloseable {
     if (after != null && isFurther(after)) {
       throw new IllegalArgumentException("nobody was given that key");
     }
-    Chunk.Builder chunk = new Chunk.Builder();
+    chunk.start(chunkBytes);
     boolean last = image.read(after, (key, value) -> {
       chunk.add(key, value);
       if (isFurther(key)) {

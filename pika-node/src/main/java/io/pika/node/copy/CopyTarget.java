@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a slot's contents from a {@link CopySource}. One thread. */
-public final class CopyTarget {
+public final class CopyTarget implements AutoCloseable {
   private final SlotRebuild rebuild;
   private final Contents.Sum sum = new Contents.Sum();
   private boolean complete;
@@ -37,7 +37,7 @@ public final class CopyTarget {
       throw new CopyException("a piece came behind the last one");
     }
     try {
-      rebuild.write(entries);
+      rebuild.load(entries);
     } catch (IllegalArgumentException e) {
       throw new CopyException(e);
     }
@@ -60,5 +60,11 @@ public final class CopyTarget {
     } catch (IllegalArgumentException e) {
       throw new CopyException(e);
     }
+  }
+
+  /** A slot that was not finished stays incomplete. */
+  @Override
+  public void close() {
+    rebuild.closeFile();
   }
 }

@@ -12,12 +12,14 @@ public final class CopyThrottle {
   static final long FLOOR = 2 << 20;
   /** Where it begins: code that has never run yet takes much of the processor at first. */
   static final long FIRST = 4 << 20;
-  /** Faster in a step by so much at most. */
+  /** The largest increase in a step is this, or half of the rate if that is more. */
   static final long FASTER = 4 << 20;
   /** What is usual is an average of about so many steps. */
   private static final int MEMORY = 16;
 
   private long rate = FIRST;
+  /** Of the previous step with copies; see {@link #adapt}. */
+  private double lastRoom = 1;
   /** Within which 99 of 100 requests are answered without copies; below zero: not known yet. */
   private double usualMicros = -1;
 
@@ -56,11 +58,14 @@ public final class CopyThrottle {
 
   /** @param room 1: clients feel nothing; 0: just as much as they may; below: too much */
   private void adapt(long copiedASecond, double room) {
-    if (room < 0) {
-      rate = Math.max(FLOOR, (long) (Math.min(rate, copiedASecond) * Math.max(0.5, 1 + room)));
-    } else if (copiedASecond >= rate / 2) {
+    double sustained = Math.max(room, lastRoom);
+    lastRoom = room;
+    // One slow step is usually a garbage collection or a leadership transfer, which a lower rate would not prevent.
+    if (sustained < 0) {
+      rate = Math.max(FLOOR, (long) (Math.min(rate, copiedASecond) * Math.max(0.5, 1 + sustained)));
+    } else if (room > 0 && copiedASecond >= rate / 2) {
       // Who does not use what there is does not show that more would do no harm.
-      rate += (long) (FASTER * room);
+      rate += (long) (Math.max(FASTER, rate * room / 2) * room);
     }
   }
 }

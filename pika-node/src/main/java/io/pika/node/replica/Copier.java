@@ -309,11 +309,30 @@ final class Copier implements AutoCloseable {
     if (rebuild == null) {
       throw new IOException("another node leads the slot now");
     }
-    CopyTarget target = new CopyTarget(rebuild);
+    Contents given;
+    try (CopyTarget target = new CopyTarget(rebuild)) {
+      given = receive(connection, target);
+      if (!epochs.admits(slot, what.epoch)) {
+        throw new IOException("another node leads the slot now");
+      }
+      target.finish(summary, given);
+    }
+    if (given.bytes() >= LARGE_BYTES) {
+      LOG.info("Copied table {} slot {} from node {}: {} keys, {} bytes in {} ms", slot.table(), slot.slot(),
+          what.leader, summary.keys(), given.bytes(),
+          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+    }
+  }
+
+  /** Asks for the next chunk before it writes this one, so that the source, the network and the disk work at the same time. */
+  private Contents receive(Connection connection, CopyTarget target) throws IOException, CopyException {
+    connection.send(new CopyMessage.Next());
     while (!target.complete()) {
-      connection.send(new CopyMessage.Next());
       if (!(connection.next() instanceof CopyMessage.Piece(Chunk chunk))) {
         throw new IOException("it gives something that was not asked for");
+      }
+      if (!chunk.last()) {
+        connection.send(new CopyMessage.Next());
       }
       target.take(chunk);
       bytes.add(chunk.bytes().length);
@@ -322,15 +341,7 @@ final class Copier implements AutoCloseable {
     if (!(connection.next() instanceof CopyMessage.Given(Contents given))) {
       throw new IOException("it gives something that was not asked for");
     }
-    if (!epochs.admits(slot, what.epoch)) {
-      throw new IOException("another node leads the slot now");
-    }
-    target.finish(summary, given);
-    if (given.bytes() >= LARGE_BYTES) {
-      LOG.info("Copied table {} slot {} from node {}: {} keys, {} bytes in {} ms", slot.table(), slot.slot(),
-          what.leader, summary.keys(), given.bytes(),
-          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
-    }
+    return given;
   }
 
   private void forget(Slot slot, Wanted what) {

@@ -83,7 +83,8 @@ final class CopyServer implements AutoCloseable {
     private long newestFrom = Long.MAX_VALUE;
     private @Nullable CopySource source;
     private TargetPace pace = new TargetPace(nanoTime);
-    private byte @Nullable [] after;
+    /** Read while the previous chunk is on its way. */
+    private @Nullable Chunk readAhead;
 
     Session(int node, PeerStream connection) {
       this.node = node;
@@ -169,7 +170,6 @@ final class CopyServer implements AutoCloseable {
       CopySource opened = new CopySource(store.images().take(slot.table(), slot.slot()), CHUNK_BYTES);
       source = opened;
       pace = new TargetPace(nanoTime);
-      after = null;
       CopyMessage.send(connection, new CopyMessage.Begin(opened.summary()));
     }
 
@@ -185,21 +185,23 @@ final class CopyServer implements AutoCloseable {
         closeSource();
         return;
       }
-      Chunk chunk = open.next(after);
-      after = open.furthest();
+      Chunk chunk = readAhead == null ? open.next(null) : readAhead;
       bytes.add(chunk.bytes().length);
       LockSupport.parkNanos(Math.min(rate.reserve(chunk.bytes().length), LONGEST_PAUSE_NANOS));
-      pace.given();
       CopyMessage.send(connection, new CopyMessage.Piece(chunk));
       if (chunk.last()) {
         CopyMessage.send(connection, new CopyMessage.Given(open.given()));
         closeSource();
+      } else {
+        readAhead = open.next(open.furthest());
+        pace.given();
       }
     }
 
     private void closeSource() {
       CopySource open = source;
       source = null;
+      readAhead = null;
       if (open != null) {
         open.close();
       }

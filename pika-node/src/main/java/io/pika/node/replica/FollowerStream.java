@@ -11,6 +11,7 @@ import io.pika.node.replica.Message.Wish;
 import io.pika.node.store.transfer.ReplicaApplier;
 import io.pika.node.store.transfer.ReplicaApplier.Outcome;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,10 @@ import org.slf4j.LoggerFactory;
 final class FollowerStream {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerStream.class);
   private static final int WISHES_AT_ONCE = 1024;
+  /** Slots that are copied in order are handed over as ranges, and their files do not fall inside those of their neighbors. */
+  private static final Comparator<Refusal> BY_SLOT = Comparator
+      .<Refusal>comparingInt(each -> each.slot().table())
+      .thenComparingInt(each -> each.slot().slot());
 
   private final int leader;
   private final NodeLog log;
@@ -166,7 +171,7 @@ final class FollowerStream {
   void receive(Message message) throws LogException {
     switch (message) {
       case Message.Records part -> take(part);
-      case Message.TurnDown turnDown -> turnDown.refusals().forEach(this::refused);
+      case Message.TurnDown turnDown -> turnDown.refusals().stream().sorted(BY_SLOT).forEach(this::refused);
       case Message.Compare(Slot slot, long epoch, long index) -> compare(slot, epoch, index);
       case Message.UpToDate(long number, List<Slot> late) -> answered(number, late);
       case Message.Subscribe _,Message.Unsubscribe _,Message.Acknowledge _,Message.Compared _,Message.Ask _ ->

@@ -33,7 +33,12 @@ public final class SlotImages {
    * @throws TableGoneException nobody may look
    */
   public SlotImage take(int table, int slot) {
-    if (bytesToCopy(table, slot) > FLUSHED_FIRST_BYTES) {
+    long bytes = bytesToCopy(table, slot);
+    if (bytes > FLUSHED_FIRST_BYTES) {
+      flush(table, slot, bytes);
+    }
+    // That flush skips a busy slot.
+    if (bytes > FLUSHED_FIRST_BYTES && bytesToCopy(table, slot) > FLUSHED_FIRST_BYTES) {
       flush();
     }
     int[] stripes = {store.locks().stripe(table, slot)};
@@ -59,6 +64,15 @@ public final class SlotImages {
     } finally {
       store.locks().unlock(stripe);
       store.flusher().unlockRounds();
+    }
+  }
+
+  private void flush(int table, int slot, long bytes) {
+    SlotState state = store.slots().loaded(table, slot);
+    try {
+      store.flusher().flush(store.log(), state == null ? Set.of() : Set.of(state), bytes);
+    } catch (LogException e) {
+      throw new StoreException(StoreException.Kind.DISK, "flushing failed: " + e.getMessage(), e);
     }
   }
 

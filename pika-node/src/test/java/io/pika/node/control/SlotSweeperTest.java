@@ -173,4 +173,21 @@ class SlotSweeperTest {
     await().until(() -> sweeper.sweptVersion() == 1);
     assertThat(slots.epochs).containsOnlyKeys(0, 1);
   }
+
+  @Test
+  void deletionWaitsWhileOtherSlotsOfTheTableAreMoving() {
+    durableVersion = 1;
+    topology.apply(new TopologyChange(
+        1, false, List.of(), List.of(new Table(0, "default", 4, TableState.READY, false, "",
+            List.of(new SlotRange(0, 1, EPOCH, 4, List.of(4)),
+                new SlotRange(2, 3, EPOCH, SELF, List.of(SELF, 4), List.of(4), 1)))),
+        List.of(), List.of()));
+    sweeper.upToDate();
+    awaitLooks(2);
+    assertThat(slots.epochs).hasSize(4);
+    assertThat(sweeper.sweptVersion()).isZero();
+
+    putOnDisk(2, EPOCH, List.of(4), List.of(4));
+    await().until(() -> slots.epochs.isEmpty());
+  }
 }

@@ -15,12 +15,15 @@ import io.pika.node.store.api.SlotSummary;
 import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.slot.StripedLocks;
 import io.pika.node.store.transfer.SlotRebuild;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,6 +121,76 @@ class CopyTest {
       CollectionHead head = requireNonNull(keys.find(bytes("hash"))).head();
       assertThat(keys.elements(head.id()).get(bytes("field7"))).isEqualTo(bytes("value7"));
     });
+  }
+
+  /** 3 MB in the source, with some values for blob files, and a target on real files. */
+  private void fillLarge() throws LogException {
+    target.close();
+    target = StoreBench.onFiles(directory.resolve("files"), StoreBench.TINY);
+    for (int i = 0; i < 300; i++) {
+      byte[] key = bytes("key" + i);
+      byte[] value = new byte[i % 50 == 0 ? 40_000 : 10_000];
+      Arrays.fill(value, (byte) i);
+      source.run(1, 0, keys -> keys.put(key, Entry.string(value, 0)));
+    }
+  }
+
+  private long unfinishedFiles() throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("files").resolve("db"))) {
+      return files.filter(file -> file.toString().endsWith(".ingest")).count();
+    }
+  }
+
+  private void takeAll(CopySource from, CopyTarget to) throws Exception {
+    while (!to.complete()) {
+      to.take(from.next(to.after()));
+    }
+    assertThat(unfinishedFiles()).isOne();
+  }
+
+  @Test
+  void aLargeSlotIsIngestedOverOldDataAndSurvivesARestart() throws Exception {
+    fillLarge();
+    target.run(1, 0, keys -> keys.put(bytes("key77 old"), Entry.string(bytes("value"), 0)));
+    target.store().flush();
+    try (CopySource from = sourceNow(); CopyTarget to = targetNow()) {
+      takeAll(from, to);
+      to.finish(from.summary(), from.given());
+    }
+
+    assertThat(unfinishedFiles()).isZero();
+    target.crash(target.disk.copy());
+    assertThat(contents(target)).isEqualTo(contents(source));
+    assertThat(target.store().engine().maintenance().blobBytes()).isPositive();
+  }
+
+  @Test
+  void aCrashDuringALargeCopyLeavesTheSlotIncompleteAndNoFile() throws Exception {
+    fillLarge();
+    try (CopySource from = sourceNow(); CopyTarget to = targetNow()) {
+      takeAll(from, to);
+    }
+    assertThat(unfinishedFiles()).isZero();
+    Files.writeString(directory.resolve("files").resolve("db").resolve("1.ingest"), "torn");
+
+    target.crash(target.disk.copy());
+
+    assertThat(unfinishedFiles()).isZero();
+    assertThatThrownBy(() -> summary(target)).isInstanceOf(TableGoneException.class);
+  }
+
+  @Test
+  void nothingIsIngestedIntoADroppedTable() throws Exception {
+    fillLarge();
+    try (CopySource from = sourceNow(); CopyTarget to = targetNow()) {
+      takeAll(from, to);
+      target.store().dropTable(1);
+      assertThatThrownBy(() -> to.finish(from.summary(), from.given()))
+          .isInstanceOf(TableGoneException.class);
+    }
+
+    assertThat(contents(target)).isEqualTo(Contents.NONE);
+    assertThat(unfinishedFiles()).isZero();
   }
 
   @Test

@@ -64,6 +64,18 @@ class CopyThrottleTest {
   }
 
   @Test
+  void isolatedPausesDoNotSlowACopy() {
+    capacity = 1e12;
+    rest(20);
+    for (int i = 0; i < 4; i++) {
+      copy(2);
+      throttle.step(rate() / 2, new CopyThrottle.Requests(1000, 50_000), MAY_COST_MICROS);
+    }
+
+    assertThat(rate()).isEqualTo(operatorAllows);
+  }
+
+  @Test
   void aServerThatIsOverloadedAnywayIsCopiedAtTheLeastRate() {
     rest(20);
     capacity = MB;

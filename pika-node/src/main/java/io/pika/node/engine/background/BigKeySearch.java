@@ -30,7 +30,7 @@ public final class BigKeySearch implements AutoCloseable {
   private static final int MOST_SLOTS = 1 << 14;
   /** Under one hold of a slot's lock. */
   private static final int PAGE_KEYS = 500;
-  private static final long PAGE_BYTES = 1 << 20;
+  private static final long PAGE_BYTES = 64 << 10;
   /** Others have more to do when a node starts, or leaders change. */
   private static final long PAUSE_MS = 5_000;
   /** For slots that could not be looked at when their turn came. */

@@ -89,7 +89,9 @@ record StagedCopy(Path directory) {
       Slot slot = new Slot(header.getTable(), header.getSlot());
       SlotRebuild rebuild = isWanted.test(slot) ? slots.replace(slot, header.getIndex()) : null;
       if (rebuild != null) {
-        fill(new CopyTarget(rebuild), header, in);
+        try (CopyTarget target = new CopyTarget(rebuild)) {
+          fill(target, header, in);
+        }
       }
     } catch (CopyException | InvalidProtocolBufferException damaged) {
       throw new IOException(file() + " is damaged; replace this node: " + damaged.getMessage(), damaged);

@@ -1,5 +1,7 @@
 package io.pika.node.store.engine;
 
+import java.util.Optional;
+
 /**
  * The ordered key-value engine below the write buffer. It needs no write-ahead log, because the store replays the
  * node log. A crash must leave a prefix of the committed batches, each whole, including all that {@link #flush}
@@ -17,6 +19,11 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
 
   default EngineBatch newBatch() {
     return newBatch(0);
+  }
+
+  /** Empty if the engine takes only batches. */
+  default Optional<EngineFile> newFile() {
+    return Optional.empty();
   }
 
   /** False if the engine cannot tell what a table holds. The store then refuses its slots instead of treating them as empty. */

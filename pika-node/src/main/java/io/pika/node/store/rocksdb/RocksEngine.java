@@ -3,6 +3,7 @@ package io.pika.node.store.rocksdb;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineFile;
 import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.EngineMaintenance;
 import io.pika.node.store.engine.EngineSnapshot;
@@ -13,6 +14,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -59,7 +62,7 @@ public final class RocksEngine implements StorageEngine {
   private static final int BACKGROUND_JOBS = 4;
   private static final int SUBCOMPACTIONS_MAX = 4;
   private static final int LOG_FILE_BYTES = 4 << 20;
-  private static final int LARGE_VALUE_BYTES = 32 << 10;
+  static final int LARGE_VALUE_BYTES = 32 << 10;
   private static final int KEPT_EVERY = 8;
   private static final long SIMULATED_READ_NANOS = 5_000;
   private static final long CACHE_SHARD_BYTES = 2 << 20;
@@ -77,6 +80,9 @@ public final class RocksEngine implements StorageEngine {
   /** About: threads count without a guard. */
   private int readsOfMany;
   private final RocksDB db;
+  private final Path directory;
+  private final Options fileOptions;
+  private final AtomicLong lastFile = new AtomicLong();
   private final RocksMaintenance maintenance;
   private final Object flushing = new Object();
   /** Number of the newest write that a flush has made durable. */
@@ -110,6 +116,17 @@ public final class RocksEngine implements StorageEngine {
       throw failure("RocksDB in " + directory + " cannot be opened", e);
     }
     maintenance = new RocksMaintenance(db, directory, passing, probes, firstLevelBytes);
+    this.directory = directory;
+    // ZSTD would take more CPU than all the rest of a full sync.
+    fileOptions = own(new Options(options)).setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
+    if (!isSimulated) {
+      try {
+        RocksFile.deleteAll(directory);
+      } catch (StoreException e) {
+        close();
+        throw e;
+      }
+    }
   }
 
   /**
@@ -229,6 +246,14 @@ public final class RocksEngine implements StorageEngine {
   @Override
   public EngineBatch newBatch(int expectedBytes) {
     return new RocksBatch(this, expectedBytes);
+  }
+
+  @Override
+  public Optional<EngineFile> newFile() {
+    return isSimulated
+        ? Optional.empty()
+        : Optional.of(new RocksFile(db, maintenance, fileOptions,
+            directory.resolve(lastFile.incrementAndGet() + RocksFile.SUFFIX)));
   }
 
   void write(WriteBatch batch) {

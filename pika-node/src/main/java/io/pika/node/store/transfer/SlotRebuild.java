@@ -10,6 +10,8 @@ import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreException.Kind;
 import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.engine.EngineBatch;
+import io.pika.node.store.engine.EngineFile;
+import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.EngineRange;
 import io.pika.node.store.format.FullSyncState;
 import io.pika.node.store.format.Layout;
@@ -17,6 +19,8 @@ import io.pika.node.store.format.Layout.SlotHeader;
 import io.pika.node.store.slot.SlotState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes a slot anew from another node's contents of it. Why a crash at any instant leaves it in copy, or whole:
@@ -25,16 +29,21 @@ import org.jspecify.annotations.Nullable;
  * from then on nobody is given the slot, and it takes no record.
  * <li>That write has the log's position, up to where the log is synced before. What the log has of the slot up to there is of what was
  * here before, and no recovery applies it again, whatever its epoch and index.
- * <li>Contents go straight to RocksDB. They are too many for the write tier, and nothing of them counts yet. They are not ingested as
- * files: those would have large values beside the keys, which is what {@code RocksEngine} avoids.
+ * <li>Contents go straight to RocksDB. They are too many for the write tier, and nothing of them counts yet. {@link #load} ingests
+ * most of them as files.
  * <li>One write has the new header and ends the state in copy. RocksDB keeps writes in their order, so whoever finds it finds all
  * contents. It is durable before the slot takes a record, so the log never has records that go on from what was lost.
  * </ol>
  * One thread. A rebuild that is given up is begun again from the start; until then the slot stays in copy.
  */
 public final class SlotRebuild {
+  private static final Logger LOG = LoggerFactory.getLogger(SlotRebuild.class);
   /** Only somebody who still writes to the slot makes a second one necessary. */
   private static final int MOST_TRIES = 8;
+
+  /** A smaller slot gets no file of its own. */
+  private static final long MIN_LOAD_BYTES = 1 << 20;
+  private static final long FILE_BYTES = 64 << 20;
 
   private final Store store;
   private final SlotState slot;
@@ -42,6 +51,8 @@ public final class SlotRebuild {
   private long keys;
   /** Some of the keys are not the slot's own, and are not counted in its summary. */
   private boolean strays;
+  private long bytes;
+  private @Nullable EngineFile file;
 
   private SlotRebuild(Store store, SlotState slot) {
     this.store = store;
@@ -75,13 +86,14 @@ public final class SlotRebuild {
   static @Nullable SlotRebuild mark(Store store, int table, int slot, Leave leave) {
     store.flusher().lockRounds();
     try {
+      List<EngineRange> stored = storedData(store, Layout.prefix(table, slot));
       for (int i = 0; i < MOST_TRIES; i++) {
         // A slot that was not written lately needs no sync for it.
         long synced = i == 0 ? store.log().syncedPosition() : store.log().endPosition();
         if (i > 0) {
           store.log().sync();
         }
-        Mark mark = mark(store, table, slot, synced, leave);
+        Mark mark = mark(store, table, slot, synced, leave, stored);
         if (!mark.moved) {
           return mark.slot == null ? null : new SlotRebuild(store, mark.slot);
         }
@@ -101,7 +113,8 @@ public final class SlotRebuild {
     static final Mark MOVED = new Mark(null, true);
   }
 
-  private static Mark mark(Store store, int table, int slot, long synced, Leave leave) {
+  private static Mark mark(Store store, int table, int slot, long synced, Leave leave,
+      List<EngineRange> stored) {
     int[] stripes = {store.locks().stripe(table, slot)};
     store.locks().lock(stripes);
     try {
@@ -113,23 +126,36 @@ public final class SlotRebuild {
         return Mark.MOVED;
       }
       SlotHeader inCopy = SlotHeader.NONE.with(new FullSyncState(false, synced, 0));
-      erase(store, before.prefix(), inCopy);
+      erase(store, before.prefix(), inCopy, stored);
       return new Mark(replaceState(store, before, inCopy), false);
     } finally {
       store.locks().unlock(stripes);
     }
   }
 
-  private static void erase(Store store, byte[] prefix, SlotHeader inCopy) {
+  /** The range to delete, if it has any data: a tombstone would keep ingested files out of the bottom level. Under the lock of rounds. */
+  private static List<EngineRange> storedData(Store store, byte[] prefix) {
     byte[] from = Layout.key(prefix, Layout.DATA_FROM);
     byte[] to = Layout.key(prefix, Layout.DATA_TO);
+    try (EngineIterator rows = store.engine().iterate(from, to)) {
+      rows.seek(from);
+      if (!rows.valid()) {
+        return List.of();
+      }
+    } catch (StoreException damaged) {
+      LOG.warn("A slot that cannot be read is replaced: {}", damaged.getMessage());
+    }
+    return List.of(new EngineRange(from, to));
+  }
+
+  private static void erase(Store store, byte[] prefix, SlotHeader inCopy, List<EngineRange> stored) {
     try (EngineBatch batch = store.engine().newBatch()) {
-      batch.deleteRange(from, to);
+      stored.forEach(range -> batch.deleteRange(range.from(), range.to()));
       batch.put(Layout.key(prefix, Layout.HEADER_KEY), Layout.encode(inCopy));
       Replay.name(store.engine(), batch, inCopy.copied().logPosition());
       batch.commit();
     }
-    store.compactor().offer(List.of(new EngineRange(from, to)));
+    store.compactor().offer(stored);
   }
 
   /** What is known of where a slot's contents came from. */
@@ -155,21 +181,56 @@ public final class SlotRebuild {
    */
   public void write(List<SlotEntry> entries) {
     byte[] before = last;
+    for (SlotEntry entry : entries) {
+      if (!belongsBehind(before, entry.key())) {
+        throw new IllegalArgumentException("an entry of a copy is out of order, or none of a slot's");
+      }
+      before = entry.key();
+    }
     long count = keys;
     try (EngineBatch batch = store.engine().newBatch()) {
       for (SlotEntry entry : entries) {
-        if (!belongsBehind(before, entry.key())) {
-          throw new IllegalArgumentException("an entry of a copy is out of order, or none of a slot's");
-        }
-        before = entry.key();
         count += entry.key()[0] == Layout.META ? 1 : 0;
         strays |= entry.key()[0] == Layout.STRAYS;
-        batch.put(Layout.key(slot.prefix(), entry.key()), entry.value());
+        byte[] key = Layout.key(slot.prefix(), entry.key());
+        bytes += key.length + entry.value().length;
+        if (file == null || !file.offer(key, entry.value())) {
+          batch.put(key, entry.value());
+        }
       }
-      write(batch);
+      if (file == null || !batch.isEmpty()) {
+        write(batch);
+      }
     }
     last = before;
     keys = count;
+  }
+
+  /** Like {@link #write(List)}, but through files once the slot is large. The caller must call {@link #closeFile} in the end. */
+  public void load(List<SlotEntry> entries) {
+    if (file == null && bytes >= MIN_LOAD_BYTES) {
+      file = store.engine().newFile().orElse(null);
+    }
+    write(entries);
+    if (file != null && file.bytes() >= FILE_BYTES) {
+      ingest();
+    }
+  }
+
+  private void ingest() {
+    if (file != null && file.bytes() > 0) {
+      file.seal();
+      whileCurrent(file::ingest);
+    }
+    closeFile();
+  }
+
+  /** Discards what was loaded and not yet ingested. */
+  public void closeFile() {
+    if (file != null) {
+      file.close();
+      file = null;
+    }
   }
 
   /** Changes what was written, in any order: what has become of the copied slot since. */
@@ -198,12 +259,16 @@ public final class SlotRebuild {
     return order > 0 && Layout.ORDER.compare(key, Layout.DATA_TO) < 0;
   }
 
-  /** The table is not dropped meanwhile: that would leave behind what is written here after. */
   private void write(EngineBatch batch) {
+    whileCurrent(batch::commit);
+  }
+
+  /** The table is not dropped meanwhile: that would leave behind what is written here after. */
+  private void whileCurrent(Runnable write) {
     store.flusher().lockRounds();
     try {
       checkCurrent();
-      batch.commit();
+      write.run();
     } finally {
       store.flusher().unlockRounds();
     }
@@ -228,6 +293,7 @@ public final class SlotRebuild {
    * @throws IllegalArgumentException what was written is not that
    */
   public void finish(SlotSummary summary) {
+    ingest();
     SlotHeader header = writeHeader(summary);
     store.engine().flush();
     open(header);
