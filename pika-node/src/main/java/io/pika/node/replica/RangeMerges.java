@@ -115,23 +115,21 @@ final class RangeMerges {
     return false;
   }
 
-  /** Pauses only at a moment when neither slot is prepared: a transaction that is prepared in one may still have to prepare in the other. */
+  /** A transaction that is prepared in one slot and refused by the other aborts, so the pause cannot keep it waiting. */
   private TwinsAnswer drain(int table, RangeChange.Merge merge, SlotMerge slots) throws InterruptedException {
+    TransactionGate.Pause pause = store.transactionGate().pause(table,
+        List.of(merge.source(), merge.target()), Set.of(TransactionGate.Step.PREPARE));
+    resumeTransactions(table);
+    drained.put(table, pause);
     long deadline = System.nanoTime() + DRAIN_NANOS;
-    while (System.nanoTime() - deadline < 0) {
-      if (!slots.hasPreparedTransaction()) {
-        TransactionGate.Pause pause = store.transactionGate().pause(table,
-            List.of(merge.source(), merge.target()), Set.of(TransactionGate.Step.PREPARE));
+    while (slots.hasPreparedTransaction()) {
+      if (System.nanoTime() - deadline > 0) {
         resumeTransactions(table);
-        drained.put(table, pause);
-        if (!slots.hasPreparedTransaction()) {
-          return DONE;
-        }
-        resumeTransactions(table);
+        return IN_TRANSACTION;
       }
       TimeUnit.MICROSECONDS.sleep(POLL_MICROS);
     }
-    return IN_TRANSACTION;
+    return DONE;
   }
 
   private void resumeTransactions(int table) {
