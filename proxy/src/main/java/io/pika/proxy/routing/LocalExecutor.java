@@ -13,6 +13,13 @@ public interface LocalExecutor {
    */
   void executeNow(Table table, int slot, Request request, int protocol, ReplySink sink);
 
+  /** Like {@link #executeNow}, but need not wait for a locked slot. Calls {@code then} on any thread, once it is executed or refused. */
+  default void executeThen(Table table, int slot, Request request, int protocol, ReplySink sink,
+      Runnable then) {
+    executeNow(table, slot, request, protocol, sink);
+    then.run();
+  }
+
   /**
    * Runs a command that works on a whole table over some slots that this node leads, {@code range.from()} to
    * {@code range.to()} at {@code range.epoch()}, without blocking the caller: on a bounded pool. Takes over the

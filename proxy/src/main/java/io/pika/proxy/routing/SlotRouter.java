@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -486,7 +487,16 @@ final class SlotRouter {
   private void executeHere(Lanes.Stripe stripe, Lane lane) {
     for (Next next = nextHere(stripe, lane); next != null; next = nextHere(stripe, lane)) {
       Routed routed = next.routed;
-      local.executeNow(next.table, lane.slot, routed.handOver(), routed.protocol, routed);
+      // Of this thread and the callback, the one that finishes last continues the lane.
+      AtomicBoolean oneFinished = new AtomicBoolean();
+      local.executeThen(next.table, lane.slot, routed.handOver(), routed.protocol, routed, () -> {
+        if (oneFinished.getAndSet(true)) {
+          beginHere(stripe, lane);
+        }
+      });
+      if (!oneFinished.getAndSet(true)) {
+        return;
+      }
     }
   }
 

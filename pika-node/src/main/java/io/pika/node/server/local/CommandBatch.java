@@ -271,7 +271,7 @@ public final class CommandBatch implements LocalBatch, TaskOwner {
   }
 
   /**
-   * Runs one request instead of a batch, and waits for nothing.
+   * Runs one request instead of a batch, and waits for nothing but the disk.
    *
    * @param then runs on any thread, once it has been executed or refused
    */
@@ -281,7 +281,7 @@ public final class CommandBatch implements LocalBatch, TaskOwner {
       then.run();
       return;
     }
-    LoneTask.run(engine, task, () -> {
+    LoneTask.run(engine, task.waiting(), () -> {
       rest(List.of());
       then.run();
     });

@@ -31,6 +31,12 @@ public final class LocalWork implements LocalExecutor {
   }
 
   @Override
+  public void executeThen(Table table, int slot, Request request, int protocol, ReplySink sink,
+      Runnable then) {
+    batches.get().runAlone(table, slot, request, protocol, sink, then);
+  }
+
+  @Override
   public void executeRange(Table table, SlotRange range, Request request, int protocol, ReplySink sink) {
     ranges.run(new RangeTask(table.id(), range.from(), range.to(), range.epoch(), new TaskReply() {
       @Override
