@@ -53,6 +53,7 @@ import io.pika.node.store.Store;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.api.StoreOptions;
 import io.pika.node.store.rocksdb.RocksLibrary;
+import io.pika.node.transaction.transport.Relay;
 import io.pika.proxy.peer.ClusterSecret;
 import io.pika.proxy.peer.PeerOptions;
 import io.pika.proxy.peer.PeerPool;
@@ -281,7 +282,8 @@ public final class NodeMain implements AutoCloseable {
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
             node.roles.throttled(peerService, self, topology, engine, control, timer),
             raftNetwork.acceptor(data == null ? RefusedStream::new : data.replication)));
-    peerServer.serveCompute(new ComputePeers(peerService, topology, timer, node.roles.refusals()));
+    peerServer.serveCompute(
+        new ComputePeers(peerService, new Relay(topology, peers), topology, timer, node.roles.refusals()));
     // Closed after the server, so that its last report has every command.
     node.roles.usageReporter(server, control).map(this::closing).ifPresent(UsageReporter::start);
     closing(server);

@@ -162,6 +162,7 @@ final class Roles implements AutoCloseable {
     metrics.add(node.server().observerMetrics());
     metrics.add(node.server().replicaReadMetrics());
     metrics.add(node.server().exportMetrics());
+    metrics.add(node.server().transactionMetrics());
     metrics.add(refusals);
     if (isCompute() || profile.servicePort() != 0) {
       startServerless(node);

@@ -2,6 +2,7 @@ package io.pika.node.capacity;
 
 import io.netty.buffer.ByteBuf;
 import io.pika.node.readrouting.ReadFrames;
+import io.pika.node.transaction.transport.TransactionFrames;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerStatus;
@@ -59,7 +60,7 @@ public final class Throttle implements PeerService {
     @Override
     public void request(PeerRequest request, Answer answer) {
       if ((backlogs.containsKey(request.table()) || capacity.isExhausted(request.table()))
-          && !isBarrier(request)) {
+          && !isExempt(request)) {
         Backlog backlog = backlogs.computeIfAbsent(request.table(), _ -> new Backlog());
         backlog.requests.add(new Delayed(request, answer));
         backlog.deadlineMs = Math.min(backlog.deadlineMs,
@@ -71,9 +72,10 @@ public final class Throttle implements PeerService {
       }
     }
 
-    /** Delaying these would let a busy writer stall its readers. */
-    private static boolean isBarrier(PeerRequest request) {
-      return request.command().getByte(request.command().readerIndex()) == ReadFrames.BARRIER;
+    /** Delaying these would let a busy writer stall its readers, or keep slots locked. */
+    private static boolean isExempt(PeerRequest request) {
+      return request.command().getByte(request.command().readerIndex()) == ReadFrames.BARRIER
+          || TransactionFrames.isStep(request.command());
     }
 
     private void run(PeerRequest request, Answer answer) {

@@ -147,6 +147,7 @@ public final class NodeServer implements AutoCloseable {
   private final TableActivity activity;
   private final Observers observers;
   private final Router router;
+  private final CrossSlotTransactions crossSlot;
   private final ThreadLocal<EventLoopFastPath> streaks;
   private final PubSub pubSub;
   private final EventSettings eventSettings;
@@ -213,6 +214,8 @@ public final class NodeServer implements AutoCloseable {
     this.router = new Router(parts.self(), parts.topology(),
         new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
         parts.upstream(), parts.timer(), parts.random(), ServerLimits.routerOptions(settings), activator);
+    this.crossSlot = new CrossSlotTransactions(parts, jobs, router, activity, statistics);
+    router.coordinateWith(crossSlot::submit);
     this.streaks = ThreadLocal
         .withInitial(() -> new EventLoopFastPath(parts.engine().newFastPath(parts.self()),
             router::streakRouter, new StatsBatch(statistics, parts.nanoTime())));
@@ -405,8 +408,9 @@ public final class NodeServer implements AutoCloseable {
   /** What other nodes ask for. */
   public PeerService peerService(PeerLeaseGrants backing) {
     return replicas
-        .around(new PeerRequests(parts.engine(), jobs, ranges, parts.leadership(), pubSub, scripting, backing,
-            streaks::get, eventSettings::isOn, parts.random().nextLong(), activity, observers));
+        .around(crossSlot.around(
+            new PeerRequests(parts.engine(), jobs, ranges, parts.leadership(), pubSub, scripting, backing,
+                streaks::get, eventSettings::isOn, parts.random().nextLong(), activity, observers)));
   }
 
   /** Starts listening for clients. @throws IOException the address cannot be listened on */
@@ -429,6 +433,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   public void start() {
+    crossSlot.start();
     clients.keepSweeping(parts.timer(), () -> {
       parts.engine().store().ifPresent(this::closeUnreadSnapshots);
       observers.tick();
@@ -489,6 +494,10 @@ public final class NodeServer implements AutoCloseable {
   /** Of CLIENT TRACKING and MONITOR. */
   public MeterBinder observerMetrics() {
     return observers;
+  }
+
+  public MeterBinder transactionMetrics() {
+    return crossSlot.metrics();
   }
 
   public MeterBinder exportMetrics() {
@@ -558,6 +567,7 @@ public final class NodeServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     sync.close();
+    crossSlot.close();
     pools.close();
   }
 }

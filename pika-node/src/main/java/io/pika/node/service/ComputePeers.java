@@ -5,6 +5,8 @@ import io.pika.core.grpc.RefusalCounters;
 import io.pika.core.grpc.RefusalCounters.Reason;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
+import io.pika.node.transaction.transport.Relay;
+import io.pika.node.transaction.transport.TransactionFrames;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerService;
 import io.pika.proxy.peer.PeerStatus;
@@ -16,7 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
-/** Restricts compute nodes to what they need from peers: publishing the keyspace events and script messages of their own tables. */
+/** Restricts compute nodes to what they need from peers, for the tables that they write: publishing messages, and relaying transaction steps. */
 public final class ComputePeers implements PeerService {
   /** A message can arrive before the topology change that assigns its table, so a refusal waits for this many checks. */
   private static final int MAX_CHECKS = 40;
@@ -26,14 +28,17 @@ public final class ComputePeers implements PeerService {
   private static final int PREFIX_BYTES = 32;
 
   private final PeerService service;
+  private final Relay relay;
   private final Topology topology;
   private final PeerTimer timer;
   private final RefusalCounters refusals;
 
   private record Pending(PeerRequest request, Answer answer, long lastCheck) {}
 
-  public ComputePeers(PeerService service, Topology topology, PeerTimer timer, RefusalCounters refusals) {
+  public ComputePeers(PeerService service, Relay relay, Topology topology, PeerTimer timer,
+      RefusalCounters refusals) {
     this.service = service;
+    this.relay = relay;
     this.topology = topology;
     this.timer = timer;
     this.refusals = refusals;
@@ -67,7 +72,7 @@ public final class ComputePeers implements PeerService {
     @Override
     public void request(PeerRequest request, Answer answer) {
       Pending next = new Pending(request, answer, checks + MAX_CHECKS);
-      if (isPublish(request.command())) {
+      if (isPublish(request.command()) || TransactionFrames.isStep(request.command())) {
         pending.add(next);
       } else {
         refuse(next);
@@ -80,8 +85,7 @@ public final class ComputePeers implements PeerService {
         Table table = topology.table(pending.element().request().table());
         if (table != null
             && (table.rangeOf(node).isPresent() || table.layout().departing(node).isPresent())) {
-          Pending allowed = pending.remove();
-          session.request(allowed.request(), allowed.answer());
+          admit(pending.remove());
         } else if (checks >= pending.element().lastCheck()) {
           refuse(pending.remove());
         } else {
@@ -90,6 +94,14 @@ public final class ComputePeers implements PeerService {
         }
       }
       session.batchEnd();
+    }
+
+    private void admit(Pending allowed) {
+      if (TransactionFrames.isStep(allowed.request().command())) {
+        relay.forward(allowed.request(), allowed.answer());
+      } else {
+        session.request(allowed.request(), allowed.answer());
+      }
     }
 
     private void scheduleCheck() {

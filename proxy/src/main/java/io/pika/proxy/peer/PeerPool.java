@@ -61,6 +61,16 @@ public final class PeerPool implements Upstream, AutoCloseable {
 
   @Override
   public void send(int node, PeerRequest request, Callback callback) {
+    send(node, way(request.table(), request.slotFrom()), request, callback);
+  }
+
+  /** Uses one more connection, which opens on first use. */
+  @Override
+  public void sendUrgent(int node, PeerRequest request, Callback callback) {
+    send(node, shared.options().connections(), request, callback);
+  }
+
+  private void send(int node, int connection, PeerRequest request, Callback callback) {
     Peer peer = peer(node);
     if (peer == null) {
       request.command().release();
@@ -68,7 +78,7 @@ public final class PeerPool implements Upstream, AutoCloseable {
           () -> callback.done(new PeerOutcome.NotSent(PeerOutcome.NotSent.Cause.UNREACHABLE)));
       return;
     }
-    peer.clients().get(way(request.table(), request.slotFrom())).send(request, callback);
+    peer.clients().get(connection).send(request, callback);
   }
 
   @Override
@@ -81,7 +91,7 @@ public final class PeerPool implements Upstream, AutoCloseable {
   public void expect(int node) {
     Peer peer = peer(node);
     if (peer != null) {
-      peer.clients().forEach(PeerClient::open);
+      peer.clients().subList(0, shared.options().connections()).forEach(PeerClient::open);
     }
   }
 
@@ -104,7 +114,8 @@ public final class PeerPool implements Upstream, AutoCloseable {
 
   private Peer connect(NodeInfo node) {
     return new Peer(node,
-        Stream.generate(() -> new PeerClient(node, shared)).limit(shared.options().connections()).toList());
+        Stream.generate(() -> new PeerClient(node, shared)).limit(shared.options().connections() + 1L)
+            .toList());
   }
 
   private void follow(TopologyChange change) {

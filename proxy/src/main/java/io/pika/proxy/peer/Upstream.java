@@ -10,6 +10,11 @@ package io.pika.proxy.peer;
 public interface Upstream {
   void send(int node, PeerRequest request, Callback callback);
 
+  /** Sends a request that others may be waiting for, such as the release of a lock. It has no order with those of {@link #send}, and is not subject to their limits. */
+  default void sendUrgent(int node, PeerRequest request, Callback callback) {
+    send(node, request, callback);
+  }
+
   /** Requests for slots with the same number go the same way to a node: one request may name several of them, and stay in order with all. */
   default int way(int table, int slot) {
     return 0;

@@ -9,6 +9,7 @@ import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.KeyFinder;
+import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.Support;
 import java.util.Arrays;
@@ -57,6 +58,7 @@ public final class Router {
   private final Split split;
   private final Activator activator;
   private final RangeRouter ranges;
+  private final SlotCaller caller;
   private final Broadcast broadcast;
   private final CrossSlotCommands crossSlot;
   private final Supplier<StreakRouter> streaks;
@@ -100,14 +102,11 @@ public final class Router {
     Retries retries = new Retries(topology, timer);
     ranges = new RangeRouter(self, topology, local, upstream, timer, retries, options, stats, activator, ids);
     broadcast = new Broadcast(ranges, random, options);
-    crossSlot = new CrossSlotCommands(
-        new SlotCaller(self, topology, local, upstream, timer, retries, options, stats, activator, ids),
-        crossing,
-        random,
-        options);
+    caller = new SlotCaller(self, topology, local, upstream, timer, retries, options, stats, activator, ids);
+    crossSlot = new CrossSlotCommands(caller, crossing, random, options);
   }
 
-  /** Set once, before the first request. The coordinator sends its own messages through this router, so it is built later. */
+  /** Set once, before the first request. The coordinator forwards transactions through this router, so it is built later. */
   public void coordinateWith(Coordinator transactions) {
     coordinator = transactions;
   }
@@ -260,6 +259,11 @@ public final class Router {
    */
   public void routeToAll(Table table, Request request, int protocol, ReplySink sink) {
     broadcast.route(table, request, protocol, sink);
+  }
+
+  /** Sends a request on the heap to the leader of a key's slot, in no order with others. Blocks until the reply. */
+  public Reply callLeader(Table table, byte[] key, Request request, int protocol) {
+    return caller.begin(table).forward(key, request, protocol);
   }
 
   /** Like {@link #routeToAll}, but only for the slots from this one to the end of its range. */

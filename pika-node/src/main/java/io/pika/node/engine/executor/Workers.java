@@ -157,6 +157,10 @@ public final class Workers implements AutoCloseable {
     }
   }
 
+  public int threads() {
+    return threads;
+  }
+
   /** Threads at work. */
   public synchronized int busy() {
     return running;

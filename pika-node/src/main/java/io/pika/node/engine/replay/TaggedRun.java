@@ -6,6 +6,7 @@ import io.pika.node.store.Batch;
 import io.pika.node.store.InternalKeys;
 import io.pika.proxy.protocol.Reply;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a tagged request in one batch, under the slot's lock. What it does is undone with the batch. */
@@ -63,7 +64,7 @@ public final class TaggedRun {
         put(each.request, fits ? each.reply : null);
       }
     }
-    put(request, reply);
+    put(request, Objects.requireNonNullElse(request.clientReply(), reply));
     stored = true;
     log.sweeps().written(slot, epoch, keys.index(), batch.nowMs());
   }

@@ -2,14 +2,24 @@ package io.pika.node.engine.task;
 
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.RequestTag;
+import io.pika.proxy.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What it takes to store and find the reply of a forwarded request.
  *
  * @param protocol the RESP version in which the reply is stored
+ * @param clientReply if not null, is stored instead of the task's own reply: the task commits a cross-slot transaction
  */
-public record Tagged(RequestTag tag, int protocol, int client) {
+public record Tagged(RequestTag tag, int protocol, int client, @Nullable Reply clientReply) {
+  public Tagged(RequestTag tag, int protocol, int client) {
+    this(tag, protocol, client, null);
+  }
+
+  public Tagged storing(Reply reply) {
+    return new Tagged(tag, protocol, client, reply);
+  }
+
   /** Null if the request needs no stored reply. */
   public static @Nullable Tagged of(PeerRequest request) {
     RequestTag tag = request.tag();

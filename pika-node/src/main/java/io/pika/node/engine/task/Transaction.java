@@ -125,10 +125,19 @@ public final class Transaction implements SlotJob {
         return Reply.NULL_ARRAY;
       }
     }
+    return runSteps(keys);
+  }
+
+  public List<Watched> watched() {
+    return Collections.unmodifiableList(watched);
+  }
+
+  /** Like {@link #run(Batch, KeySpace)}, for a caller that has checked the watched keys. */
+  public Reply runSteps(KeySpace keys) {
     List<Reply> replies = new ArrayList<>(steps.size());
     long replyBytes = 0;
     for (Step step : steps) {
-      Reply reply = run(step, batch, keys);
+      Reply reply = run(step, keys);
       replies.add(reply);
       replyBytes += ReplySize.of(reply);
       if (replyBytes > MAX_REPLY_BYTES) {
@@ -138,13 +147,13 @@ public final class Transaction implements SlotJob {
     return Reply.array(replies);
   }
 
-  private static Reply run(Step step, Batch batch, KeySpace keys) {
-    Batch.Savepoint before = batch.savepoint();
+  private static Reply run(Step step, KeySpace keys) {
+    KeySpace.Savepoint before = keys.savepoint();
     try {
       return step.handler.run(new Args(step.request, 1), keys);
     } catch (RefusalException refused) {
       Escalation.propagate(refused);
-      batch.takeBack(before);
+      before.takeBack();
       return refused.reply();
     }
   }

@@ -6,7 +6,7 @@ import io.pika.node.engine.task.TaskOwner;
 import java.util.List;
 
 /** Owns a task that belongs to no event loop. If the task has to wait, it continues on the thread that ends the wait. */
-final class LoneTask implements TaskOwner {
+public final class LoneTask implements TaskOwner {
   private final Engine engine;
   private final Runnable then;
 
@@ -16,7 +16,7 @@ final class LoneTask implements TaskOwner {
   }
 
   /** Calls {@code then} on any thread, once the task has been executed or refused. */
-  static void run(Engine engine, SlotTask task, Runnable then) {
+  public static void run(Engine engine, SlotTask task, Runnable then) {
     new LoneTask(engine, then).back(List.of(task));
   }
 

@@ -82,7 +82,8 @@ public final class SlotJobs {
     };
   }
 
-  private KeyHandler handler(Request request) {
+  /** The {@link SlotJob.Finder} for the commands of a transaction. */
+  public KeyHandler handler(Request request) {
     KeyHandler handler = handlers.findNested(request);
     if (handler == null) {
       throw new IllegalArgumentException(request + " does not run on keys");
