@@ -568,6 +568,7 @@ public final class NodeServer implements AutoCloseable {
     }
     sync.close();
     crossSlot.close();
+    parts.engine().executor().ifPresent(executor -> executor.locks().stop());
     pools.close();
   }
 }

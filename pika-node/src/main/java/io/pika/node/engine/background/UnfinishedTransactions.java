@@ -3,6 +3,7 @@ package io.pika.node.engine.background;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.NotLeaderException;
 import io.pika.node.store.InternalKeys;
+import io.pika.node.store.WorkingSet;
 import io.pika.node.store.api.StoreException;
 import io.pika.node.store.transaction.TransactionKeys;
 import io.pika.node.store.transaction.TransactionSlots;
@@ -29,6 +30,7 @@ public final class UnfinishedTransactions {
   private final SlotExecutor executor;
   /** The rest of the current round. */
   private final Deque<TransactionSlots.Slot> unvisited = new ArrayDeque<>();
+  private volatile boolean stopped;
 
   public UnfinishedTransactions(SlotExecutor executor) {
     this.executor = executor;
@@ -47,7 +49,7 @@ public final class UnfinishedTransactions {
     }
     List<Decision> found = new ArrayList<>();
     int visited = 0;
-    while (!unvisited.isEmpty() && visited < SLOTS_PER_CALL && found.size() < ENOUGH_DECISIONS) {
+    while (!stopped && !unvisited.isEmpty() && visited < SLOTS_PER_CALL && found.size() < ENOUGH_DECISIONS) {
       TransactionSlots.Slot next = unvisited.remove();
       long epoch = executor.leadership().epoch(next.table(), next.slot());
       if (epoch == 0 || !executor.locks().isSharded(next.table())
@@ -66,6 +68,16 @@ public final class UnfinishedTransactions {
       }
     }
     return found;
+  }
+
+  /** Returns when RocksDB may be closed. It does not wait for a remote read. */
+  public void stop() {
+    stopped = true;
+    if (!WorkingSet.isNeeded(executor.store())) {
+      synchronized (this) {
+        unvisited.clear();
+      }
+    }
   }
 
   private List<Decision> visit(int table, int slot, long epoch, long minAgeMs) {

@@ -53,6 +53,7 @@ public final class SlotLocks {
   private final AtomicBoolean ticking = new AtomicBoolean();
   private volatile IntPredicate sharded = _ -> false;
   private volatile LongSupplier nanoTime = System::nanoTime;
+  private volatile boolean stopped;
 
   private record Entry(long epoch, Participant participant) {}
 
@@ -212,6 +213,11 @@ public final class SlotLocks {
     return entries.values().stream().mapToInt(entry -> entry.participant.queue().size()).sum();
   }
 
+  /** Called before the store closes, because an expiring lock would run its waiters. */
+  public synchronized void stop() {
+    stopped = true;
+  }
+
   private void tickUntilEmpty() {
     do {
       LockSupport.parkNanos(TICK_NANOS);
@@ -221,11 +227,14 @@ public final class SlotLocks {
         LOG.error("Expiring transaction locks failed: a bug", bug);
       }
       ticking.set(false);
-    } while (!entries.isEmpty() && ticking.compareAndSet(false, true));
+    } while (!stopped && !entries.isEmpty() && ticking.compareAndSet(false, true));
   }
 
   /** Expires locks and waiters, and drops the entries of slots that are idle or no longer led here. */
   synchronized void tick() {
+    if (stopped) {
+      return;
+    }
     long clockMs = clockMs();
     entries.forEach((slot, entry) -> {
       LockQueue queue = entry.participant.queue();

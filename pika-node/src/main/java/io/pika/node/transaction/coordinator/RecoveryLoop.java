@@ -53,5 +53,6 @@ public final class RecoveryLoop implements AutoCloseable {
   @Override
   public void close() {
     stopped.countDown();
+    unfinished.stop();
   }
 }
