@@ -196,8 +196,15 @@ final class Execution {
 
   private boolean isUnconfirmed(SlotTask task, Batch batch) {
     return followers.areAsked() && !followers.isSharedLog()
-        && batch.mayHaveRivals(task.table(), task.slot(), task.epoch())
+        && mayHaveRivals(task, batch)
         && followers.mustHave(task.table(), task.slot(), Long.MAX_VALUE);
+  }
+
+  /** A transaction also relies on what is absent: after a presumed abort, the previous leader must not return with an unreplicated decision. */
+  private static boolean mayHaveRivals(SlotTask task, Batch batch) {
+    return task.job() instanceof TransactionStep
+        ? task.epoch() > Math.max(1, batch.epoch(task.table(), task.slot()))
+        : batch.mayHaveRivals(task.table(), task.slot(), task.epoch());
   }
 
   /** Most of what short commands take is waiting for memory. */

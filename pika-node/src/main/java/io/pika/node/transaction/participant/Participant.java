@@ -185,7 +185,7 @@ public final class Participant {
     return Response.DONE;
   }
 
-  /** An abort needs no record: DECIDE requires the token, which no leader will accept again. */
+  /** An abort needs no row: DECIDE requires the token, and the host commits a record of its own epoch before it answers. */
   private Response resolve(TransactionId id, ParticipantStorage storage) {
     byte[] decision = storage.row(DecisionRow.key(id));
     revoke(id, storage);

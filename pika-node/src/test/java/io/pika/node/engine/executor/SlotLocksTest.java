@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.HashSlots;
 import io.pika.node.engine.EngineBench;
 import io.pika.node.engine.background.Expirer;
@@ -104,6 +105,7 @@ class SlotLocksTest {
 
   private SlotExecutor start() {
     store().log().fsync(FsyncMode.NO);
+    store().followFeatureLevel(() -> FeatureLevel.MAX);
     SlotExecutor started = engine.executor();
     started.locks().configure(_ -> true, nanos::get);
     return started;
@@ -264,6 +266,19 @@ class SlotLocksTest {
     assertThat(ask(new Message.Resolve(FIRST))).isEqualTo(Response.ABORTED);
     assertThat(ask(late)).isEqualTo(Response.ABORTED);
     assertThat(get().text()).isEqualTo("old");
+  }
+
+  /** Otherwise the old leader could win the next election with a decision that it never replicated. */
+  @Test
+  void aNewLeaderLogsOneRecordBeforeItPresumesAnAbort() {
+    engine.followers = new SlotExecutorTest.AlwaysKept();
+    engine.epoch++;
+    restart();
+    long appends = store().log().stats().appends();
+    assertThat(ask(new Message.Resolve(FIRST))).isEqualTo(Response.ABORTED);
+    assertThat(store().log().stats().appends()).isEqualTo(appends + 1);
+    assertThat(ask(new Message.Resolve(SECOND))).isEqualTo(Response.ABORTED);
+    assertThat(store().log().stats().appends()).isEqualTo(appends + 1);
   }
 
   @Test
@@ -466,6 +481,7 @@ class SlotLocksTest {
 
   private void restart() {
     until(() -> executor.workers().busy() == 0);
+    executor.locks().stop();
     executor.workers().close();
     engine.bench.reopen();
     executor = start();
@@ -547,7 +563,7 @@ class SlotLocksTest {
 
   private Bytes writes(TransactionId id, Response.Locked lock, Consumer<KeySpace> work) {
     try (TableKeySpace keys = new TableKeySpace(
-        new TableKeySpace.Scope(TABLE, new HashSlots(1), lock.nowMs(), 1),
+        new TableKeySpace.Scope(TABLE, new HashSlots(1), lock.nowMs(), FeatureLevel.MAX),
         (_, reads) -> ((Response.Data) ask(new Message.Read(id, lock.token(), lock.nowMs(), Bytes.of(reads))))
             .results().array(),
         new TransactionMemory(1 << 30))) {
