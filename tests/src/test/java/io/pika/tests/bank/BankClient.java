@@ -80,7 +80,7 @@ final class BankClient {
       case WATCH -> transfer(this::checkAndSet);
       case SCRIPT -> transfer(transfer -> script(transfer, 3));
       case SCRIPT_WITH_UNDECLARED_KEYS -> transfer(transfer -> script(transfer, random.nextInt(3)));
-      case AUDIT_BY_MULTI -> audit(committed, readAll("LLEN %s"));
+      case AUDIT_BY_MULTI -> audit(committed);
       case AUDIT_BY_SCRIPT ->
         audit(committed, call(Stream.of(List.of("EVAL_RO", AUDIT, "0"), ACCOUNTS, JOURNALS)
             .flatMap(List::stream).toArray(String[]::new)).items());
@@ -128,6 +128,10 @@ final class BankClient {
     words.addAll(arguments.subList(0, declaredKeys));
     words.addAll(arguments);
     return call(words.toArray(String[]::new));
+  }
+
+  boolean audit(long committedBefore) throws IOException {
+    return audit(committedBefore, readAll("LLEN %s"));
   }
 
   private static boolean audit(long committedBefore, List<RespValue> seen) {

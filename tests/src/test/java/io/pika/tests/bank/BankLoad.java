@@ -82,6 +82,10 @@ final class BankLoad implements AutoCloseable {
     });
   }
 
+  long committed() {
+    return checker.committed();
+  }
+
   /** After {@link #close}. */
   void check() {
     rethrowFailure();
