@@ -20,6 +20,7 @@ import io.pika.node.transaction.coordinator.Procedure;
 import io.pika.node.transaction.coordinator.Recovery;
 import io.pika.node.transaction.coordinator.RecoveryLoop;
 import io.pika.node.transaction.coordinator.ReplayHome;
+import io.pika.node.transaction.coordinator.RequestBudget;
 import io.pika.node.transaction.coordinator.RunLength;
 import io.pika.node.transaction.coordinator.Submission;
 import io.pika.node.transaction.coordinator.TransactionStats;
@@ -60,6 +61,7 @@ final class CrossSlotTransactions implements AutoCloseable {
   private final Workers shortRuns = new Workers("transactions", THREADS, MAX_WAITING);
   private final Workers tenantRuns = new Workers("tenant-transactions", TENANT_THREADS, MAX_WAITING);
   private final Workers longRuns;
+  private final RequestBudget requests = new RequestBudget(Runtime.getRuntime().maxMemory() / HEAP_SHARE / 2);
 
   CrossSlotTransactions(ServerParts parts, SlotJobs jobs, Router router, TableActivity activity,
       Statistics statistics) {
@@ -95,8 +97,13 @@ final class CrossSlotTransactions implements AutoCloseable {
   }
 
   /** Takes over the request, and does not block. */
-  void submit(Table table, Request request, int protocol, ReplySink sink) {
+  void submit(Table table, Request request, int protocol, ReplySink client) {
     statistics.of(table.id()).crossSlotTransactions.increment();
+    ReplySink sink = requests.admit(request, client);
+    if (sink == null) {
+      request.release();
+      return;
+    }
     Request transaction = Block.onHeap(request);
     request.release();
     if (!table.isServerless() && parts.engine().executor().isPresent()) {
@@ -114,6 +121,14 @@ final class CrossSlotTransactions implements AutoCloseable {
     }
     byte[] key = procedure.keys().isEmpty() ? new byte[0] : procedure.keys().getFirst();
     return router.callLeader(table, key, TransactionFrames.run(transaction), protocol);
+  }
+
+  private void coordinateForwarded(int table, Request transaction, long timeoutMs, @Nullable ReplayHome home,
+      ReplySink gateway) {
+    ReplySink sink = requests.admit(transaction, gateway);
+    if (sink != null) {
+      coordinate(table, transaction, timeoutMs, home, sink);
+    }
   }
 
   private void coordinate(int table, Request transaction, long timeoutMs, @Nullable ReplayHome home,
@@ -143,7 +158,8 @@ final class CrossSlotTransactions implements AutoCloseable {
   }
 
   PeerService around(PeerService service) {
-    return new ForwardedTransactions(service, parts.leadership(), this::runLocally, this::coordinate, relay);
+    return new ForwardedTransactions(service, parts.leadership(), this::runLocally, this::coordinateForwarded,
+        relay);
   }
 
   MeterBinder metrics() {
