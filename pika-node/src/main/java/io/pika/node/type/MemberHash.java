@@ -13,7 +13,7 @@ import java.util.Arrays;
  * <p>See docs/internals/data-layout.md.
  */
 public final class MemberHash {
-  static final int BYTES = 4;
+  public static final int BYTES = 4;
 
   private MemberHash() {}
 

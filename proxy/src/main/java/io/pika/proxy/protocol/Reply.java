@@ -284,15 +284,21 @@ public sealed interface Reply {
     switch (this) {
       case Raw(ByteBuf bytes) -> bytes.release();
       case InPieces(PieceSource source) -> source.close();
-      case Array(List<Reply> items) -> items.forEach(Reply::release);
-      case Set(List<Reply> items) -> items.forEach(Reply::release);
-      case Push(List<Reply> items) -> items.forEach(Reply::release);
-      case Map(List<Reply> items) -> items.forEach(Reply::release);
-      case MapOrPairs(List<Reply> items) -> items.forEach(Reply::release);
-      case Pairs(List<Reply> items) -> items.forEach(Reply::release);
+      case Array(List<Reply> items) -> releaseAll(items);
+      case Set(List<Reply> items) -> releaseAll(items);
+      case Push(List<Reply> items) -> releaseAll(items);
+      case Map(List<Reply> items) -> releaseAll(items);
+      case MapOrPairs(List<Reply> items) -> releaseAll(items);
+      case Pairs(List<Reply> items) -> releaseAll(items);
       case Simple _,Err _,Int _,Bulk _,Nil _,NullArray _,DoubleNumber _,Decimal _,Bool _,BigNumber _,Verbatim _ ->
         {
         }
+    }
+  }
+
+  private static void releaseAll(List<Reply> items) {
+    if (!(items instanceof EncodedBulks)) {
+      items.forEach(Reply::release);
     }
   }
 }

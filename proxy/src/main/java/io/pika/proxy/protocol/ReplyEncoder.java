@@ -178,6 +178,10 @@ public final class ReplyEncoder {
 
   private static void writeItems(ReplyShape shape, List<Reply> items, int protocol, ByteBuf out) {
     writeHead(shape, items.size(), protocol, out);
+    if (items instanceof EncodedBulks bulks && shape != ReplyShape.PAIRS) {
+      bulks.writeTo(out);
+      return;
+    }
     for (int i = 0; i < items.size(); i++) {
       writeItem(shape, items.get(i), i, protocol, out);
     }
@@ -232,6 +236,9 @@ public final class ReplyEncoder {
     }
     if (value == 0) {
       return 1 / value < 0 ? "-0" : "0";
+    }
+    if (Math.abs(value) < 1e17 && value == Math.rint(value)) {
+      return Long.toString((long) value);
     }
     BigDecimal exact = new BigDecimal(value).round(new MathContext(17, RoundingMode.HALF_EVEN))
         .stripTrailingZeros();

@@ -45,6 +45,9 @@ public final class ReplySize {
   }
 
   private static long of(List<Reply> items) {
+    if (items instanceof EncodedBulks bulks) {
+      return SMALL + bulks.sizeBytes();
+    }
     long sum = SMALL;
     for (Reply item : items) {
       sum += of(item);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,31 @@ class ReplyEncoderTest {
     assertThat(ReplyEncoder.formatDouble(-0.0)).isEqualTo("-0");
     assertThat(ReplyEncoder.formatDouble(Double.NaN)).isEqualTo("nan");
     assertThat(ReplyEncoder.formatDouble(3.0e23)).isEqualTo("3.0000000000000001e+23");
+  }
+
+  @Test
+  void wholeNumbersGetAnExponentFromEighteenDigits() {
+    assertThat(ReplyEncoder.formatDouble(-1200)).isEqualTo("-1200");
+    assertThat(ReplyEncoder.formatDouble(Math.nextDown(1e17))).isEqualTo("99999999999999984");
+    assertThat(ReplyEncoder.formatDouble(1e17)).isEqualTo("1e+17");
+  }
+
+  @Test
+  void encodedBulksEqualSeparateOnes() {
+    List<Reply> separate = new ArrayList<>();
+    EncodedBulks encoded = new EncodedBulks(6, 1218);
+    for (int length : new int[]{0, 9, 10, 99, 100, 1000}) {
+      Reply.Bulk bulk = Reply.bulk("\n".repeat(length));
+      separate.add(bulk);
+      encoded.append(bulk.bytes(), 0, length);
+    }
+    assertThat(encoded).containsExactlyElementsOf(separate);
+    assertThat(ReplySize.of(new Reply.Map(encoded))).isEqualTo(ReplySize.of(Reply.map(separate)));
+    for (int protocol = 2; protocol <= 3; protocol++) {
+      assertThat(encode(new Reply.Map(encoded), protocol)).isEqualTo(encode(Reply.map(separate), protocol));
+      assertThat(encode(new Reply.Pairs(encoded), protocol))
+          .isEqualTo(encode(Reply.pairs(separate), protocol));
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.pika.node.command.args.Limits;
 import io.pika.node.command.args.PageOptions;
 import io.pika.node.command.args.RawArguments;
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.command.reply.BulkItems;
 import io.pika.node.command.reply.ElementReplies;
 import io.pika.node.command.reply.ElementReplies.Answer;
 import io.pika.node.command.reply.ReplyItems;
@@ -102,20 +103,15 @@ public final class HashCommands {
   }
 
   private static Answer getAll(Args args, KeySpace keys) {
-    return Answer.of(Hashes.all(keys, args.takeBytes()), ReplyShape.MAP, 2, (field, value, items) -> {
-      items.add(field);
-      items.add(value);
-    });
+    return Answer.of(Hashes.all(keys, args.takeBytes()), ReplyShape.MAP, 2, BulkItems.NAMES_AND_VALUES);
   }
 
   private static Answer fields(Args args, KeySpace keys) {
-    return Answer.of(Hashes.all(keys, args.takeBytes()), ReplyShape.ARRAY, 1,
-        (field, value, items) -> items.add(field));
+    return Answer.of(Hashes.all(keys, args.takeBytes()), ReplyShape.ARRAY, 1, BulkItems.NAMES);
   }
 
   private static Answer values(Args args, KeySpace keys) {
-    return Answer.of(Hashes.all(keys, args.takeBytes()), ReplyShape.ARRAY, 1,
-        (field, value, items) -> items.add(value));
+    return Answer.of(Hashes.all(keys, args.takeBytes()), ReplyShape.ARRAY, 1, BulkItems.VALUES);
   }
 
   private Reply incrBy(Args args, KeySpace keys) {

@@ -2,6 +2,7 @@ package io.pika.node.command.list;
 
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.command.reply.BulkItems;
 import io.pika.node.command.reply.ElementReplies;
 import io.pika.node.command.reply.ElementReplies.Answer;
 import io.pika.node.command.reply.ReplyItems;
@@ -113,7 +114,7 @@ public final class ListCommands {
 
   private Answer lRange(Args args, KeySpace keys) {
     return Answer.of(lists.range(keys, args.takeBytes(), args.takeLong(), args.takeLong()), ReplyShape.ARRAY,
-        1, (name, value, items) -> items.add(value));
+        1, BulkItems.VALUES);
   }
 
   private Reply lTrim(Args args, KeySpace keys) {

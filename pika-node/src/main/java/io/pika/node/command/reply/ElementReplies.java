@@ -92,6 +92,12 @@ public final class ElementReplies {
     long taken = 0;
     byte[] last = null;
     try (ElementWalk walk = reply.run().walk()) {
+      Reply encoded = walk instanceof ElementWalk.InMemory few && reply.items() instanceof BulkItems bulks
+          ? bulks.encode(few, most, reply.shape(), enough)
+          : null;
+      if (encoded != null) {
+        return encoded;
+      }
       while (taken < most && items.bytes() < enough && walk.next()) {
         last = walk.name();
         reply.items().add(last, walk.value(), items);

@@ -5,6 +5,7 @@ import io.pika.node.command.args.Limits;
 import io.pika.node.command.args.PageOptions;
 import io.pika.node.command.args.RawArguments;
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.command.reply.BulkItems;
 import io.pika.node.command.reply.ElementReplies;
 import io.pika.node.command.reply.ElementReplies.Answer;
 import io.pika.node.command.reply.ReplyItems;
@@ -82,8 +83,7 @@ public final class SetCommands {
   }
 
   private static Answer members(Args args, KeySpace keys) {
-    return Answer.of(Sets.all(keys, args.takeBytes()), ReplyShape.SET, 1,
-        (name, value, items) -> items.add(Sets.memberOf(name)));
+    return Answer.of(Sets.all(keys, args.takeBytes()), ReplyShape.SET, 1, BulkItems.SET_MEMBERS);
   }
 
   private Reply members(Args args, KeySpace keys, Operation operation) {

@@ -1,6 +1,7 @@
 package io.pika.node.command.zset;
 
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.node.command.reply.BulkItems;
 import io.pika.node.command.reply.ElementReplies;
 import io.pika.node.command.reply.ElementReplies.Answer;
 import io.pika.node.command.zset.RangeOptions.Fixed;
@@ -53,8 +54,7 @@ public final class SortedSetRangeCommands {
           items.add(SortedSets.memberOf(name));
           items.add(Reply.doubleNumber(SortedSets.scoreOf(name)));
         })
-        : Answer.of(members, ReplyShape.ARRAY, 1,
-            (name, value, items) -> items.add(SortedSets.memberOf(name)));
+        : Answer.of(members, ReplyShape.ARRAY, 1, BulkItems.SORTED_SET_MEMBERS);
   }
 
   private static Reply store(Args args, KeySpace keys) {

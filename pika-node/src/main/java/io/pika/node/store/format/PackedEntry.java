@@ -1,5 +1,6 @@
 package io.pika.node.store.format;
 
+import io.pika.node.store.api.ElementWalk;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -82,6 +83,26 @@ final class PackedEntry {
     return isDerived(row) || valueAt(row) == nameAt(row + 1)
         ? Layout.NO_VALUE
         : Arrays.copyOfRange(bytes, valueAt(row), nameAt(row + 1));
+  }
+
+  void readName(int row, int skippedBytes, ElementWalk.Sink sink) {
+    if (!isDerived(row)) {
+      sink.accept(bytes, nameAt(row) + skippedBytes, valueAt(row));
+    } else if (skippedBytes == SCORE_PREFIX_BYTES) {
+      int source = source(row);
+      sink.accept(bytes, nameAt(source) + MEMBER_PREFIX_BYTES, valueAt(source));
+    } else {
+      byte[] name = name(row);
+      sink.accept(name, skippedBytes, name.length);
+    }
+  }
+
+  void readValue(int row, ElementWalk.Sink sink) {
+    if (isDerived(row)) {
+      sink.accept(bytes, 0, 0);
+    } else {
+      sink.accept(bytes, valueAt(row), nameAt(row + 1));
+    }
   }
 
   /** Compares a row's name with another name. */

@@ -241,7 +241,7 @@ public final class PackedRows implements ElementSnapshot {
     return NONE;
   }
 
-  private final class Walk implements ElementWalk {
+  private final class Walk implements ElementWalk.InMemory {
     private final int step;
     private int index;
     private int left;
@@ -270,6 +270,44 @@ public final class PackedRows implements ElementSnapshot {
     @Override
     public byte[] value() {
       return PackedRows.this.value(index);
+    }
+
+    @Override
+    public int remaining() {
+      return Math.max(left, 0);
+    }
+
+    @Override
+    public int maxBytes(int elements) {
+      int bytes = 0;
+      for (int i = 1; i <= elements; i++) {
+        Row row = rows[index + i * step];
+        // A derived row is shorter than its source.
+        bytes += row.inBase == NONE
+            ? row.name.length + row.value.length
+            : base.length(base.isDerived(row.inBase) ? base.source(row.inBase) : row.inBase);
+      }
+      return bytes;
+    }
+
+    @Override
+    public void readName(int skippedBytes, Sink sink) {
+      Row row = rows[index];
+      if (row.inBase == NONE) {
+        sink.accept(row.name, skippedBytes, row.name.length);
+      } else {
+        base.readName(row.inBase, skippedBytes, sink);
+      }
+    }
+
+    @Override
+    public void readValue(Sink sink) {
+      Row row = rows[index];
+      if (row.inBase == NONE) {
+        sink.accept(row.value, 0, row.value.length);
+      } else {
+        base.readValue(row.inBase, sink);
+      }
     }
 
     @Override

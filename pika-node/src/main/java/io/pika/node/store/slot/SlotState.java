@@ -13,6 +13,7 @@ import io.pika.node.store.format.CollectionIds;
 import io.pika.node.store.format.FullSyncState;
 import io.pika.node.store.format.Layout;
 import io.pika.node.store.format.Layout.SlotHeader;
+import io.pika.node.store.format.PackedRows;
 import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memory.Slabs;
 import io.pika.node.store.memtable.Memtable;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class SlotState {
   public static final long NEVER = Long.MAX_VALUE;
   /** More than the entry of a collection has. */
-  private static final int SHORT_ENTRY_BYTES = 256;
+  private static final int SHORT_ENTRY_BYTES = PackedRows.MAX_BYTES + 1;
   private static final int MAX_RECORD_WAITERS = 16_384;
 
   private final int table;
