@@ -14,6 +14,7 @@ import io.pika.node.store.StoreBench;
 import io.pika.node.store.api.ChangeListener;
 import io.pika.node.store.api.KeyFilter;
 import io.pika.node.store.api.StoreException;
+import io.pika.node.store.format.PackedRows;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.routing.Waits;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands on a remote engine whose cache keeps nothing. */
@@ -62,12 +64,15 @@ class CacheMissTest {
     assertThat(slot.engine.roundTrips).hasValue(1);
   }
 
-  @Test
-  void transactionFetchesAllKeysAndThenAllFields() {
-    slot.load("for i = 1, 200 do redis.call('HSET', 'h' .. i, 'f', i) end");
+  /** The fields of a packed hash come with its key. */
+  @ParameterizedTest
+  @CsvSource({"0,1", PackedRows.MAX_BYTES + ",2"})
+  void transactionFetchesAllKeysAndThenAllFields(int paddingBytes, int roundTrips) {
+    slot.load("for i = 1, 200 do redis.call('HSET', 'h' .. i, 'f', i, 'pad', string.rep('x', " + paddingBytes
+        + ")) end");
     assertThat(slot.call(RemoteSlot.transaction(numbered("HINCRBY h%d f 0", 200))))
         .isEqualTo(numbered(":%d", 200).toString());
-    assertThat(slot.engine.roundTrips).hasValue(2);
+    assertThat(slot.engine.roundTrips).hasValue(roundTrips);
   }
 
   @ParameterizedTest

@@ -12,6 +12,7 @@ import io.pika.node.engine.executor.ReplicaBatch.Status;
 import io.pika.node.history.Position;
 import io.pika.node.log.LogException;
 import io.pika.node.store.InternalKeys;
+import io.pika.node.store.format.PackedRows;
 import io.pika.node.store.transaction.TransactionKeys;
 import io.pika.proxy.protocol.Reply;
 import java.nio.file.Path;
@@ -38,7 +39,9 @@ class ReplicaBatchTest implements ReplicaBatch.Owner {
   @BeforeEach
   void open(@TempDir Path directory) {
     slot = new RemoteSlot(directory);
-    slot.load("redis.call('MSET', 'a', 1, 'b', 2, 'c', 3) redis.call('HSET', 'h', 'f', 4, 'g', 5)");
+    slot.load(
+        "redis.call('MSET', 'a', 1, 'b', 2, 'c', 3) redis.call('HSET', 'h', 'f', 4, 'g', 5, 'pad', string.rep('x', "
+            + PackedRows.MAX_BYTES + "))");
   }
 
   @AfterEach

@@ -65,18 +65,13 @@ public final class Sets {
     }
   }
 
-  /** All members, see {@link #memberOf}; null: there is no such key. */
+  /** All members, see {@link MemberHash}; null: there is no such key. */
   public static @Nullable ElementRun all(KeySpace keys, byte[] key) {
     CollectionKey set = find(keys, key);
     return set == null ? null : ElementRun.all(set.elements(), Elements.FROM_START, null, set.size());
   }
 
-  /** The member that an element's name says. */
-  public static byte[] memberOf(byte[] name) {
-    return MemberHash.member(name);
-  }
-
-  /** What the element of a member is named; see {@link #memberOf}. */
+  /** What the element of a member is named; see {@link MemberHash}. */
   public static byte[] nameOf(byte[] member) {
     return MemberHash.name(member);
   }
