@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.CrossSlot;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -92,6 +94,43 @@ class LockedSlotsTest {
       ask(slot, new Message.Abort(ID));
       assertThat(clients.get(slot).read().number()).isEqualTo(1);
       assertThat(clients.get(slot).read().number()).isEqualTo(2);
+    }
+  }
+
+  /** Without the timer, a lost wake-up or an unreleased lock hangs the test. */
+  @Test
+  void plainPipelinesAndTransactionsLoseNoUpdate() throws IOException {
+    cluster.finalizeUpgrade();
+    cluster.put(new Table(0, "default", 16, TableState.READY, false, "", CrossSlot.ATOMIC,
+        List.of(new SlotRange(0, 7, 2, 1, List.of(1)), new SlotRange(8, 15, 2, 2, List.of(2)))));
+    List.of(1, 2).forEach(node -> cluster.executor(node).locks().stop());
+    List<String> keys = List.of(keyIn(0), keyIn(8));
+    List<RespConnection> clients = List.of(cluster.connect(1), cluster.connect(2), cluster.connect(1),
+        cluster.connect(2));
+    Random random = new Random(1);
+    int total = 0;
+    for (int round = 0; round < 80; round++) {
+      List<RespConnection> expected = new ArrayList<>();
+      for (RespConnection client : clients) {
+        for (int left = random.nextInt(3) * 4; left > 0; left--, total++) {
+          for (String key : keys) {
+            client.send("INCR", key);
+            expected.add(client);
+          }
+        }
+        client.flush();
+        client.send("EVAL", "redis.call('incr', KEYS[1]) return redis.call('incr', KEYS[2])", "2",
+            keys.get(0), keys.get(1));
+        client.flush();
+        expected.add(client);
+        total++;
+      }
+      for (RespConnection client : expected) {
+        assertThat(client.read().number()).isPositive();
+      }
+    }
+    for (String key : keys) {
+      assertThat(clients.getFirst().call("GET", key).text()).isEqualTo(Integer.toString(total));
     }
   }
 

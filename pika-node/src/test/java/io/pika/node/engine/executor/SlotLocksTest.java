@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.HashSlots;
+import io.pika.core.model.RaftEpoch;
 import io.pika.node.engine.EngineBench;
 import io.pika.node.engine.background.Expirer;
 import io.pika.node.engine.background.UnfinishedTransactions;
@@ -23,6 +24,7 @@ import io.pika.node.engine.task.TaskOwner;
 import io.pika.node.engine.task.TransactionStep;
 import io.pika.node.engine.task.Watch;
 import io.pika.node.log.FsyncMode;
+import io.pika.node.log.LogSearch;
 import io.pika.node.store.InternalKeys;
 import io.pika.node.store.Store;
 import io.pika.node.store.StoreBench;
@@ -34,6 +36,7 @@ import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.node.store.api.WatchStamp;
 import io.pika.node.store.engine.FakeRemoteEngine;
 import io.pika.node.store.transaction.TransactionGate;
+import io.pika.node.store.transfer.RaftSlots;
 import io.pika.node.transaction.keyspace.TableKeySpace;
 import io.pika.node.transaction.keyspace.TransactionMemory;
 import io.pika.node.transaction.participant.Participant;
@@ -250,6 +253,20 @@ class SlotLocksTest {
     assertThat(isOnFastPath()).isFalse();
     ask(new Message.Commit(FIRST));
     assertThat(get().text()).isEqualTo("new");
+  }
+
+  @Test
+  void aRaftRollbackOfTheCommitLocksTheSlotAgain() {
+    engine.epoch = RaftEpoch.of(1, 1);
+    prepare(FIRST, keys -> put(keys, "new"));
+    store().slots().state(TABLE, SLOT).commit(store().slots().state(TABLE, SLOT).index());
+    store().flush();
+    ask(new Message.Commit(FIRST));
+    assertThat(new RaftSlots(store()).rollBack(new LogSearch.Slot(TABLE, SLOT), engine.epoch)).isTrue();
+
+    Call read = queued(1, get());
+    ask(new Message.Commit(FIRST));
+    assertThat(read.text()).isEqualTo("new");
   }
 
   @Test
