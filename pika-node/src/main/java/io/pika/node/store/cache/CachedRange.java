@@ -21,6 +21,7 @@ public final class CachedRange {
   private final int bytes;
   private @Nullable Packed packed;
   private boolean used;
+  private int earned;
 
   /** Key i lies from {@code ends[2 * i]} to {@code ends[2 * i + 1]}, and then its value to {@code ends[2 * i + 2]}. */
   private record Packed(byte[] bytes, int[] ends) {}
@@ -102,6 +103,13 @@ public final class CachedRange {
 
   public int size() {
     return size;
+  }
+
+  /** Returns the credit for one use, or 0 once the range has earned the maximum. */
+  int earn(int credit, int max) {
+    int granted = Math.min(credit, max - earned);
+    earned += granted;
+    return granted;
   }
 
   /** Of heap. */

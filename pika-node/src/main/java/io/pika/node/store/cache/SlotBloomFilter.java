@@ -16,14 +16,17 @@ public final class SlotBloomFilter {
   private static final int KEYS_PER_WORD = 4;
   private static final int LEAST_WORDS = 1 << 6;
   /** 256 KB: larger arrays are a matter of their own for the collector. */
-  private static final int MOST_WORDS = 1 << 15;
+  private static final int PAGE_SHIFT = 15;
+  private static final int PAGE_WORDS = 1 << PAGE_SHIFT;
+  /** A part without a successor is filled up to this, where it still rules out four of five absent keys. */
+  private static final int MAX_KEYS_PER_WORD = 16;
   private static final int MOST_PARTS = 16;
-  /** Of words, from one part to the next. */
+  /** Of words, from one part to the next. Beyond one page, parts double. */
   private static final int GROWTH = 4;
   /** Of a slot of which nothing is known. */
-  private static final long[][] UNKNOWN = {};
+  private static final long[][][] UNKNOWN = {};
 
-  /** What the filters of all slots may take together. Who gets nothing knows nothing from then on. Any thread. */
+  /** What the filters of all slots may take together. Any thread. */
   public static final class Room {
     private final long mostBytes;
     private final AtomicLong taken = new AtomicLong();
@@ -46,10 +49,10 @@ public final class SlotBloomFilter {
   }
 
   private final Room room;
-  /** Replaced as a whole. The newest is the last, and has room. */
-  private volatile long[][] parts = UNKNOWN;
+  /** Replaced as a whole. Each part is an array of pages. The newest is the last. */
+  private volatile long[][][] parts = UNKNOWN;
   /** Keys that the newest has. */
-  private int keys;
+  private long keys;
 
   private SlotBloomFilter(Room room) {
     this.room = room;
@@ -70,18 +73,27 @@ public final class SlotBloomFilter {
 
   /** False: RocksDB does not have it. */
   boolean mayHave(long hash) {
-    long[][] now = parts;
+    long[][][] now = parts;
     return now.length == 0 || isIn(now, hash);
   }
 
-  private static boolean isIn(long[][] parts, long hash) {
+  private static boolean isIn(long[][][] parts, long hash) {
     long bits = bits(hash);
-    for (long[] part : parts) {
-      if ((part[word(part, hash)] & bits) == bits) {
+    for (long[][] part : parts) {
+      long[] page = page(part, hash);
+      if ((page[word(page, hash)] & bits) == bits) {
         return true;
       }
     }
     return false;
+  }
+
+  private static long[] page(long[][] part, long hash) {
+    return part[(int) hash >>> PAGE_SHIFT & part.length - 1];
+  }
+
+  private static int words(long[][] part) {
+    return part.length * part[0].length;
   }
 
   private static int word(long[] part, long hash) {
@@ -97,23 +109,28 @@ public final class SlotBloomFilter {
   synchronized void add(long[] hashes, int count) {
     for (int i = 0; i < count && parts.length > 0; i++) {
       if (!isIn(parts, hashes[i])) {
-        long[] newest = parts[parts.length - 1];
-        newest[word(newest, hashes[i])] |= bits(hashes[i]);
+        long[][] newest = parts[parts.length - 1];
+        long[] page = page(newest, hashes[i]);
+        page[word(page, hashes[i])] |= bits(hashes[i]);
         keys++;
-        if (keys == KEYS_PER_WORD * newest.length) {
-          grow(Math.min(GROWTH * newest.length, MOST_WORDS));
+        int words = words(newest);
+        if (keys == (long) KEYS_PER_WORD * words) {
+          grow(words < PAGE_WORDS ? Math.min(GROWTH * words, PAGE_WORDS) : 2 * words);
+        } else if (keys == (long) MAX_KEYS_PER_WORD * words) {
+          forget();
         }
       }
     }
   }
 
   private void grow(int words) {
-    if (parts.length == MOST_PARTS || !room.take((long) Long.BYTES * words)) {
-      forget();
+    long bytes = (long) Long.BYTES * words;
+    boolean starvesOthers = words > PAGE_WORDS && bytes > (room.mostBytes - room.takenBytes()) / 2;
+    if (parts.length == MOST_PARTS || starvesOthers || !room.take(bytes)) {
       return;
     }
-    long[][] more = Arrays.copyOf(parts, parts.length + 1);
-    more[parts.length] = new long[words];
+    long[][][] more = Arrays.copyOf(parts, parts.length + 1);
+    more[parts.length] = new long[Math.ceilDiv(words, PAGE_WORDS)][Math.min(words, PAGE_WORDS)];
     parts = more;
     keys = 0;
   }
@@ -127,8 +144,8 @@ public final class SlotBloomFilter {
   /** Nothing is known from now on. */
   synchronized void forget() {
     long words = 0;
-    for (long[] part : parts) {
-      words += part.length;
+    for (long[][] part : parts) {
+      words += words(part);
     }
     parts = UNKNOWN;
     room.giveBack(Long.BYTES * words);

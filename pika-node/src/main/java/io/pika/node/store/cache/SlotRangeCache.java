@@ -43,6 +43,8 @@ public final class SlotRangeCache {
   private static final int MOST_CREDIT = 512;
   private static final int LOT = MOST_CREDIT / 4;
   private static final int READ = 12;
+  /** Per range. Otherwise a few hot ranges, such as a rank index, would pay for endless loads that nobody uses. */
+  private static final int MAX_EARNED = 4 * READ;
   private static final int SEEK = 4;
   private static final int FIND = 1;
   private static final int TRY_EVERY = 32;
@@ -127,7 +129,7 @@ public final class SlotRangeCache {
   }
 
   private CachedRange.@Nullable Reader use(CachedRange range, int saved) {
-    credit += saved;
+    credit += range.earn(saved, MAX_EARNED);
     if (credit > MOST_CREDIT) {
       credit -= LOT;
       cache.saved(LOT);

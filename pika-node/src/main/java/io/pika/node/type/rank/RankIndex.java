@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * | part |                  -> | levels u8 | blocks of the highest level u32 |
- * | part | level u8 | first | -> | count of names u64 | children u32 |
+ * | part | level u8 | first | -> see Block
  * </pre>
  *
  * <p>The children of level 1 are names. A block's first name need not be there: it is the shortest that parts the block from
@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RankIndex {
   private static final int ROOT_BYTES = 5;
-  private static final int BLOCK_BYTES = 12;
+
   private static final byte[] FIRST = {};
   /** What is deleted one by one; more of them with a range. */
   private static final int FEW = 128;
   /** A range with less than this part of a block's names is counted by walking: a rank walks over half a block. */
-  private static final int NARROW = 16;
+  private static final int NARROW = 4;
 
   /**
    * How large the parts of the tree are.
@@ -43,7 +43,7 @@ public final class RankIndex {
    */
   public record Shape(int unindexed, int names, int blocks) {
     /** Measured; see docs/internals/data-layout.md. */
-    public static final Shape DEFAULT = new Shape(512, 256, 128);
+    public static final Shape DEFAULT = new Shape(512, 64, 32);
 
     int most(int level) {
       return level == 1 ? names : blocks;
@@ -58,17 +58,6 @@ public final class RankIndex {
 
   /** @param blocks of the highest level */
   private record Root(int levels, int blocks) {}
-
-  /** @param children names on level 1, blocks of the level below on others */
-  private record Block(int level, byte[] first, long count, int children) {
-    Block with(long otherCount, long otherChildren) {
-      return new Block(level, first, otherCount, (int) otherChildren);
-    }
-
-    Block joined(Block next) {
-      return with(count + next.count, (long) children + next.children);
-    }
-  }
 
   /**
    * @param names the byte with which the names begin that are counted
@@ -130,9 +119,27 @@ public final class RankIndex {
   /** A name has been deleted and another put that was not there. */
   public void moved(byte[] from, byte[] to, long size) {
     Root root = root(size);
-    if (root != null && !Arrays.equals(at(1, tail(from)).first, at(1, tail(to)).first)) {
-      change(root, tail(from), -1, size);
+    if (root == null) {
+      return;
+    }
+    Block source = at(1, tail(from));
+    Block target = at(1, tail(to));
+    boolean keepsShape = source.children() > shape.names / 4 && target.children() < shape.names;
+    if (!keepsShape && !Arrays.equals(source.first(), target.first())) {
+      change(root, tail(from), -1, size - 1);
       added(to, size);
+      return;
+    }
+    // The counts from the common ancestor upwards stay the same.
+    int children = 1;
+    while (source != null && target != null && !Arrays.equals(source.first(), target.first())) {
+      Block aboveSource = parentOf(root, source);
+      Block aboveTarget = parentOf(root, target);
+      put(source.grown(-1, -children, aboveSource));
+      put(target.grown(1, children, aboveTarget));
+      source = aboveSource;
+      target = aboveTarget;
+      children = 0;
     }
   }
 
@@ -146,18 +153,29 @@ public final class RankIndex {
     }
     Root root = root(size);
     byte[] first = FIRST;
+    byte[] end = null;
+    byte[] sought = tail(bound);
     long rank = 0;
+    long count = 0;
     for (int level = root == null ? 0 : root.levels; level > 0; level--) {
-      long last = 0;
-      try (ElementWalk walk = elements.walk(key(level, first), after(key(level, tail(bound))))) {
+      count = 0;
+      try (ElementWalk walk = elements.walk(key(level, first),
+          end == null ? levelTo(level) : key(level, end))) {
         while (walk.next()) {
-          rank += last;
-          last = countOf(walk.value());
-          first = firstOf(walk.name());
+          byte[] next = firstOf(walk.name());
+          if (Arrays.compareUnsigned(next, sought) > 0) {
+            end = next;
+            break;
+          }
+          rank += count;
+          count = countOf(walk.value());
+          first = next;
         }
       }
     }
-    return rank + walked(nameFrom(first), bound);
+    return end != null && Interpolation.isInUpperHalf(first, sought, end)
+        ? rank + count - walked(bound, ends.clippedTo(name(end)))
+        : rank + walked(nameFrom(first), bound);
   }
 
   /** How many names lie in a range. @param to exclusive */
@@ -212,10 +230,14 @@ public final class RankIndex {
     int more = 0;
     for (Cut cut : cuts) {
       absorb(cut.from, cut.to);
-      boolean parted = cut.from.level == 1 && cut.children > shape.names;
-      more = parted
-          ? part(cut, from, to)
-          : settle(root, cut.from.with(cut.before + cut.behind, cut.children + more));
+      Block rest = cut.from.with(cut.before + cut.behind, cut.children + more);
+      if (rest.level() > 1) {
+        more = settle(root, rest);
+      } else if (cut.children > shape.names && cut.before > 0 && cut.behind > 0) {
+        more = part(cut, from, to);
+      } else {
+        more = mergeOrPut(root, rest);
+      }
     }
     settleRoot(new Root(root.levels, (int) topBlocks + more), size - count);
   }
@@ -246,12 +268,12 @@ public final class RankIndex {
       Block first = at(level, tail(from));
       Block last = lastBefore(level, to);
       byte[] end = endOf(last);
-      long before = fromRank - rank(name(first.first), size);
+      long before = fromRank - rank(name(first.first()), size);
       long behind = end == null ? size - toRank : rank(name(end), size) - toRank;
       long children = before + behind;
       if (level > 1) {
         byte[] childrenTo = end == null ? levelTo(level - 1) : key(level - 1, end);
-        children = kept(level - 1, first.first, cuts.getLast(), childrenTo);
+        children = kept(level - 1, first.first(), cuts.getLast(), childrenTo);
       }
       cuts.add(new Cut(first, last, before, behind, children));
     }
@@ -271,15 +293,17 @@ public final class RankIndex {
 
   /** The first name of the next block of the level; null: there is none. */
   private byte @Nullable [] endOf(Block block) {
-    Block next = first(after(key(block)), levelTo(block.level));
-    return next == null ? null : next.first;
+    Block next = first(after(key(block)), levelTo(block.level()));
+    return next == null ? null : next.first();
   }
 
   private void change(Root root, byte[] name, int by, long size) {
     int more = by;
-    for (int level = 1; level <= root.levels; level++) {
-      Block block = at(level, name);
-      more = settle(root, block.with(block.count + by, (long) block.children + more));
+    for (Block block = at(1, name); block != null;) {
+      Block above = parentOf(root, block);
+      Block changed = block.grown(by, more, above);
+      more = by > 0 ? settle(root, changed) : mergeOrPut(root, changed);
+      block = above;
     }
     if (more != 0) {
       settleRoot(new Root(root.levels, root.blocks + more), size);
@@ -288,11 +312,16 @@ public final class RankIndex {
 
   /** Writes a block that has changed, in two or with a neighbour if need be; returns by how many blocks there are more. */
   private int settle(Root root, Block block) {
-    if (block.children > shape.most(block.level)) {
+    if (block.children() > shape.most(block.level())) {
       split(block);
       return 1;
     }
-    if (block.children < shape.most(block.level) / 4 && merge(root, block)) {
+    return mergeOrPut(root, block);
+  }
+
+  /** Never splits, not even an oversized block of an earlier release: during a removal, the stored names do not match the counts. */
+  private int mergeOrPut(Root root, Block block) {
+    if (block.children() < shape.most(block.level()) / 4 && merge(root, block)) {
       return -1;
     }
     put(block);
@@ -300,14 +329,14 @@ public final class RankIndex {
   }
 
   private void split(Block block) {
-    int half = block.children / 2;
+    int half = block.children() / 2;
     long count = 0;
     byte[] before = FIRST;
     byte[] parting = FIRST;
-    boolean ofNames = block.level == 1;
+    boolean ofNames = block.level() == 1;
     try (ElementWalk walk = ofNames
-        ? elements.walk(nameFrom(block.first), ends.to())
-        : elements.walk(key(block.level - 1, block.first), levelTo(block.level - 1))) {
+        ? elements.walk(nameFrom(block.first()), ends.to())
+        : elements.walk(key(block.level() - 1, block.first()), levelTo(block.level() - 1))) {
       for (int i = 0; i <= half && walk.next(); i++) {
         if (i < half) {
           count += ofNames ? 1 : countOf(walk.value());
@@ -318,21 +347,21 @@ public final class RankIndex {
       }
     }
     put(block.with(count, half));
-    put(new Block(block.level, parting, block.count - count, block.children - half));
+    put(new Block(block.level(), parting, block.count() - count, block.children() - half));
   }
 
   /** Joins a block with a neighbour under the same block of the next level, if both together are small. */
   private boolean merge(Root root, Block block) {
-    byte[] from = key(block.level, FIRST);
-    byte[] to = levelTo(block.level);
-    if (block.level < root.levels) {
-      Block above = at(block.level + 1, block.first);
+    byte[] from = key(block.level(), FIRST);
+    byte[] to = levelTo(block.level());
+    if (block.level() < root.levels) {
+      Block above = at(block.level() + 1, block.first());
       byte[] end = endOf(above);
-      from = key(block.level, above.first);
-      to = end == null ? to : key(block.level, end);
+      from = key(block.level(), above.first());
+      to = end == null ? to : key(block.level(), end);
     }
     if (Arrays.compareUnsigned(key(block), from) > 0) {
-      return join(last(block.level, from, key(block)), block);
+      return join(last(block.level(), from, key(block)), block);
     }
     Block next = first(after(key(block)), to);
     return next != null && join(block, next);
@@ -345,8 +374,8 @@ public final class RankIndex {
   }
 
   private boolean join(Block left, Block right) {
-    boolean oneIsEmpty = left.children == 0 || right.children == 0;
-    if (!oneIsEmpty && left.children + right.children > shape.most(left.level) / 4 * 3) {
+    boolean oneIsEmpty = left.children() == 0 || right.children() == 0;
+    if (!oneIsEmpty && left.children() + right.children() > shape.most(left.level()) / 4 * 3) {
       return false;
     }
     absorb(left, right);
@@ -359,13 +388,13 @@ public final class RankIndex {
    * deleted there before: names mostly go from the ends, and each walk would step over all the blocks that went along.
    */
   private void absorb(Block left, Block right) {
-    if (Arrays.equals(left.first, right.first)) {
+    if (Arrays.equals(left.first(), right.first())) {
       return;
     }
     byte[] from = after(key(left));
     if (endOf(right) == null) {
-      elements.deleteRange(from, levelTo(left.level));
-    } else if (left.first.length == 0) {
+      elements.deleteRange(from, levelTo(left.level()));
+    } else if (left.first().length == 0) {
       elements.deleteRange(from, after(key(right)));
     } else {
       delete(from, after(key(right)));
@@ -382,7 +411,7 @@ public final class RankIndex {
     while (root.blocks == 1 && root.levels > 1) {
       Block highest = at(root.levels, FIRST);
       elements.delete(key(highest));
-      root = new Root(root.levels - 1, highest.children);
+      root = new Root(root.levels - 1, highest.children());
     }
     put(root);
   }
@@ -406,12 +435,12 @@ public final class RankIndex {
       byte[] before = FIRST;
       while (walk.next()) {
         byte[] child = level == 1 ? tail(walk.name()) : firstOf(walk.name());
-        if (block.children == children) {
+        if (block.children() == children) {
           put(block);
           blocks++;
           block = new Block(level, level == 1 ? parting(before, child) : child, 0, 0);
         }
-        block = block.with(block.count + (level == 1 ? 1 : countOf(walk.value())), block.children + 1L);
+        block = block.with(block.count() + (level == 1 ? 1 : countOf(walk.value())), block.children() + 1L);
         before = child;
       }
       put(block);
@@ -457,6 +486,16 @@ public final class RankIndex {
         ByteBuffer.allocate(ROOT_BYTES).put((byte) root.levels).putInt(root.blocks).array());
   }
 
+  private @Nullable Block parentOf(Root root, Block block) {
+    int level = block.level() + 1;
+    if (level > root.levels) {
+      return null;
+    }
+    byte[] value = elements.get(key(level, block.parent()));
+    Block hinted = value == null ? null : Block.decode(level, block.parent(), value);
+    return hinted != null && hinted.isKnownToCover(block) ? hinted : at(level, block.first()).covering(block);
+  }
+
   /** The block in which a name lies. */
   private Block at(int level, byte[] name) {
     return last(level, key(level, FIRST), after(key(level, name)));
@@ -472,13 +511,13 @@ public final class RankIndex {
   }
 
   private static Block block(ElementWalk walk) {
-    ByteBuffer in = ByteBuffer.wrap(walk.value());
-    return new Block(walk.name()[1], firstOf(walk.name()), in.getLong(), in.getInt());
+    byte[] name = walk.name();
+    return Block.decode(name[1], firstOf(name), walk.value());
   }
 
   private void put(Block block) {
     elements.put(key(block),
-        ByteBuffer.allocate(BLOCK_BYTES).putLong(block.count).putInt(block.children).array());
+        block.encode());
   }
 
   private long walked(byte[] from, byte[] to) {
@@ -521,7 +560,7 @@ public final class RankIndex {
   }
 
   private byte[] key(Block block) {
-    return key(block.level, block.first);
+    return key(block.level(), block.first());
   }
 
   private byte[] key(int level, byte[] first) {

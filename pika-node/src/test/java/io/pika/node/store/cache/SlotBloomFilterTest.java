@@ -32,6 +32,16 @@ class SlotBloomFilterTest {
   }
 
   @Test
+  void aLargeSlotOverfillsItsFilterAndLeavesRoomForOthers() {
+    SlotBloomFilter keys = SlotBloomFilter.ofEmptySlot(room);
+    long[] added = hashes(1, 2_000_000);
+    keys.add(added, added.length);
+    assertThat(said(keys, added)).isEqualTo(added.length);
+    assertThat(said(keys, hashes(2, MANY))).isLessThan(MANY / 5);
+    assertThat(room.takenBytes()).isLessThan(2 << 20);
+  }
+
+  @Test
   void whatIsAddedAgainTakesNoRoom() {
     SlotBloomFilter keys = SlotBloomFilter.ofEmptySlot(room);
     long[] added = hashes(1, 200);

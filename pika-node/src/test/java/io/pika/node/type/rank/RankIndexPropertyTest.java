@@ -47,11 +47,37 @@ class RankIndexPropertyTest {
     }
   }
 
+  @Test
+  void anIndexThatWasBuiltWithLargerBlocksStaysCorrect() {
+    for (long seed = 0; seed < SEEDS; seed++) {
+      Random random = new Random(seed);
+      stored.clear();
+      model.clear();
+      Shape large = new Shape(8, 16, 16);
+      OrderBounds ends = new OrderBounds(NAMES, new byte[0]);
+      RankIndex older = new RankIndex(elements, NAMES, PART, large, ends);
+      for (int i = random.nextInt(50, 500); i > 0; i--) {
+        add(older, name(random));
+      }
+      RankIndex index = new RankIndex(elements, NAMES, PART, new Shape(8, 4, 4), ends);
+      for (int i = 0; i < CHANGES / 2; i++) {
+        change(index, random, 40);
+        assertForm(large, seed, i);
+        assertRanks(index, random, seed, i);
+      }
+    }
+  }
+
   private void change(RankIndex index, Random random, int growthPercent) {
     if (model.isEmpty() || random.nextInt(100) < growthPercent) {
       add(index, name(random));
     } else if (random.nextInt(12) == 0) {
       removeRange(index, random);
+    } else if (random.nextInt(20) == 0) {
+      List<Bytes> gone = model.stream().filter(_ -> random.nextInt(8) == 0).toList();
+      gone.forEach(stored::remove);
+      gone.forEach(model::remove);
+      index.removedAll(gone.stream().map(Bytes::array).toList(), model.size());
     } else if (random.nextInt(3) == 0) {
       move(index, any(random), name(random));
     } else {
