@@ -291,6 +291,17 @@ class ImportSourcesIT {
   }
 
   @Test
+  void anAtomicTableRefusesOnlyTheCommandThatIsTooLarge(TestCluster cluster) throws IOException {
+    ImportTarget table = ImportTarget.create(cluster, "import-too-large", directory);
+    for (int i = 0; i < 65; i++) {
+      table.call("RPUSH a " + "v".repeat(1 << 20));
+    }
+    assertThat(table.run(1, log("RENAME a b", "SET after 1"), "--replace"))
+        .contains("1 times RENAME refused: ERR");
+    assertThat(table.call("DEL a after").number()).isEqualTo(2);
+  }
+
+  @Test
   void matchAppliesToEachKeyOfAnMset(TestCluster cluster) throws IOException {
     ImportTarget table = ImportTarget.create(cluster, "import-match", directory);
     table.run(0, log("MSET a 1 b 2"), "--match", "a");
