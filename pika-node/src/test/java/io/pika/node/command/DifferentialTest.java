@@ -115,10 +115,11 @@ class DifferentialTest {
   void everyReplyAcrossThePackingLimitsIsRedisReply(@TempDir Path data) {
     Grammar grammar = GrowthGrammar.across(PackedRows.MAX_ELEMENTS, PackedRows.MAX_BYTES);
     try (Target judge = new RespTarget("127.0.0.1", redis.port());
-        Target local = new StoreTarget(inPieces, data.resolve("local"),
+        Target streamed = new StoreTarget(inPieces, data.resolve("streamed"));
+        Target tiny = new StoreTarget(handlers, data.resolve("tiny"),
             StoreBench.tinyWithThreads(new SplittableRandom(SEED)));
         Target remote = new RemoteTarget(new RemoteSlot(data.resolve("remote")))) {
-      for (Target tested : List.of(local, remote)) {
+      for (Target tested : List.of(streamed, tiny, remote)) {
         assertThat(new Differential(judge, tested, Compatibility.JUDGEMENT)
             .search(grammar, SEED, PROGRAMS / 10).map(Difference::toString))
             .as("-Dpika.differential.seed=" + SEED).isEmpty();

@@ -76,6 +76,16 @@ class PackedCollectionsTest extends SlotFixture {
     assertThat(contents()).hasSizeGreaterThan(25);
   }
 
+  @ParameterizedTest
+  @CsvSource({"10,1", "100,4"})
+  void onlyATinyQueueStaysPacked(int length, int rows) {
+    String value = "x".repeat(length);
+    run("RPUSH k first" + (" " + value).repeat(3));
+    assertThat(run("LPOP k")).containsExactly("first");
+    assertThat(contents()).hasSize(rows);
+    assertThat(run("LRANGE k 0 -1")).containsExactly(value, value, value);
+  }
+
   @Test
   void collectionsFromBeforeTheUpgradeKeepTheirRows() {
     store.followFeatureLevel(() -> FeatureLevel.CLASSIC);

@@ -16,6 +16,8 @@ public final class PackedRows implements ElementSnapshot {
   /** Every change logs the whole entry, which these limits keep cheap. They are not part of the format. */
   public static final int MAX_ELEMENTS = 32;
   public static final int MAX_BYTES = 3 << 10;
+  /** For a list that loses elements. It is probably a queue, whose pushes and pops log far less with separate rows. */
+  private static final int MAX_QUEUE_BYTES = 256;
   private static final int NONE = -1;
   private static final Row[] UNCHANGED = IntStream.range(0, 2 << Byte.SIZE)
       .mapToObj(row -> new Row(row, Layout.NO_VALUE, Layout.NO_VALUE)).toArray(Row[]::new);
@@ -170,7 +172,8 @@ public final class PackedRows implements ElementSnapshot {
       }
       length += row.inBase == NONE ? (long) row.name.length + row.value.length : base.length(row.inBase);
     }
-    if (stored > MAX_ELEMENTS || length > MAX_BYTES) {
+    boolean isQueue = head[0] == Entry.LIST && count < base.count();
+    if (stored > MAX_ELEMENTS || length > (isQueue ? MAX_QUEUE_BYTES : MAX_BYTES)) {
       return null;
     }
     byte[] out = allocate(head, format, stored, (int) length);
