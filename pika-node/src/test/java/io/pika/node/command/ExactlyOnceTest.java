@@ -181,12 +181,12 @@ class ExactlyOnceTest {
     assertThat(slot.pipeline(List.of("EXISTS n", "EXISTS later"))).containsExactly(":0", ":1");
   }
 
-  /** Returns how many commands ran. */
+  /** Returns how many commands ran. The key "elsewhere" is in another slot. */
   private int frame(List<String> lines) {
     ByteBuf frame = Unpooled.buffer(1024);
     StreakFrame.begin(frame, lines.size());
     for (int row = 0; row < lines.size(); row++) {
-      StreakFrame.route(frame, row, 0, slot.bench.epoch);
+      StreakFrame.route(frame, row, lines.get(row).contains("elsewhere") ? 1 : 0, slot.bench.epoch);
       frame.writeBytes(RemoteSlot.request(lines.get(row)).raw());
     }
     FastPathExecutor fastPath = new FastPathExecutor(1, slot.executor);
@@ -205,6 +205,16 @@ class ExactlyOnceTest {
 
     assertThat(IntStream.range(0, lines.size()).mapToObj(i -> call(lines.get(i), tag(0, 1).withPart(i + 1))))
         .containsExactly(":0", ":1", "$1 1", ":2", "+OK", ":8", "$1 8");
+  }
+
+  @Test
+  void frameOverSeveralSlotsStoresEachReplyInItsSlot() {
+    assertThat(frame(List.of("GET n", "INCR elsewhere", "INCR n"))).isEqualTo(3);
+    assertThat(storedReplies()).hasSize(2);
+    failOver();
+
+    assertThat(call("GET n", tag(0, 1).withPart(1))).isEqualTo("$-1");
+    assertThat(call("INCR n", tag(0, 1).withPart(3))).isEqualTo(":1");
   }
 
   @Test

@@ -307,6 +307,15 @@ class HandOverTest {
   @Test
   void streaksLoseNothingAndDoNothingTwiceWhileSlotsMoveAndBecomeMore() throws Exception {
     acks = Acks.NONE;
+    moveSlotsUnderFastPathLoad();
+  }
+
+  @Test
+  void fastPathRepliesThatWaitForFollowersSurviveTransfersAndSplits() throws Exception {
+    moveSlotsUnderFastPathLoad();
+  }
+
+  private void moveSlotsUnderFastPathLoad() throws Exception {
     put();
     Load load = new Load();
     for (int node = 1; node <= NODES; node++) {
