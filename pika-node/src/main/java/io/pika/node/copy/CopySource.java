@@ -37,7 +37,7 @@ public final class CopySource implements AutoCloseable {
       throw new IllegalArgumentException("nobody was given that key");
     }
     chunk.start(chunkBytes);
-    boolean last = image.read(after, (key, value) -> {
+    boolean last = image.stream(after, (key, value) -> {
       chunk.add(key, value);
       if (isFurther(key)) {
         sum.add(key, value);

@@ -30,11 +30,18 @@ public final class SlotImage implements AutoCloseable {
     boolean take(byte[] key, byte[] value);
   }
 
+  /** An open iterator pins files and memtables, so it is renewed after this many pieces. */
+  private static final int PIECES_PER_ITERATOR = 32;
+
   private final SlotImages all;
   private final SlotState part;
   private final SlotSummary summary;
   private final EngineSnapshot base;
   private boolean closed;
+  /** Kept between calls of {@link #stream}; it stands on {@link #streamedKey}. */
+  private @Nullable SlotCursor streaming;
+  private byte @Nullable [] streamedKey;
+  private int streamedPieces;
 
   SlotImage(SlotImages all, SlotState part, SlotSummary summary, EngineSnapshot base) {
     this.all = all;
@@ -59,18 +66,47 @@ public final class SlotImage implements AutoCloseable {
    * @throws ClosedException it is closed
    */
   public synchronized boolean read(byte @Nullable [] after, Taker taker) {
+    try {
+      return stream(after, taker);
+    } finally {
+      endStream();
+    }
+  }
+
+  /** Like {@link #read}, for a caller that continues soon. It keeps the iterator, because a new one starts with small disk reads. */
+  public synchronized boolean stream(byte @Nullable [] after, Taker taker) {
     if (closed) {
       throw new ClosedException();
     }
-    byte[] from = after == null ? Layout.DATA_FROM : Arrays.copyOf(after, after.length + 1);
-    try (SlotCursor cursor = new SlotCursor(WorkMeter.unbounded(), part, base, from, Layout.DATA_TO)) {
-      cursor.seek(from);
-      while (cursor.next()) {
-        if (!taker.take(cursor.key(), cursor.value())) {
-          return false;
-        }
+    SlotCursor cursor = cursorAfter(after);
+    while (cursor.next()) {
+      byte[] key = cursor.key();
+      if (!taker.take(key, cursor.value())) {
+        streamedKey = key;
+        return false;
       }
-      return true;
+    }
+    return true;
+  }
+
+  private SlotCursor cursorAfter(byte @Nullable [] after) {
+    boolean continues = after != null && Arrays.equals(after, streamedKey);
+    streamedKey = null;
+    if (streaming != null && continues && ++streamedPieces < PIECES_PER_ITERATOR) {
+      return streaming;
+    }
+    endStream();
+    byte[] from = after == null ? Layout.DATA_FROM : Arrays.copyOf(after, after.length + 1);
+    streaming = new SlotCursor(WorkMeter.unbounded(), part, base, from, Layout.DATA_TO);
+    streaming.seek(from);
+    return streaming;
+  }
+
+  private void endStream() {
+    if (streaming != null) {
+      streaming.close();
+      streaming = null;
+      streamedPieces = 0;
     }
   }
 
@@ -89,6 +125,7 @@ public final class SlotImage implements AutoCloseable {
   public synchronized void close() {
     if (!closed) {
       closed = true;
+      endStream();
       base.close();
       all.closed(this);
     }

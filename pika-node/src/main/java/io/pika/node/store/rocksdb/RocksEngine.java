@@ -34,6 +34,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -158,6 +159,8 @@ public final class RocksEngine implements StorageEngine {
         .setLevel0SlowdownWritesTrigger(FILES_BEFORE_OWN_BRAKE)
         .setLevel0StopWritesTrigger(2 * FILES_BEFORE_OWN_BRAKE)
         .setMaxBytesForLevelBase(firstLevelBytes)
+        // The store's own rows sort last. A file that held them with a table's would span the gap in which new slots are ingested.
+        .setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)))
         .setCompressionPerLevel(compression())
         .setEnableBlobFiles(true)
         .setMinBlobSize(LARGE_VALUE_BYTES).setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
