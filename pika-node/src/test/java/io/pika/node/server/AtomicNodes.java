@@ -17,7 +17,7 @@ final class AtomicNodes {
   final ServedCluster nodes;
 
   AtomicNodes(Path directory) throws IOException, InterruptedException {
-    nodes = new ServedCluster(directory, 3);
+    nodes = new ServedCluster(directory, 3, "lua-time-limit=60000", "request-timeout=60s");
     nodes.finalizeUpgrade();
     publish(CrossSlot.ATOMIC, 2);
   }
@@ -45,7 +45,11 @@ final class AtomicNodes {
     RespValue reply = RespValue.OK;
     for (String line : lines) {
       assertThat(reply.isError()).as("%s before %s", reply, line).isFalse();
-      reply = client.call(words(line));
+      try {
+        reply = client.call(words(line));
+      } catch (IOException e) {
+        throw new IOException("no reply to " + line, e);
+      }
     }
     return reply;
   }

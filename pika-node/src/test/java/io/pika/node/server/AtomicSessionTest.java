@@ -4,10 +4,14 @@ import static io.pika.node.server.AtomicNodes.call;
 import static io.pika.node.server.AtomicNodes.send;
 import static io.pika.node.server.AtomicNodes.texts;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.SlotRange;
+import io.pika.core.model.Table;
+import io.pika.core.model.TableState;
 import io.pika.node.engine.task.Escalation;
 import io.pika.node.script.Sha1;
 import io.pika.testkit.redis.RedisServer;
@@ -238,6 +242,41 @@ class AtomicSessionTest {
       found.addAll(texts(reply.items().getLast()));
     }
     assertThat(found).containsExactlyInAnyOrderElementsOf(keys);
+  }
+
+  @Test
+  void singleSlotWorkIsNoBarrierAndAKilledFunctionReleasesItsSlots() throws IOException {
+    String proven = "EVAL|return redis.call('incr', KEYS[1])|1|a";
+    call(client, proven, "FUNCTION|LOAD|#!lua name=l\nredis.register_function('spin', function(keys)"
+        + " redis.call('mset', keys[1], 100, keys[2], 100) while true do end end)");
+    RespConnection spinner = cluster.nodes.connect(2);
+    send(spinner, "FCALL spin 2 a c");
+    await().until(() -> call(other, "FUNCTION STATS").toString().contains("spin"));
+
+    // Node 1 leads the locked slot of "a", so this node forwards the requests and does not wait for them.
+    RespConnection pipeline = cluster.nodes.connect(3);
+    send(pipeline, proven, "MULTI", proven, "INCR a", "EXEC", "SET b 1",
+        "EVAL|return redis.call('incr', 'b')|1|b");
+    await().until(() -> !call(other, "GET b").isNull());
+    assertThat(call(other, "GET b").text()).isEqualTo("1");
+
+    assertThat(call(client, "FUNCTION KILL")).isEqualTo(RespValue.OK);
+    assertThat(spinner.read().text()).contains("killed");
+    await().until(() -> call(other, "GET b").text().equals("2"));
+    assertThat(call(other, "MGET a c").items()).containsExactly(RespValue.bulk("4"), new RespValue.Null());
+  }
+
+  @Test
+  void afterWaitAFollowerReadSeesTheWholeTransaction() throws IOException {
+    cluster.nodes.put(new Table(9, "copied", 2, TableState.READY, false, "", CrossSlot.ATOMIC,
+        List.of(new SlotRange(0, 0, 1, 1, List.of(1, 2), List.of(), 1), new SlotRange(1, 1, 1, 3, List.of(3, 2), List.of(), 1))));
+    call(client, "SELECT copied");
+    call(other, "SELECT copied", "READONLY");
+    for (int i = 1; i <= 20; i++) {
+      assertThat(call(client, "EVAL|" + INCR_BOTH + "|1|a|d", "WAIT 1 0").number()).isOne();
+      assertThat(List.of(call(other, "GET a"), call(other, "GET d")))
+          .containsOnly(RespValue.bulk(Integer.toString(i)));
+    }
   }
 
   @Test

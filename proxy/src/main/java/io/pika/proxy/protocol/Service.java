@@ -8,7 +8,7 @@ import static io.pika.proxy.protocol.Scope.TABLE;
 enum Service {
   ON_SESSION(Support.SERVED, SESSION, "on the connection"),
   IN_SLOT(Support.SERVED, KEY,
-      "in the slot of its keys; keys of different slots: CROSSSLOT, unless the table serves them"),
+      "in the slot of its keys; keys of different slots: as the table's cross-slot mode says"),
   SPLIT(Support.SPLIT, KEY, "cut by slot and put together again"),
   OVER_TABLE(Support.BROADCAST, TABLE, "at every leader of the table and put together again"),
 
