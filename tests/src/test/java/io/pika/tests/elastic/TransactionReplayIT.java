@@ -2,6 +2,7 @@ package io.pika.tests.elastic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.model.CrossSlot;
 import io.pika.testkit.process.ClusterNetwork;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
@@ -57,6 +58,15 @@ class TransactionReplayIT {
         cluster.pool().destroy(writers().get(i % 2));
       }
       awaitProgress.run();
+    }
+  }
+
+  @Test
+  void aGatewayForwardsTheTransactionsOfAClassicTable() throws IOException {
+    cluster.processes().createTable("classic", 4, CrossSlot.ATOMIC);
+    try (RespConnection client = cluster.connect("classic")) {
+      multi(client, 1);
+      script(client, 1);
     }
   }
 
