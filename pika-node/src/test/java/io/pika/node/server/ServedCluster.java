@@ -163,6 +163,10 @@ public final class ServedCluster implements AutoCloseable {
     return nodes.get(node - 1).server;
   }
 
+  int port(int node) {
+    return nodes.get(node - 1).clients.getPort();
+  }
+
   SlotExecutor executor(int node) {
     return nodes.get(node - 1).executor;
   }
@@ -188,8 +192,7 @@ public final class ServedCluster implements AutoCloseable {
 
   /** A client of one node, from 1. */
   public RespConnection connect(int node) throws IOException {
-    RespConnection connection = RespConnection.open("127.0.0.1", nodes.get(node - 1).clients.getPort(),
-        Duration.ofSeconds(20));
+    RespConnection connection = RespConnection.open("127.0.0.1", port(node), Duration.ofSeconds(20));
     connections.add(connection);
     return connection;
   }

@@ -61,7 +61,7 @@ class SeveralSlotsDifferentialTest {
   }
 
   /** Of a node with this heap. */
-  private static long longestValue() {
+  static long longestValue() {
     return Math.max(64L << 20, Runtime.getRuntime().maxMemory() / 8);
   }
 
