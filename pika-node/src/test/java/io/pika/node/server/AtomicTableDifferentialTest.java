@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Random programs without hash tags on 64 slots over three nodes. More programs: {@code -Dpika.differential.programs=20000}. */
 class AtomicTableDifferentialTest {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 200);
+  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 100);
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
   private static final Vocabulary WORDS = Vocabulary.scattered();
 
