@@ -269,7 +269,8 @@ class AtomicSessionTest {
   @Test
   void afterWaitAFollowerReadSeesTheWholeTransaction() throws IOException {
     cluster.nodes.put(new Table(9, "copied", 2, TableState.READY, false, "", CrossSlot.ATOMIC,
-        List.of(new SlotRange(0, 0, 1, 1, List.of(1, 2), List.of(), 1), new SlotRange(1, 1, 1, 3, List.of(3, 2), List.of(), 1))));
+        List.of(new SlotRange(0, 0, 1, 1, List.of(1, 2), List.of(), 1),
+            new SlotRange(1, 1, 1, 3, List.of(3, 2), List.of(), 1))));
     call(client, "SELECT copied");
     call(other, "SELECT copied", "READONLY");
     for (int i = 1; i <= 20; i++) {

@@ -209,7 +209,8 @@ class GatewayIT {
     RespConnection reader = blocked("XREAD BLOCK %s STREAMS s t $ $", "1");
     RespConnection consumer = blocked("XREADGROUP GROUP g c BLOCK %s STREAMS s t > >", "1");
     await().atMost(ServerlessCluster.TIMEOUT).until(
-        () -> call(client, "XREAD BLOCK 1 STREAMS s t $ $", "BRPOP a b 0.01").isNull() && cluster.state(table).equals("suspended"));
+        () -> call(client, "XREAD BLOCK 1 STREAMS s t $ $", "BRPOP a b 0.01").isNull()
+            && cluster.state(table).equals("suspended"));
     long epoch = cluster.epoch(table);
     assertThat(call(client, "BRPOP b a 0.2").isNull()).isTrue();
     assertThat(call(client, "XREAD BLOCK 100 STREAMS t s $ $").isNull()).isTrue();
