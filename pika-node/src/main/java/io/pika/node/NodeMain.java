@@ -313,10 +313,15 @@ public final class NodeMain implements AutoCloseable {
         node.roles.metrics());
     LOG.info("node {} serves clients on {}, peers on {}, metrics on {}", self, node.listeners.clients(),
         node.listeners.peers(), node.listeners.admin());
-    return new GracefulShutdown(control.lifecycle(), node.roles, peerServer.stats(),
+    return shutdown(node, data, peerServer);
+  }
+
+  private static GracefulShutdown shutdown(Joined node, @Nullable DataPlane data, PeerServer peerServer) {
+    Store store = node.local.store;
+    return new GracefulShutdown(node.control.lifecycle(), node.roles, peerServer.stats(),
         () -> store == null ? 0 : store.snapshots().count(),
         () -> data != null && data.raft.transferLeaderships(),
-        settings.get(NodeSettings.SHUTDOWN_TIMEOUT));
+        node.settings.get(NodeSettings.SHUTDOWN_TIMEOUT));
   }
 
   private DataPlane openDataPlane(Joined node, Store store, TopologyLeadership leadership,

@@ -190,10 +190,7 @@ public final class NodeServer implements AutoCloseable {
     this.libraries = new TableLibraries(parts.topology(), runner.libraries());
     Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
         new ScriptAuthorizer(users, accessLog, statistics));
-    this.scripting = new ScriptingCommands(new ScriptTable(scriptCache), scriptCache,
-        new FunctionCommands(libraries, runner.libraries(), parts.attachments(), runner.running()),
-        runner.running(),
-        new OtherNodes(parts.self(), parts.topology(), parts.upstream()), pools.functions);
+    this.scripting = scriptingCommands(runner);
     this.longReplies = new LongReplies(() -> settings.get(NodeSettings.LONG_REPLY_BYTES), pools.pieces);
     this.jobs = new SlotJobs(CommandHandlers
         .create(new Limits(() -> ServerLimits.longestValue(settings), RouterOptions.DEFAULTS.maxReplyBytes()),
@@ -236,6 +233,13 @@ public final class NodeServer implements AutoCloseable {
     follow(settings, budget);
     parts.engine().executor().ifPresent(this::attach);
     parts.topology().listen(this::topologyChanged);
+  }
+
+  private ScriptingCommands scriptingCommands(ScriptRunner runner) {
+    return new ScriptingCommands(new ScriptTable(scriptCache), scriptCache,
+        new FunctionCommands(libraries, runner.libraries(), parts.attachments(), runner.running()),
+        runner.running(),
+        new OtherNodes(parts.self(), parts.topology(), parts.upstream()), pools.functions);
   }
 
   private ScriptRunner scriptRunner(Settings settings) {

@@ -18,7 +18,7 @@ import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.slot.HeavyKeys;
 import io.pika.node.store.slot.NonBlockingReader;
-import io.pika.node.store.slot.SlotChanges;
+import io.pika.node.store.undo.SlotChanges;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.Snapshots;

@@ -7,7 +7,7 @@ import io.pika.node.store.api.KeyVisitor;
 import io.pika.node.store.api.ScanPage;
 import io.pika.node.store.engine.KeyReader;
 import io.pika.node.store.format.Layout;
-import io.pika.node.store.slot.BufferedVisitor;
+import io.pika.node.store.undo.BufferedVisitor;
 import io.pika.node.store.slot.KeyCursor;
 import io.pika.node.store.slot.OrphanedKeys;
 import io.pika.node.store.slot.RandomDraw;

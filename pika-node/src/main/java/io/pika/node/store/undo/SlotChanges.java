@@ -1,4 +1,4 @@
-package io.pika.node.store.slot;
+package io.pika.node.store.undo;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.node.store.api.ChangeListener;

@@ -1,4 +1,4 @@
-package io.pika.node.store.slot;
+package io.pika.node.store.undo;
 
 import io.pika.node.store.api.CacheMissException;
 import io.pika.node.store.api.Entry;

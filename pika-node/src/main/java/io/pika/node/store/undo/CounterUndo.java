@@ -1,6 +1,7 @@
-package io.pika.node.store.slot;
+package io.pika.node.store.undo;
 
 import io.pika.node.store.api.KeyspaceCounters;
+import io.pika.node.store.slot.SlotState;
 
 /** Restores a slot's INFO counters, so that a command that misses and repeats counts once. */
 public final class CounterUndo {
