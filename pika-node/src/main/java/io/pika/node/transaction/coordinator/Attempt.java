@@ -1,12 +1,8 @@
 package io.pika.node.transaction.coordinator;
 
-import io.pika.node.store.api.Entry;
 import io.pika.node.transaction.keyspace.TableKeySpace;
 import io.pika.node.transaction.keyspace.TransactionMemory;
-import io.pika.node.transaction.protocol.Message;
-import io.pika.node.transaction.protocol.Response;
 import io.pika.proxy.protocol.Reply;
-import java.util.List;
 
 /** Locks, runs and commits a transaction under one id. Blocks. */
 final class Attempt {
@@ -28,7 +24,7 @@ final class Attempt {
   Reply run(RunLength length, TwoPhaseCommit commit) {
     while (true) {
       locks.acquire();
-      locks.watched().forEach(this::requireUnexpired);
+      requireWatchesUnexpired();
       long endMs = node.timer().nowMs() + submission.timeouts().runMs();
       try (TableKeySpace keys = open(locks.nowMs())) {
         locks.declaredSlots().forEach(slot -> keys.preload(slot, locks.lockOf(slot).results().array()));
@@ -50,19 +46,9 @@ final class Attempt {
   }
 
   /** A slot checks its watches when it is locked, but a key can expire while the attempt waits for other slots. */
-  private void requireUnexpired(int slot, List<Message.WatchedKey> watched) {
-    Response.Locked lock = locks.lockOf(slot);
-    if (lock.nowMs() == locks.nowMs()) {
-      return;
-    }
-    try (TableKeySpace atLock = open(lock.nowMs())) {
-      atLock.preload(slot, lock.results().array());
-      for (Message.WatchedKey each : watched) {
-        Entry entry = atLock.find(each.key().array());
-        if (entry != null && entry.expiredAt(locks.nowMs())) {
-          throw new AbortException(new AbortException.Touched());
-        }
-      }
+  private void requireWatchesUnexpired() {
+    if (submission.procedure().watched().stream().anyMatch(each -> each.stamp().hasExpired(locks.nowMs()))) {
+      throw new AbortException(new AbortException.Touched());
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commit protocol under crashes and network faults. {@code -Dpika.seed} sets the first seed, and {@code -Dpika.seeds} their number. */
 class TransactionSimTest {
@@ -164,10 +165,11 @@ class TransactionSimTest {
     assertThat(waiting).isCompletedWithValue(TransactionErrors.LOCK_TIMEOUT);
   }
 
-  @Test
-  void aWatchedKeyThatExpiresWhileOtherSlotsAreLockedAbortsTheTransaction() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1 << 20})
+  void aWatchedKeyThatExpiresWhileOtherSlotsAreLockedAbortsTheTransaction(int valueBytes) {
     byte[] key = cluster.keyIn(1);
-    cluster.slotOf(key).keys.put(key, Entry.string(key, 200));
+    cluster.slotOf(key).keys.put(key, Entry.string(new byte[valueBytes], 200));
     var _ = hold(5, 400);
     cluster.scheduler.runFor(10);
     CompletableFuture<Reply> exec = cluster.submit(1, new Procedure(List.of(key, cluster.keyIn(5)),
