@@ -129,7 +129,7 @@ final class LockSet implements SlotReader {
 
   private Bytes initialReads(int slot) {
     List<byte[]> declared = keys.get(slot);
-    return declared == null ? NO_READS : Bytes.of(SlotReads.initial(declared));
+    return declared == null ? NO_READS : Bytes.of(SlotReads.initial(declared, keys.size()));
   }
 
   private void record(int slot, Delivery delivery) {
@@ -203,10 +203,6 @@ final class LockSet implements SlotReader {
 
   Set<Integer> declaredSlots() {
     return keys.keySet();
-  }
-
-  Map<Integer, List<Message.WatchedKey>> watched() {
-    return watched;
   }
 
   /** A lost lock is noticed at the next read, or at the commit. */

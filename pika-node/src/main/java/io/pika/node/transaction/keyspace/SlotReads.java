@@ -41,6 +41,8 @@ public final class SlotReads {
 
   /** An initial read omits what does not fit, since the transaction may only overwrite it. */
   private static final int INITIAL_BYTES = 256 << 10;
+  /** Of all initial reads of a transaction, whose replies arrive before its memory limit applies. */
+  private static final int ALL_INITIAL_BYTES = 16 << 20;
   /** A collection up to this size is sent with its entry. */
   private static final int SMALL_SIZE = 32;
   /** Of a larger list or sorted set, each end is. */
@@ -62,9 +64,9 @@ public final class SlotReads {
     this.slot = slot;
   }
 
-  /** The read to send with a slot's lock request. Its reply goes to {@link TableKeySpace#preload}. */
-  public static byte[] initial(List<byte[]> keys) {
-    Encoder out = request(ENTRIES).number(INITIAL_BYTES);
+  /** The read to send with the lock request for one of a transaction's slots. Its reply goes to {@link TableKeySpace#preload}. */
+  public static byte[] initial(List<byte[]> keys, int slotCount) {
+    Encoder out = request(ENTRIES).number(Math.min(INITIAL_BYTES, ALL_INITIAL_BYTES / slotCount));
     keys.stream().map(Bytes::of).distinct().forEach(key -> out.bytes(key.array()));
     return out.toArray();
   }
@@ -85,7 +87,7 @@ public final class SlotReads {
   }
 
   void lock() {
-    reader.read(slot, initial(List.of()));
+    reader.read(slot, initial(List.of(), 1));
   }
 
   /** Empty if the value is longer than the limit. */

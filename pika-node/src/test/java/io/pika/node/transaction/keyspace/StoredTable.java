@@ -91,7 +91,7 @@ final class StoredTable implements SlotReader {
 
   void preload(TableKeySpace space, byte[] key) {
     int slot = partitioner.slot(key);
-    space.preload(slot, read(slot, SlotReads.initial(List.of(key))));
+    space.preload(slot, read(slot, SlotReads.initial(List.of(key), 1)));
   }
 
   void commit(TableKeySpace space) {

@@ -105,12 +105,25 @@ class TableKeySpaceTest {
     commit("SET {t}a 1 PX 10", "HSETEX {t}h PX 10 FIELDS 1 f v");
     int slot = new HashSlots(64).slot(StoreBench.bytes("t"));
     byte[] reply = table.read(slot,
-        SlotReads.initial(List.of(StoreBench.bytes("{t}a"), StoreBench.bytes("{t}h"))));
+        SlotReads.initial(List.of(StoreBench.bytes("{t}a"), StoreBench.bytes("{t}h")), 1));
     bench.nowMs += 10;
     TableKeySpace space = table.begin(memory);
     space.preload(slot, reply);
     assertThat(run(space, "DEL {t}a {t}h")).isEqualTo(":0");
     assertThat(space.writeSets()).isEmpty();
+  }
+
+  @Test
+  void aTransactionOnManySlotsPrefetchesLessFromEach() {
+    commit("SET a " + "x".repeat(100_000));
+    byte[] key = StoreBench.bytes("a");
+    int slot = new HashSlots(64).slot(key);
+    assertThat(table.read(slot, SlotReads.initial(List.of(key), 64))).hasSizeGreaterThan(100_000);
+    byte[] reply = table.read(slot, SlotReads.initial(List.of(key), 1024));
+    assertThat(reply).isEmpty();
+    TableKeySpace space = table.begin(memory);
+    space.preload(slot, reply);
+    assertThat(run(space, "STRLEN a")).isEqualTo(":100000");
   }
 
   @Test
