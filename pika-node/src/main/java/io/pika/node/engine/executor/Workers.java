@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,10 +51,10 @@ public final class Workers implements AutoCloseable {
     this.threads = Math.max(FEWEST, threads);
     this.line = line;
     AtomicInteger number = new AtomicInteger();
-    pool = new ThreadPoolExecutor(this.threads, this.threads, 30, TimeUnit.SECONDS,
-        new LinkedBlockingQueue<>(), work -> Thread.ofPlatform().daemon()
+    // take() bounds the busy threads. A fixed pool would start them all and rotate through them, even for serial work.
+    pool = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 30, TimeUnit.SECONDS,
+        new SynchronousQueue<>(), work -> Thread.ofPlatform().daemon()
             .name(name + "-" + number.incrementAndGet()).unstarted(work));
-    pool.allowCoreThreadTimeOut(true);
   }
 
   /** Tables that map to the same number take turns and are limited as one. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
@@ -54,6 +55,19 @@ class WorkersTest {
     assertThat(offer(MODEST, "modest")).isTrue();
     await().until(() -> begun.contains("modest"));
     assertThat(begun).containsExactlyInAnyOrder("greedy0", "greedy1", "modest");
+  }
+
+  @Test
+  void anIdleThreadIsReused() {
+    Thread first = threadOfNextWork();
+    await().until(() -> first.getState() == Thread.State.TIMED_WAITING);
+    assertThat(threadOfNextWork()).isSameAs(first);
+  }
+
+  private Thread threadOfNextWork() {
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
+    workers.offer(MODEST, () -> thread.complete(Thread.currentThread()));
+    return thread.join();
   }
 
   @Test
