@@ -439,10 +439,15 @@ public final class Store implements AutoCloseable {
   /** Looks in RocksDB for slots with keys that expire, and puts them among the {@link #due} ones. */
   public void findDue() {
     tables().forEach(this::findDue);
+    transactionSlots().markComplete();
   }
 
   public void findDue(int table) {
-    try (SlotWalk walk = walk(table, 0, RecordBuffer.WHOLE_TABLE - 1)) {
+    findDue(table, 0, RecordBuffer.WHOLE_TABLE - 1);
+  }
+
+  public void findDue(int table, int from, int to) {
+    try (SlotWalk walk = walk(table, from, to)) {
       for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
         slots.findDue(table, slot);
       }

@@ -91,6 +91,9 @@ public final class SingleSlotRunner {
     if (!locks.isSharded(task.table())) {
       return;
     }
+    if (!WorkingSet.isNeeded(store) && !store.transactionSlots().isComplete()) {
+      store.findDue(task.table(), task.from(), task.to());
+    }
     // A compute node serves before it has listed its slots for recovery.
     List<Integer> candidates = WorkingSet.isNeeded(store)
         ? IntStream.rangeClosed(task.from(), task.to()).boxed().toList()

@@ -14,6 +14,16 @@ public final class TransactionSlots {
   }
 
   private final NavigableSet<Slot> slots = new ConcurrentSkipListSet<>();
+  private volatile boolean complete;
+
+  /** False after a start, until the stored slots of all tables have been searched. */
+  public boolean isComplete() {
+    return complete;
+  }
+
+  public void markComplete() {
+    complete = true;
+  }
 
   public void add(int table, int slot) {
     slots.add(new Slot(table, slot));

@@ -67,7 +67,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transaction locks on the real executor and store. All tasks share one event loop, so a blocked thread would hang a test. */
 @ParameterizedClass
@@ -374,9 +376,14 @@ class SlotLocksTest {
     assertThat(get().text()).isEqualTo("old");
   }
 
-  @Test
-  void tableWideCommandsSeeAPreparedTransaction() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void tableWideCommandsSeeAPreparedTransaction(boolean afterRestart) {
     prepare(FIRST, keys -> keys.put(bytes("l"), Entry.string(bytes("v"), 0)));
+    if (afterRestart) {
+      store().flush();
+      restart();
+    }
     CompletableFuture<String> count = range(RangeExecutor::count);
     CompletableFuture<String> names = range((ranges, task) -> ranges.keys(task, KeyFilter.ALL));
     until(() -> executor.locks().waiting() == 2);
