@@ -5,10 +5,12 @@ import io.pika.testkit.redis.RedisServer;
 import io.pika.tests.bench.report.MovePage;
 import io.pika.tests.bench.run.MovePlan;
 import io.pika.tests.bench.run.Moving;
+import io.pika.tests.bench.server.Builds;
 import io.pika.tests.bench.server.PikaServers;
 import io.pika.tests.bench.server.RedisPair;
 import io.pika.tests.bench.server.Workplace;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +41,8 @@ final class MoveCommand extends MeasuringCommand {
       .of();
 
   @Option(names = "--skip-redis", description = "Only the nodes.") private boolean skipRedis;
+
+  @Option(names = "--build", paramLabel = "BUILD", description = "Measure this git revision or built checkout instead of the current code.") private String build = "";
 
   MoveCommand(Surroundings surroundings) {
     super(surroundings);
@@ -72,7 +76,8 @@ final class MoveCommand extends MeasuringCommand {
   private Moving.Findings ours(MovePlan plan) throws IOException, InterruptedException {
     surroundings.err().println("starting a manager and two nodes, filling one");
     try (Workplace workplace = Workplace.in(surroundings.root())) {
-      PikaServers pika = PikaServers.start(surroundings.root(), workplace, settings);
+      Path checkout = build.isEmpty() ? surroundings.root() : new Builds(surroundings.root()).obtain(build);
+      PikaServers pika = PikaServers.start(checkout, workplace, settings);
       pika.setNode(2, settings);
       pika.up(2);
       try (AdminApi api = pika.api()) {
