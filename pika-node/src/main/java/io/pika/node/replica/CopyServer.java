@@ -188,13 +188,13 @@ final class CopyServer implements AutoCloseable {
       Chunk chunk = readAhead == null ? open.next(null) : readAhead;
       bytes.add(chunk.bytes().length);
       LockSupport.parkNanos(Math.min(rate.reserve(chunk.bytes().length), LONGEST_PAUSE_NANOS));
+      pace.given();
       CopyMessage.send(connection, new CopyMessage.Piece(chunk));
       if (chunk.last()) {
         CopyMessage.send(connection, new CopyMessage.Given(open.given()));
         closeSource();
       } else {
         readAhead = open.next(open.furthest());
-        pace.given();
       }
     }
 
