@@ -45,7 +45,7 @@ final class BankClient {
 
     UnavailableException(String error) {
       super(error);
-      outcome = error.startsWith("IOERR") || error.contains("unknown") ? Outcome.UNKNOWN : Outcome.ABORTED;
+      outcome = error.matches("IOERR .*|NOREPLICAS .* kept or lost") ? Outcome.UNKNOWN : Outcome.ABORTED;
     }
   }
 
