@@ -79,8 +79,12 @@ class ShutdownIT {
     serverless.pool().stopRefilling();
     try (StrictLoad load = new StrictLoad(serverless.gateway(), SERVERLESS, "compute")) {
       terminate(List.of(serverless.compute(SERVERLESS).orElseThrow()));
+      // A target that prewarms too slowly is released, and the table then needs a new process.
+      serverless.pool().startRefilling();
       load.verify();
     }
+    serverless.awaitIdleCompute();
+    serverless.pool().stopRefilling();
   }
 
   private void stopAllNodesAtOnce() {

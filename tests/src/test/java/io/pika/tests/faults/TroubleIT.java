@@ -190,6 +190,7 @@ class TroubleIT {
     int refused = 0;
     for (int i = 0; i < times; i++) {
       try (RespConnection client = node.connect()) {
+        client.timeout(Duration.ofMinutes(2)); // A guess queues behind all other hashes.
         RespValue auth = client.call("AUTH", "trouble", "wrong" + guesser + "-" + i);
         RespValue select = client.call("SELECT", "trouble");
         refused += select.isError() ? 1 : 0;
