@@ -17,7 +17,7 @@ public final class RangeCache {
 
   private final long mostBytes;
   private final ArrayDeque<CachedRange> ranges = new ArrayDeque<>();
-  private long bytes;
+  private volatile long bytes;
   private int removed;
   private final LongAdder read = new LongAdder();
   private final AtomicInteger credit = new AtomicInteger(FIRST_CREDIT);
@@ -58,6 +58,8 @@ public final class RangeCache {
       removed = 0;
     }
   }
+
+  boolean isFull() { return bytes > mostBytes - mostBytes / 16; }
 
   /** Returns all of it, or nothing. */
   int borrow(int lot) {

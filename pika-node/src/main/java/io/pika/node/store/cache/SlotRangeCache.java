@@ -42,11 +42,13 @@ public final class SlotRangeCache {
    */
   private static final int MOST_CREDIT = 512;
   private static final int LOT = MOST_CREDIT / 4;
-  private static final int READ = 12;
-  /** Per range. Otherwise a few hot ranges, such as a rank index, would pay for endless loads that nobody uses. */
-  private static final int MAX_EARNED = 4 * READ;
-  private static final int SEEK = 4;
   private static final int FIND = 1;
+  private static final int READ = 12;
+  /** A load into a full cache also loses the hits of the range that it evicts. */
+  private static final int EVICTING_READ = 64;
+  /** Per range. Otherwise a few hot ranges, such as a rank index, would pay for endless loads that nobody uses. */
+  private static final int MAX_EARNED = READ_FROM * FIND;
+  private static final int SEEK = 4;
   private static final int TRY_EVERY = 32;
   /** With so many ranges those are looked for that had to make room. */
   private static final int SWEEP_LEAST = 64;
@@ -145,13 +147,14 @@ public final class SlotRangeCache {
 
   /** Reads what lies around a key, and keeps it if it is not too large. False: it is not worth it. Never call it during a flush of the slot. */
   public boolean read(byte[] key, Region region, byte[] prefix, KeyReader engine) {
-    if (credit < READ) {
+    int cost = cache.isFull() ? EVICTING_READ : READ;
+    if (credit < cost) {
       credit += cache.borrow(LOT);
     }
-    if (credit < READ && ++refused % TRY_EVERY != 0) {
+    if (credit < cost && ++refused % TRY_EVERY != 0) {
       return false;
     }
-    credit = Math.max(0, credit - READ);
+    credit = Math.max(0, credit - cost);
     cache.countRead();
     int place = makeRoomAt(key);
     byte[] low = place == 0 ? region.from : later(ranges.get(place - 1).to(), region.from);
@@ -222,7 +225,7 @@ public final class SlotRangeCache {
       if (isLarge || after == READ_FROM || passed > MOST_PASSED_BYTES || bytes > MOST_BYTES && !isBefore) {
         return new CachedRange(from, next, keys, values);
       }
-      byte[] value = rocks.value(region.mostOfValue);
+      byte[] value = length == 0 ? Layout.NO_VALUE : rocks.value(region.mostOfValue);
       passed += isBefore ? 0 : length;
       keys.add(next);
       values.add(value);
