@@ -1,6 +1,7 @@
 package io.pika.node.store;
 
 import io.pika.core.settings.NodeMemory;
+import io.pika.node.store.cache.RowCache;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -25,6 +26,10 @@ public final class MemoryLoan implements AutoCloseable {
   private static final int FEW_WRITES = 64;
   /** Each try is a pause: one that gains less than this part of the heap is the last. */
   private static final int LEAST_GAIN = 8;
+  /** This part of the budget stays free for what the process allocates between two checks. */
+  private static final int HEADROOM = 8;
+  /** An excess below this part of the budget is not worth locking the allocator. */
+  private static final int TRIM_THRESHOLD = 64;
 
   private final Store store;
   private final NodeMemory shares;
@@ -48,6 +53,12 @@ public final class MemoryLoan implements AutoCloseable {
 
     /** Returns when the heap is not much larger than what lives in it. */
     void shrinkHeap();
+
+    /** The resident set size, or 0 if it is unknown. */
+    long rssBytes();
+
+    /** Returns freed native memory to the operating system. */
+    void trimNativeHeap();
   }
 
   public MemoryLoan(Store store, NodeMemory shares, Lender lender) {
@@ -81,7 +92,7 @@ public final class MemoryLoan implements AutoCloseable {
   }
 
   void look() {
-    store.slots().rowCache().keepLent(shares.spareBytes(lender.heapBytes(), lender.directBytes()));
+    resizeLoan();
     if (++looks % LOOKS_UNTIL_SHRINKING != 0) {
       return;
     }
@@ -97,6 +108,32 @@ public final class MemoryLoan implements AutoCloseable {
     }
     evictionsBefore = evictions;
     logBefore = log;
+  }
+
+  /** The shares omit flush batches, oversized memtables and what the allocator retains, so the measured size caps the loan too. */
+  private void resizeLoan() {
+    RowCache cache = store.slots().rowCache();
+    long room = roomAfterTrimming();
+    long borrowed = cache.borrowedBytes();
+    cache.keepLent(
+        Math.clamp(borrowed + room, 0, shares.spareBytes(lender.heapBytes(), lender.directBytes())));
+    if (borrowed > 0 && needsTrim(room)) {
+      lender.trimNativeHeap();
+    }
+  }
+
+  private long roomAfterTrimming() {
+    long target = shares.budgetBytes() - shares.budgetBytes() / HEADROOM;
+    long room = target - lender.rssBytes();
+    if (!needsTrim(room)) {
+      return room;
+    }
+    lender.trimNativeHeap();
+    return target - lender.rssBytes();
+  }
+
+  private boolean needsTrim(long room) {
+    return room < -shares.budgetBytes() / TRIM_THRESHOLD;
   }
 
   private void shrinkHeap() {

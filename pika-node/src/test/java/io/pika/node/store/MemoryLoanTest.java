@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // JUnit
 class MemoryLoanTest implements MemoryLoan.Lender {
   private static final long MIB = 1 << 20;
-  private static final NodeMemory SHARES = new NodeMemory(0, 4 * MIB, 4 * MIB);
+  private static final NodeMemory SHARES = new NodeMemory(16 * MIB, 4 * MIB, 4 * MIB);
   private static final long OWN = 2 * MIB;
 
   @TempDir Path directory;
@@ -33,6 +33,18 @@ class MemoryLoanTest implements MemoryLoan.Lender {
   private long direct;
   private long heap;
   private int shrinkings;
+  private long otherResident;
+  private long retainedByAllocator;
+
+  @Override
+  public long rssBytes() {
+    return otherResident + retainedByAllocator + store.slots().rowCache().stats().reservedBytes();
+  }
+
+  @Override
+  public void trimNativeHeap() {
+    retainedByAllocator = 0;
+  }
 
   @Override
   public long directBytes() {
@@ -91,6 +103,29 @@ class MemoryLoanTest implements MemoryLoan.Lender {
     } finally {
       store.locks().unlock(stripes);
     }
+  }
+
+  @Test
+  void memoryOutsideTheSharesReducesTheLoanUntilItIsFreed() {
+    loan.look();
+    assertThat(taken()).isGreaterThan(6 * MIB);
+    otherResident = 10 * MIB;
+    loan.look();
+    assertThat(taken()).isBetween(3 * MIB, 4 * MIB);
+    otherResident = 0;
+    loan.look();
+    assertThat(taken()).isGreaterThan(6 * MIB);
+  }
+
+  @Test
+  void theAllocatorIsTrimmedOnlyNearTheBudgetAndBeforeTheCacheShrinks() {
+    retainedByAllocator = MIB;
+    loan.look();
+    assertThat(retainedByAllocator).isEqualTo(MIB);
+    long cached = taken();
+    retainedByAllocator = 10 * MIB;
+    loan.look();
+    assertThat(rssBytes()).isEqualTo(cached);
   }
 
   @Test

@@ -63,6 +63,16 @@ public final class ProcessMemory implements MemoryLoan.Lender {
     return Runtime.getRuntime().totalMemory();
   }
 
+  @Override
+  public long rssBytes() {
+    return residentBytes();
+  }
+
+  @Override
+  public void trimNativeHeap() {
+    NativeHeap.trim();
+  }
+
   /** G1 gives memory back only when it has marked all that lives, and then by these ratios. It does so beside the clients: see etc/jvm. */
   @Override
   public void shrinkHeap() {

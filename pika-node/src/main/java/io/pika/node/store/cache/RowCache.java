@@ -80,6 +80,11 @@ public final class RowCache implements AutoCloseable {
     }
   }
 
+  /** The part of the loan that is allocated. */
+  public long borrowedBytes() {
+    return Math.max(0, stats().reservedBytes() - ownBytes);
+  }
+
   /** False: it has next to nothing. Hashes spread keys evenly, so one segment stands for all. */
   public boolean mayNeedLoan() {
     return segments[0].stats().usedBytes() * segments.length > ownBytes / 8;
