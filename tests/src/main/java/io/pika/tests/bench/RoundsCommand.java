@@ -12,7 +12,7 @@ abstract class RoundsCommand extends MeasuringCommand {
 
   @Option(names = "--duration", paramLabel = "SECONDS", defaultValue = "1", description = "Length of a turn. Default: ${DEFAULT-VALUE}.") private double seconds;
 
-  @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "6", description = "Warm-up of each case. Default: ${DEFAULT-VALUE}.") private int warmUp;
+  @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "30", description = "Longest warm-up of a case. It ends once the JIT compiler is idle. Default: ${DEFAULT-VALUE}.") private int warmUp;
 
   RoundsCommand(Surroundings surroundings) {
     super(surroundings);

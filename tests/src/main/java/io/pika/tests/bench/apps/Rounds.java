@@ -4,6 +4,7 @@ import io.pika.tests.bench.load.Distribution;
 import io.pika.tests.bench.load.Extent;
 import io.pika.tests.bench.load.SequentialDraw;
 import io.pika.tests.bench.run.Median;
+import io.pika.tests.bench.server.ProcessFigures;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -16,11 +17,15 @@ import java.util.stream.IntStream;
 
 /** Runs cases on all sides in alternating turns, and prints a Markdown row for each. */
 public final class Rounds {
+  private static final Duration WARM_UP_TURN = Duration.ofSeconds(2);
+  /** A side is warm once its JIT compiler uses less CPU time than this during a warm-up turn. */
+  private static final double WARM_COMPILER_SECONDS = 0.2;
+
   private final List<Side> sides;
   private final Timing timing;
   private final PrintWriter out;
 
-  /** The warm-up is for the JIT compiler; see {@link #measure(String, Run)}. */
+  /** {@code warmUp} is the longest warm-up of a case. */
   public record Timing(int rounds, Duration turn, Duration warmUp) {}
 
   /** One turn of one side. Returns its rate per second. */
@@ -68,9 +73,8 @@ public final class Rounds {
   /** Only Pika's sides, which have a table name, warm up. */
   public void measure(String title, Run run) throws IOException, InterruptedException {
     for (Side side : sides) {
-      if (timing.warmUp().isPositive() && !side.target().table().isEmpty()) {
-        run.rate(side, timing.warmUp(), 0);
-        side.rest();
+      if (!side.target().table().isEmpty()) {
+        warmUp(side, run);
       }
     }
     List<List<Double>> rates = new ArrayList<>();
@@ -78,6 +82,18 @@ public final class Rounds {
       rates.add(round(run, round));
     }
     out.println(row(title, rates));
+  }
+
+  private void warmUp(Side side, Run run) throws IOException, InterruptedException {
+    List<Long> pids = side.target().pids();
+    for (int turn = 0; WARM_UP_TURN.multipliedBy(turn).compareTo(timing.warmUp()) < 0; turn++) {
+      double before = ProcessFigures.compilerSeconds(pids);
+      run.rate(side, WARM_UP_TURN, -turn);
+      if (turn > 0 && ProcessFigures.compilerSeconds(pids) - before < WARM_COMPILER_SECONDS) {
+        break;
+      }
+    }
+    side.rest();
   }
 
   private List<Double> round(Run run, int round) throws IOException, InterruptedException {
@@ -89,9 +105,12 @@ public final class Rounds {
     return rates;
   }
 
-  public void memory() {
-    out.printf("| resident memory | %s |%n", String.join(" | ",
-        sides.stream().map(side -> (side.target().figures().rssBytes() >> 20) + " MB").toList()));
+  public void memory() throws IOException {
+    List<String> cells = new ArrayList<>();
+    for (Side side : sides) {
+      cells.add((ProcessFigures.peakRssBytes(side.target().pids()) >> 20) + " MB");
+    }
+    out.printf("| peak RSS of the largest process | %s |%n", String.join(" | ", cells));
   }
 
   /** Each side's median rate, and the median of the first side's ratios to it. */

@@ -19,7 +19,7 @@ import java.util.List;
  * @param login the commands that each connection starts with
  */
 public record Side(String name, Target target, int database, List<String> login) {
-  private static final Duration MAX_REST = Duration.ofSeconds(20);
+  private static final Duration MAX_REST = Duration.ofSeconds(5);
 
   public Side(String name, Target target, int database) {
     this(name, target, database, List.of("SELECT " + database));

@@ -17,6 +17,7 @@ import org.HdrHistogram.Histogram;
 public final class Moving {
   private static final int FILL_CONNECTIONS = 8;
   private static final int FILL_BATCH = 64;
+  private static final int WARM_UP_PERIODS = 6;
   private static final Duration QUIET = Duration.ofMinutes(10);
 
   private final MovePlan plan;
@@ -59,7 +60,7 @@ public final class Moving {
     Quiet.await(server, QUIET);
     try (RoamingClients clients = new RoamingClients(plan, server.port())) {
       // What is compiled and connected at first is nobody's latency.
-      Thread.sleep(plan.before());
+      Thread.sleep(plan.before().multipliedBy(WARM_UP_PERIODS));
       clients.latency();
       Thread.sleep(plan.before());
       Histogram before = clients.latency();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What the system has counted of some processes until now, from Linux' {@code /proc}; children that have ended are in it.
@@ -32,6 +33,35 @@ public record ProcessFigures(double cpuSeconds, long rssBytes, long writtenBytes
       written += field(Files.readString(process.resolve("io")), "write_bytes:");
     }
     return new ProcessFigures(cpu, rss, written);
+  }
+
+  /** The highest resident memory that any one of the processes has had. */
+  public static long peakRssBytes(List<Long> pids) throws IOException {
+    long peak = 0;
+    for (long pid : pids) {
+      peak = Math.max(peak, field(Files.readString(Path.of("/proc/" + pid, "status")), "VmHWM:"));
+    }
+    return peak * KILOBYTE;
+  }
+
+  /** The CPU time of the processes' live JIT compiler threads. */
+  public static double compilerSeconds(List<Long> pids) throws IOException {
+    double seconds = 0;
+    for (long pid : pids) {
+      try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid, "task"))) {
+        seconds += threads.mapToDouble(ProcessFigures::compilerSeconds).sum();
+      }
+    }
+    return seconds;
+  }
+
+  private static double compilerSeconds(Path thread) {
+    try {
+      String stat = Files.readString(thread.resolve("stat"));
+      return stat.contains(" CompilerThre") ? cpuSeconds(stat) : 0;
+    } catch (IOException threadEnded) {
+      return 0;
+    }
   }
 
   /** Of all cores, since the machine's start: for so long its host has kept a virtual machine waiting. */
