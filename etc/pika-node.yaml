@@ -101,6 +101,7 @@
 #long-reply-bytes: 1mb                           # larger replies are streamed (changeable)
 #long-reply-timeout: 60s                         # close a client that stops reading a streamed reply (changeable)
 #request-timeout: 5s                             # how long a command waits for another node
+#broadcast-timeout: 500ms                        # how long PUBLISH and similar commands wait for each node
 
 # --- Threads and scripts -----------------------------------------------------------------------------------------
 #io-threads: 0                                   # 0: number of cores minus one, at most 4

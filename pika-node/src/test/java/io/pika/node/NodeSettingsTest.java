@@ -63,6 +63,7 @@ class NodeSettingsTest {
       long-reply-bytes: 1mb
       long-reply-timeout: 1m
       request-timeout: 5s
+      broadcast-timeout: 500ms
       fsync: everysec
       acks-timeout: 3s
       repl-log-size: 256mb

@@ -15,6 +15,7 @@ import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import io.pika.proxy.protocol.SubCommand;
 import io.pika.proxy.routing.ReplyReader;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +33,6 @@ import java.util.function.Consumer;
  * bounded; beyond the bound messages to it are dropped and counted. Any thread.
  */
 public final class OtherNodes {
-  /** How long an answer is waited for. */
-  private static final int TIMEOUT_MS = 500;
   /** Below what a connection between nodes takes, so that messages leave room for commands. */
   private static final int MAX_UNDER_WAY = 8_192;
   private static final long MAX_BYTES_UNDER_WAY = 64L << 20;
@@ -41,13 +40,15 @@ public final class OtherNodes {
   private final int self;
   private final Topology topology;
   private final Upstream upstream;
+  private final int timeoutMs;
   private final Map<Integer, Other> others = new ConcurrentHashMap<>();
   private final LongAdder dropped = new LongAdder();
 
-  public OtherNodes(int self, Topology topology, Upstream upstream) {
+  public OtherNodes(int self, Topology topology, Upstream upstream, Duration timeout) {
     this.self = self;
     this.topology = topology;
     this.upstream = upstream;
+    this.timeoutMs = Math.toIntExact(timeout.toMillis());
     topology.listen(this::forget);
     topology.listen(this::connectAsTarget);
   }
@@ -148,7 +149,7 @@ public final class OtherNodes {
     }
     ByteBuf command = request.retainedRaw();
     upstream.send(node,
-        new PeerRequest(table, 0, 0, 0, PeerRequest.Order.NONE, 2, TIMEOUT_MS, command), outcome -> {
+        new PeerRequest(table, 0, 0, 0, PeerRequest.Order.NONE, 2, timeoutMs, command), outcome -> {
           other.done(bytes);
           other.late = isLate(outcome, other.late);
           answered(outcome, waited, answers);

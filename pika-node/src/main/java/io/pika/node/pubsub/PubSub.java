@@ -3,7 +3,6 @@ package io.pika.node.pubsub;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.topology.Topology;
 import io.pika.node.isolation.PatternBudgets;
-import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Glob;
 import io.pika.proxy.protocol.RefusalException;
@@ -41,12 +40,9 @@ public final class PubSub {
   /** Messages that stay in order. */
   private record Line(int table, boolean toShard) {}
 
-  /**
-   * @param self this node's id
-   * @param maxReplyBytes memory that the names in one reply may take
-   */
-  public PubSub(int self, Topology topology, Upstream upstream, long maxReplyBytes) {
-    this.others = new OtherNodes(self, topology, upstream);
+  /** @param maxReplyBytes memory that the names in one reply may take */
+  public PubSub(Topology topology, OtherNodes others, long maxReplyBytes) {
+    this.others = others;
     this.maxReplyBytes = maxReplyBytes;
     this.subscriptions = new Subscriptions(new PatternBudgets(topology)::forRequest);
     topology.listen(change -> outboxes.keySet().removeIf(line -> topology.table(line.table) == null));

@@ -177,8 +177,7 @@ public final class NodeServer implements AutoCloseable {
     this.accessLog = new AclLog(parts.clock());
     this.slowLog = new SlowLog(settings.get(NodeSettings.SLOWLOG_LOG_SLOWER_THAN),
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));
-    this.pubSub = new PubSub(parts.self(), parts.topology(), parts.upstream(),
-        RouterOptions.DEFAULTS.maxReplyBytes());
+    this.pubSub = new PubSub(parts.topology(), otherNodes(parts), RouterOptions.DEFAULTS.maxReplyBytes());
     this.admission = new ClientAccess(parts, users, pools.passwords, statistics, pubSub.subscriptions(),
         accessLog);
     this.connections = admission.connections;
@@ -239,7 +238,12 @@ public final class NodeServer implements AutoCloseable {
     return new ScriptingCommands(new ScriptTable(scriptCache), scriptCache,
         new FunctionCommands(libraries, runner.libraries(), parts.attachments(), runner.running()),
         runner.running(),
-        new OtherNodes(parts.self(), parts.topology(), parts.upstream()), pools.functions);
+        otherNodes(parts), pools.functions);
+  }
+
+  private static OtherNodes otherNodes(ServerParts parts) {
+    return new OtherNodes(parts.self(), parts.topology(), parts.upstream(),
+        parts.settings().get(NodeSettings.BROADCAST_TIMEOUT));
   }
 
   private ScriptRunner scriptRunner(Settings settings) {

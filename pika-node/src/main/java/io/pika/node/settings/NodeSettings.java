@@ -139,6 +139,10 @@ public final class NodeSettings {
   public static final Setting<Duration> REQUEST_TIMEOUT = Setting.duration("request-timeout", "5s",
       "How long a command may wait for another node before the client gets an error.").between("100ms", "5m");
 
+  public static final Setting<Duration> BROADCAST_TIMEOUT = Setting.duration("broadcast-timeout", "500ms",
+      "How long a command that goes to all nodes, such as PUBLISH, waits for each. The reply leaves out slower nodes.")
+      .between("100ms", "5m");
+
   public static final Setting<FsyncMode> FSYNC = Setting.choice("fsync", FsyncMode.EVERYSEC,
       "When the node log is synced to disk: before a write is acknowledged (always), once a second (everysec), or"
           + " when the operating system decides (no). Serverless writes are always synced by the WAL service.")
@@ -242,6 +246,7 @@ public final class NodeSettings {
       PROTO_MAX_BULK_LEN,
       CLIENT_QUERY_BUFFER_LIMIT,
       CLIENT_OUTPUT_BUFFER_LIMIT, MAXMEMORY_CLIENTS, LONG_REPLY_BYTES, LONG_REPLY_TIMEOUT, REQUEST_TIMEOUT,
+      BROADCAST_TIMEOUT,
       FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE, OBJECT_STORE,
       S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, STORAGE_CACHE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
       METERING, THROTTLE_MAX_DELAY, UNIT_MILLICORES, UNIT_CACHE, HOST_UNITS,

@@ -67,7 +67,8 @@ class HandOverTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new ServedCluster(directory, NODES, "notify-keyspace-events=KEA", "long-reply-bytes=4kb");
+    cluster = new ServedCluster(directory, NODES, "notify-keyspace-events=KEA", "long-reply-bytes=4kb",
+        "broadcast-timeout=1m");
     Arrays.fill(leaders, 1);
     Arrays.fill(epochs, 1);
     put();

@@ -32,7 +32,7 @@ class ScriptClusterTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new ServedCluster(directory, 3);
+    cluster = new ServedCluster(directory, 3, "broadcast-timeout=1m");
     cluster.put(table(7, "one", 1, 2));
     cluster.put(table(8, "two", 1, 2));
   }

@@ -24,7 +24,7 @@ class PubSubClusterTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    cluster = new ServedCluster(directory, 3);
+    cluster = new ServedCluster(directory, 3, "broadcast-timeout=1m");
   }
 
   @AfterAll

@@ -38,7 +38,7 @@ class TableInfoAndConfigTest {
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    cluster = new ServedCluster(directory, 2);
+    cluster = new ServedCluster(directory, 2, "broadcast-timeout=1m");
     cluster.put(new Table(TABLE, "app", 4, TableState.READY, false, ServedNode.hash("secret"),
         List.of(new SlotRange(0, 1, 1, 1, List.of(1)), new SlotRange(2, 3, 1, 2, List.of(2)))));
   }

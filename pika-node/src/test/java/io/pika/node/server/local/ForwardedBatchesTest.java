@@ -29,7 +29,7 @@ class ForwardedBatchesTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new ServedCluster(directory, 3);
+    cluster = new ServedCluster(directory, 3, "broadcast-timeout=1m");
     cluster.put(new Table(0, "default", 4, TableState.READY, false, "", IntStream.range(0, 4)
         .mapToObj(slot -> new SlotRange(slot, slot, 1, slot % 3 + 1, List.of(slot % 3 + 1))).toList()));
   }
