@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a test the one cluster of three nodes that all suites share, started by the first that asks and ended
- * after the last. Suites that hurt processes start a cluster of their own.
+ * after the last. Suites that hurt processes start a cluster of their own. No process fails here, so timeouts are long enough for a
+ * loaded machine.
  */
 public final class SharedCluster implements ParameterResolver, TestWatcher {
   private static final ExtensionContext.Namespace SPACE = ExtensionContext.Namespace
@@ -23,7 +24,9 @@ public final class SharedCluster implements ParameterResolver, TestWatcher {
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     return context.getRoot().getStore(SPACE).computeIfAbsent(TestCluster.class,
-        type -> TestCluster.of(3).nodeHeapMb(512).start(), TestCluster.class);
+        type -> TestCluster.of(3).nodeHeapMb(512).nodeSetting("request-timeout", "1m")
+            .nodeSetting("broadcast-timeout", "1m").start(),
+        TestCluster.class);
   }
 
   @Override
