@@ -149,10 +149,10 @@ public final class TestCluster implements AutoCloseable {
         }
         List<Member> made = new ArrayList<>();
         for (int i = 1; i <= nodes; i++) {
-          made.add(node(dir, "node-" + i, i, secret, leaders));
+          made.add(node(dir, "node-" + i, i, "data", secret, leaders));
         }
         for (Map.Entry<String, String> roles : rolesByName.entrySet()) {
-          Member node = node(dir, roles.getKey(), made.size() + 1, secret, leaders);
+          Member node = node(dir, roles.getKey(), made.size() + 1, roles.getValue(), secret, leaders);
           node.setRoles(roles.getValue());
           made.add(node);
         }
@@ -200,7 +200,7 @@ public final class TestCluster implements AutoCloseable {
           URI.create("http://127.0.0.1:" + rest + "/ready"));
     }
 
-    private Member node(Path dir, String name, int number, Path secret, List<Member> leaders)
+    private Member node(Path dir, String name, int number, String roles, Path secret, List<Member> leaders)
         throws IOException {
       int admin = FreePort.any();
       Map<String, String> settings = new HashMap<>();
@@ -213,7 +213,7 @@ public final class TestCluster implements AutoCloseable {
       settings.put("cluster-secret-file", secret.toString());
       settings.put("memory", nodeMemory().budgetBytes() / MIB + "mb");
       settings.putAll(nodeSettings);
-      List<String> jvm = nodeJvmArguments(dir, number);
+      List<String> jvm = nodeJvmArguments(dir, number, roles);
       if (breakable) {
         jvm.add(ClusterNetwork.hostsArgument(dir, number));
       }
@@ -233,12 +233,15 @@ public final class TestCluster implements AutoCloseable {
       return caches == null ? StartCaches.shared() : caches;
     }
 
-    private List<String> nodeJvmArguments(Path dir, int number) throws IOException {
+    private List<String> nodeJvmArguments(Path dir, int number, String roles) throws IOException {
       List<String> jvm = new ArrayList<>();
       if (nodeOptions != null) {
         jvm.add("@" + nodeOptions.toAbsolutePath());
       } else {
         jvm.addAll(TestJvm.arguments(dir));
+        if (!roles.contains("data") && !roles.contains("gateway")) {
+          jvm.addAll(TestJvm.WITHOUT_HASHING);
+        }
         jvm.addAll(startCaches().ofNode(number).arguments(NODE));
       }
       jvm.addAll(nodeMemory().jvmArguments());

@@ -18,12 +18,17 @@ final class TestJvm {
   private static final List<String> NO_PROFILES = List.of("-XX:+UnlockDiagnosticVMOptions",
       "-XX:-C1ProfileBranches", "-XX:-C1ProfileCalls", "-XX:-C1ProfileVirtualCalls",
       "-XX:-C1ProfileInlinedCalls", "-XX:-C1ProfileCheckcasts", "-XX:Tier4InvocationThreshold=50000",
-      "-XX:Tier4CompileThreshold=60000");
+      "-XX:Tier4CompileThreshold=60000", "-XX:-AOTReplayTraining");
   /** Compiler control, JEP 165. */
   private static final String ONLY_HASHES = """
       [{match: ["sun/security/provider/*.*", "com/sun/crypto/*.*", "java/security/*.*", "javax/crypto/*.*"], c2: {Exclude: false}},
        {match: "*.*", c2: {Exclude: true}}]
       """;
+
+  /** For a process that hashes no passwords. It spares compiling hot methods a second time. */
+  static final List<String> WITHOUT_HASHING = Boolean.getBoolean("pika.full")
+      ? List.of()
+      : List.of("-XX:TieredStopAtLevel=1");
 
   private TestJvm() {}
 

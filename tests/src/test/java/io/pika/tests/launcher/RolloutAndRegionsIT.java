@@ -21,6 +21,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the commands of docs/revisions.md under load, then those of docs/regions.md. */
 class RolloutAndRegionsIT {
+  /** A clean checkout has no AOT caches, and this test starts dozens of JVMs. {@link PackageIT} covers the production options. */
+  private static final String FAST_START = "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+
   private final int base = Launcher.freeBase(11_720);
   private final Launcher pika;
   private volatile boolean stopping;
@@ -31,7 +34,8 @@ class RolloutAndRegionsIT {
     assertThat(script.toFile().setExecutable(true)).isTrue();
     Path dir = temporary.resolve(".pika");
     pika = new Launcher(temporary, dir, script,
-        Launcher.ofCheckout(temporary, Map.of("PIKA_DIR", dir.toString())).prefix());
+        Launcher.ofCheckout(temporary, Map.of("PIKA_DIR", dir.toString(), "JAVA_TOOL_OPTIONS", FAST_START))
+            .prefix());
   }
 
   @AfterEach
