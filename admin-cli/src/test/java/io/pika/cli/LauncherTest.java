@@ -227,6 +227,8 @@ class LauncherTest {
         .isEqualTo(1);
     assertThat(project.resolve("maven.log")).content().contains("-Dit.test=ServerlessHistoryIT",
         "-Dpika.soak=true", "-Dpika.faults=5 verify");
+    pika(Map.of(), "soak", "scenarios");
+    assertThat(project.resolve("maven.log")).content().contains("-Dpika.soak=true -Dgroups=soak");
     pika(Map.of(), "soak", "tiering", "-Dpika.megabytes=9");
     assertThat(project.resolve("maven.log")).content()
         .contains("-Dpika.full=true -Dit.test=LargeTableIT -Dpika.megabytes=9");

@@ -4,6 +4,7 @@ import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import io.pika.tests.serverless.ClusterPerClass;
 import java.io.IOException;
 import java.time.Instant;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A backup, restore or branch of a busy bank has its total and the transfers acknowledged before, and keeps no lock. */
 final class BankCopiesIT {
-  private static final int COPIES = Integer.getInteger("pika.copies", Sizes.of(2, 20));
+  private static final int COPIES = Integer.getInteger("pika.copies", Sizes.of(1, 20));
 
   @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(
       () -> ServerlessCluster.prepare(ServerlessCluster.layout()));
@@ -39,6 +40,7 @@ final class BankCopiesIT {
   }
 
   @Test
+  @Soak
   void backupOfARaftTableAfterASplit() throws IOException {
     post("/tables", Map.of("name", "raft", "slots", 4, "log", "raft"));
     checkCopies("raft", copy -> {

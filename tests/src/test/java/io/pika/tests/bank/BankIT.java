@@ -10,6 +10,7 @@ import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import io.pika.tests.cluster.RangeTable;
 import io.pika.tests.faults.ReplicaFaults;
 import io.pika.tests.raft.RaftCluster;
@@ -64,6 +65,7 @@ final class BankIT {
   }
 
   @Test
+  @Soak
   void raftTableKeepsItsTotal(@TempDir Path directory) throws IOException {
     assumeTrue(EtcdCluster.program().isPresent(), "etcd is not installed (Debian: etcd-server)");
     try (RaftCluster cluster = new RaftCluster(directory)) {
@@ -97,6 +99,7 @@ final class BankIT {
   }
 
   @Test
+  @Soak
   void movesSplitsAndMergesKeepTheTotal() throws IOException {
     try (TestCluster cluster = TestCluster.of(3).prepare()) {
       cluster.manager().set("heartbeat-interval", "250ms");

@@ -12,6 +12,7 @@ import io.pika.testkit.etcd.EtcdCluster;
 import io.pika.testkit.process.FreePort;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Soak;
 import io.pika.tests.launcher.Launcher.Run;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -124,6 +125,7 @@ class PackageIT {
   }
 
   @Test
+  @Soak
   void standbyManagerTakesOverAndARestartReplacesAll(@TempDir Path etcdData) throws Exception {
     assumeTrue(EtcdCluster.program().isPresent(), "etcd is not installed");
     pika.assertFails("cannot connect to etcd", "up", "--etcd", "http://127.0.0.1:" + FreePort.any(),

@@ -8,6 +8,7 @@ import io.pika.core.process.LocalFiles;
 import io.pika.testkit.s3.MinioServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Soak;
 import io.pika.tests.launcher.Launcher.Run;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,10 +20,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Long scenarios of a local serverless cluster. {@link PackageIT} has the short ones. */
+@Soak
 class ServerlessUpIT {
   private final Path temporary;
   private final int base = Launcher.freeBase(10_520);
@@ -39,7 +40,6 @@ class ServerlessUpIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "pika.soak", matches = "true")
   void classicClusterIsExtendedToS3AfterMistakesAreCorrected() throws Exception {
     assumeTrue(MinioServer.program().isPresent(), "minio is not installed");
     try (MinioServer minio = MinioServer.start(temporary.resolve("minio"))) {
@@ -72,7 +72,6 @@ class ServerlessUpIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "pika.soak", matches = "true")
   void wipedMembersReturnAndARestartReplacesEveryProcess() throws Exception {
     pika.succeed("up", "--serverless", "--base-port", Integer.toString(base));
     writeSuspendAndRead();

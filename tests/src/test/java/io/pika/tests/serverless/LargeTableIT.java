@@ -14,6 +14,7 @@ import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,18 +27,22 @@ class LargeTableIT {
   private static final int STORAGE_CACHE_MB = Sizes.of(160, 400);
   private static final int COMPUTE_CACHE_MB = Sizes.of(16, 100);
   private static final int COMPUTE_DISK_MB = 500;
+  private static final int WAL_SERVERS = Sizes.of(1, 3);
   /** The retained records, those of the last snapshot, and the raft log, with the default wal-table-limit. */
   private static final int WAL_DISK_MB = 1024;
 
   @Test
   void everyTypeIsReadBackAfterASuspendWithinTheCaps(@TempDir Path directory) throws IOException {
     assumeTrue(MinioServer.program().isPresent(), "minio is not installed");
-    TestCluster.Builder layout = ServerlessCluster.layout().node("node-1", "wal").node("node-2", "wal")
-        .node("node-3", "wal")
-        .node("storage-1", "storage").nodeHeapMb(384).nodeSetting("storage-cache", STORAGE_CACHE_MB + "mb")
+    TestCluster.Builder layout = TestCluster.of(0).node("gateway-1", "gateway").node("compute-1", "compute")
+        .node("compute-2", "compute").node("storage-1", "storage").nodeSetting("upload-interval", "1s")
+        .nodeSetting("wake-timeout", "60s").nodeSetting("request-timeout", "15s").nodeHeapMb(384)
+        .nodeSetting("storage-cache", STORAGE_CACHE_MB + "mb")
         .nodeSetting("compute-cache", COMPUTE_CACHE_MB + "mb");
+    IntStream.rangeClosed(1, WAL_SERVERS).forEach(i -> layout.node("wal-" + i, "wal"));
     try (FaultyS3 s3 = new FaultyS3(directory);
         ServerlessCluster cluster = ServerlessCluster.prepare(layout)) {
+      cluster.processes().manager().set("wal-mode", WAL_SERVERS == 1 ? "block" : "raft");
       s3.createBucket("tables");
       s3.configure(cluster, "tables");
       cluster.startAll().createTable("large", Map.of("retention", "0"));

@@ -1,12 +1,11 @@
 package io.pika.tests.serverless;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.pika.core.model.NodeRole;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.tls.TestCertificate;
 import io.pika.testkit.wire.RespConnection;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each role in a process of its own, without data nodes, and with mutual TLS on every internal link. */
+@Soak
 class SeparateRolesIT {
   private static Path certificate;
 
@@ -24,7 +24,6 @@ class SeparateRolesIT {
 
   @BeforeAll
   static void makeCertificate(@TempDir Path directory) throws Exception {
-    assumeTrue(Boolean.getBoolean("pika.soak"), "runs with ./pika soak serverless");
     certificate = TestCertificate.of("cluster", directory).save(directory, "cluster");
   }
 

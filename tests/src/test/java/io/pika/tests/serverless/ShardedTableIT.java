@@ -18,6 +18,8 @@ import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
+import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import io.pika.tests.serverless.ApplicationSuite;
 import io.pika.tests.serverless.ClusterPerClass;
 import java.io.IOException;
@@ -40,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * random programs: {@code -Dpika.differential.programs=20000}.
  */
 class ShardedTableIT {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 60);
+  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", Sizes.of(30, 600));
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
   private static final String PASSWORD = "shop-secret";
   private static ServerlessCluster cluster;
@@ -69,6 +71,7 @@ class ShardedTableIT {
   }
 
   @TestFactory
+  @Soak
   Stream<DynamicTest> frameworksRunOnThreeDataNodes(@TempDir Path logs) {
     return frameworks("classic", cluster.processes().node("node-1"), logs);
   }

@@ -2,7 +2,6 @@ package io.pika.tests.serverless;
 
 import static io.pika.testkit.process.ServerlessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeRole;
@@ -12,6 +11,7 @@ import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import io.pika.tests.faults.HistoryLoad;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,10 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades a replicated cluster of the {@link ReleasedBuild} under load, finalizes it and adds the serverless roles. */
+@Soak
 class UpgradeIT {
   private static final String TABLE = "shop";
   private static final int EXIT_RESTART = 7;
@@ -32,11 +32,6 @@ class UpgradeIT {
   private final TestCluster cluster = serverless.processes();
   private final Member manager = cluster.manager();
   private final List<Member> nodes = serverless.nodes(NodeRole.DATA);
-
-  @BeforeAll
-  static void onlyInSoakRuns() {
-    assumeTrue(Boolean.getBoolean("pika.soak"), "runs with ./pika soak upgrade");
-  }
 
   @Test
   void rollingUpgradeKeepsTheDataAndUnlocksServerlessTables() throws Exception {
