@@ -14,6 +14,10 @@ public final class MemtableCursor {
   private final byte[] to;
   /** Of the key that was found last, unless something has changed. */
   private int position;
+  /** That key and its record. While no record moves, they identify the position without a comparison. */
+  private byte @Nullable [] found;
+  private int foundAddress;
+  private int foundMoves;
 
   /** @param to exclusive */
   public MemtableCursor(@Nullable Memtable layer, byte[] from, byte[] to) {
@@ -39,7 +43,7 @@ public final class MemtableCursor {
       return null;
     }
     EntryOrder order = layer.entries().order();
-    return order.isAt(position, key)
+    return isAt(layer.entries(), order, key)
         ? layer.entries().value(order.at(position))
         : layer.entries().get(HashedKey.of(key), Integer.MAX_VALUE);
   }
@@ -55,7 +59,7 @@ public final class MemtableCursor {
       return null;
     }
     EntryOrder order = layer.entries().order();
-    if (order.isAt(position, key)) {
+    if (isAt(layer.entries(), order, key)) {
       return upwards(layer.entries(), order, order.next(position));
     }
     int at = order.ceiling(key);
@@ -67,8 +71,22 @@ public final class MemtableCursor {
     if (address == MemtableEntries.NONE || entries.compareKey(address, to) >= 0) {
       return null;
     }
+    return moveTo(entries, at, address);
+  }
+
+  private byte[] moveTo(MemtableEntries entries, int at, int address) {
+    byte[] key = entries.key(address);
     position = at;
-    return entries.key(address);
+    found = key;
+    foundAddress = address;
+    foundMoves = entries.moves();
+    return key;
+  }
+
+  /** The entries stay the same object, because no range may be deleted during a walk. */
+  private boolean isAt(MemtableEntries entries, EntryOrder order, byte[] key) {
+    boolean unmoved = key == found && entries.moves() == foundMoves && order.at(position) == foundAddress;
+    return unmoved || (found != null && order.isAt(position, key));
   }
 
   /** The last key before this one. */
@@ -77,12 +95,11 @@ public final class MemtableCursor {
       return null;
     }
     EntryOrder order = layer.entries().order();
-    int at = order.previous(order.isAt(position, key) ? position : order.ceiling(key));
+    int at = order.previous(isAt(layer.entries(), order, key) ? position : order.ceiling(key));
     int address = at < 0 ? MemtableEntries.NONE : order.at(at);
     if (address == MemtableEntries.NONE || layer.entries().compareKey(address, from) < 0) {
       return null;
     }
-    position = at;
-    return layer.entries().key(address);
+    return moveTo(layer.entries(), at, address);
   }
 }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotCursor implements AutoCloseable {
   private static final int MANY_DELETED = 4096;
+  private static final int BASE = 1;
+  private static final int FLUSHING = 2;
+  private static final int ACTIVE = 4;
 
   private final WorkMeter meter;
   private final SlotState slot;
@@ -28,6 +31,11 @@ public final class SlotCursor implements AutoCloseable {
   private byte @Nullable [] baseNext;
   /** The last move was downwards: RocksDB's iterator is at the last key before its bound, or there is none. */
   private boolean descending;
+  /** The sources whose next key is the one that {@link #nearest} returned, as a bit set. */
+  private int sources;
+  /** The last key that a downward move came to, and what the memtables have for it. */
+  private byte @Nullable [] descendedTo;
+  private byte @Nullable [] buffered;
   /** How many it has passed that the write tier says are deleted. */
   private int deleted;
   private byte[] key = Layout.NO_VALUE;
@@ -73,6 +81,7 @@ public final class SlotCursor implements AutoCloseable {
   /** Before the first key at or after this one. */
   public void seek(byte[] start) {
     descending = false;
+    descendedTo = null;
     activeNext = active.ceiling(start);
     flushingNext = flushing.ceiling(start);
     base.seek(start);
@@ -82,7 +91,7 @@ public final class SlotCursor implements AutoCloseable {
   /** To the next key; false: there is none. */
   public boolean next() {
     while (true) {
-      byte[] least = least();
+      byte[] least = nearest(-1);
       if (least == null) {
         return false;
       }
@@ -101,31 +110,43 @@ public final class SlotCursor implements AutoCloseable {
     }
   }
 
-  private byte @Nullable [] least() {
-    byte[] least = baseNext;
-    if (flushingNext != null && (least == null || Layout.ORDER.compare(flushingNext, least) < 0)) {
-      least = flushingNext;
+  /** The least (-1) or greatest (1) of the sources' next keys. */
+  private byte @Nullable [] nearest(int sign) {
+    sources = baseNext == null ? 0 : BASE;
+    return nearer(nearer(baseNext, flushingNext, FLUSHING, sign), activeNext, ACTIVE, sign);
+  }
+
+  private byte @Nullable [] nearer(byte @Nullable [] best, byte @Nullable [] candidate, int source,
+      int sign) {
+    if (candidate == null) {
+      return best;
     }
-    if (activeNext != null && (least == null || Layout.ORDER.compare(activeNext, least) < 0)) {
-      least = activeNext;
+    int order = best == null ? 1 : sign * Arrays.compareUnsigned(candidate, best);
+    if (order < 0) {
+      return best;
     }
-    return least;
+    sources = order == 0 ? sources | source : source;
+    return candidate;
+  }
+
+  /** What the memtables have for the nearest key: a value, {@link Memtable#DELETED} or null. */
+  private byte @Nullable [] buffered(byte[] nearest) {
+    byte[] found = (sources & ACTIVE) != 0 ? active.value(nearest) : null;
+    found = found == null ? active.covering(nearest) : found;
+    found = found == null && (sources & FLUSHING) != 0 ? flushing.value(nearest) : found;
+    return found == null ? flushing.covering(nearest) : found;
   }
 
   /** Moves all sources past the key; true if the newest of them has a value. */
   private boolean take(byte[] least) {
-    byte[] found = null;
-    if (activeNext != null && Arrays.equals(activeNext, least)) {
-      found = active.value(least);
+    byte[] found = buffered(least);
+    if ((sources & ACTIVE) != 0) {
       activeNext = active.higher(least);
     }
-    found = found == null ? active.covering(least) : found;
-    if (flushingNext != null && Arrays.equals(flushingNext, least)) {
-      found = found == null ? flushing.value(least) : found;
+    if ((sources & FLUSHING) != 0) {
       flushingNext = flushing.higher(least);
     }
-    found = found == null ? flushing.covering(least) : found;
-    if (baseNext != null && Arrays.equals(baseNext, least)) {
+    if ((sources & BASE) != 0) {
       found = found == null ? base.value() : found;
       nextOfBase(least, found);
     }
@@ -164,9 +185,8 @@ public final class SlotCursor implements AutoCloseable {
     if (found == null) {
       return false;
     }
-    byte[] newest = slot.find(found);
     key = found;
-    value = newest == null ? base.value() : newest;
+    value = buffered == null ? base.value() : buffered;
     meter.bytes(value.length);
     return true;
   }
@@ -180,8 +200,8 @@ public final class SlotCursor implements AutoCloseable {
       if (greatest == null) {
         return null;
       }
-      byte[] found = slot.find(greatest);
-      if (found == null || found != Memtable.DELETED) {
+      buffered = buffered(greatest);
+      if (buffered != Memtable.DELETED) {
         return greatest;
       }
       passedDeleted();
@@ -214,15 +234,22 @@ public final class SlotCursor implements AutoCloseable {
 
   /** A step down from where RocksDB's iterator is costs less than a seek. */
   private byte @Nullable [] greatestBefore(byte[] bound) {
-    int order = baseNext == null ? -1 : Layout.ORDER.compare(baseNext, bound);
-    if (!descending || order > 0) {
-      base.seekBefore(bound);
-    } else if (order == 0) {
-      base.previous();
+    // After a single step, the sources that did not have its key are already at their next one.
+    int moving = bound == descendedTo ? sources : BASE | FLUSHING | ACTIVE;
+    if ((moving & BASE) != 0) {
+      int order = baseNext == null ? -1 : Layout.ORDER.compare(baseNext, bound);
+      if (!descending || order > 0) {
+        base.seekBefore(bound);
+      } else if (order == 0) {
+        base.previous();
+      }
+      descending = true;
+      readBase();
     }
-    descending = true;
-    readBase();
-    return later(later(active.lower(bound), flushing.lower(bound)), baseNext);
+    flushingNext = (moving & FLUSHING) != 0 ? flushing.lower(bound) : flushingNext;
+    activeNext = (moving & ACTIVE) != 0 ? active.lower(bound) : activeNext;
+    descendedTo = nearest(1);
+    return descendedTo;
   }
 
   public byte[] key() {
