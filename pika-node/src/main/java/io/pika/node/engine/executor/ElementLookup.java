@@ -5,6 +5,7 @@ import io.pika.node.type.string.Bitmaps;
 import io.pika.node.type.zset.SortedSets;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Request;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -55,12 +56,33 @@ record ElementLookup(int first, int step, UnaryOperator<byte[]> name) {
     if (lookup == null || lookup.first >= request.size()) {
       return List.of();
     }
-    List<byte[]> names = new ArrayList<>(1);
-    for (int i = lookup.first; i < request.size() && names.size() < limit; i += lookup.step) {
+    List<byte[]> arguments = new ArrayList<>(1);
+    for (int i = lookup.first; i < request.size() && arguments.size() < limit; i += lookup.step) {
       if (request.argLength(i) <= LONGEST) {
-        names.add(lookup.name.apply(request.arg(i)));
+        arguments.add(request.arg(i));
       }
     }
-    return names;
+    return new LazyNames(arguments, lookup.name);
+  }
+
+  /** A packed collection needs no names, so they are hashed only when they are read. */
+  private static final class LazyNames extends AbstractList<byte[]> {
+    private final List<byte[]> arguments;
+    private final UnaryOperator<byte[]> name;
+
+    LazyNames(List<byte[]> arguments, UnaryOperator<byte[]> name) {
+      this.arguments = arguments;
+      this.name = name;
+    }
+
+    @Override
+    public byte[] get(int index) {
+      return name.apply(arguments.get(index));
+    }
+
+    @Override
+    public int size() {
+      return arguments.size();
+    }
   }
 }
