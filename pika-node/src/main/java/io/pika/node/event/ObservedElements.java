@@ -1,5 +1,6 @@
 package io.pika.node.event;
 
+import io.pika.node.store.api.DecodedRows;
 import io.pika.node.store.api.ElementSnapshot;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
@@ -63,6 +64,16 @@ final class ObservedElements implements Elements {
   @Override
   public byte @Nullable [] random(byte[] from, byte @Nullable [] to, RandomGenerator random) {
     return elements.random(from, to, random);
+  }
+
+  @Override
+  public @Nullable DecodedRows takeDecoded() {
+    return elements.takeDecoded();
+  }
+
+  @Override
+  public void keepDecoded(DecodedRows rows) {
+    elements.keepDecoded(rows);
   }
 
   @Override

@@ -18,12 +18,13 @@ import io.pika.node.store.memory.HashedKey;
 import io.pika.node.store.memtable.Memtable;
 import io.pika.node.store.slot.HeavyKeys;
 import io.pika.node.store.slot.NonBlockingReader;
-import io.pika.node.store.undo.SlotChanges;
 import io.pika.node.store.slot.SlotLookup;
 import io.pika.node.store.slot.SlotState;
 import io.pika.node.store.slot.Snapshots;
 import io.pika.node.store.slot.WatchLog;
 import io.pika.node.store.slot.WorkMeter;
+import io.pika.node.store.undo.SlotChanges;
+import io.pika.node.store.undo.UndoEntry;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,13 +73,6 @@ public final class Batch {
 
   /** A point within a command. */
   public record Savepoint(boolean changed, int recordBytes, int undos, long keys) {}
-
-  private record UndoEntry(Memtable layer, HashedKey key, byte @Nullable [] before) implements Runnable {
-    @Override
-    public void run() {
-      layer.restore(key, before);
-    }
-  }
 
   Batch(Store store, InstantSource clock, SpareBuffers spares) {
     this.records = new RecordBuffer(spares);
@@ -387,7 +381,7 @@ public final class Batch {
 
   void put(SlotState slot, HashedKey key, byte[] value) {
     Memtable layer = recordPut(slot, key, value);
-    undos.add(new UndoEntry(layer, key, layer.put(key, value)));
+    undos.add(UndoEntry.of(slot, key, layer.put(key, value)));
   }
 
   /** The same of a key that the slot does not have: see {@link Memtable#add}. */
@@ -396,7 +390,7 @@ public final class Batch {
     assert mayMiss() || key.bytes()[0] == Layout.EXPIRY || !SlotLookup.has(slot, key.bytes(), store.engine())
         : "a key is added that is there";
     Memtable layer = recordPut(slot, key, value);
-    undos.add(new UndoEntry(layer, key, layer.add(key, value)));
+    undos.add(UndoEntry.of(slot, key, layer.add(key, value)));
   }
 
   /** What was kept last is about to be written over in this layer. */
@@ -415,7 +409,7 @@ public final class Batch {
     record(slot).delete(key);
     Memtable layer = slot.writable();
     HashedKey hashed = HashedKey.of(key);
-    undos.add(new UndoEntry(layer, hashed, layer.put(hashed, Memtable.DELETED)));
+    undos.add(UndoEntry.of(slot, hashed, layer.put(hashed, Memtable.DELETED)));
   }
 
   void deleteRange(SlotState slot, byte[] from, byte[] to) {
@@ -423,7 +417,11 @@ public final class Batch {
     slot.requestFlush();
     Memtable layer = slot.writable();
     Memtable.Removed removed = layer.deleteRange(from, to);
-    undos.add(() -> layer.restore(removed));
+    slot.ranges().decoded().changed(from, to);
+    undos.add(() -> {
+      layer.restore(removed);
+      slot.ranges().decoded().changed(from, to);
+    });
   }
 
   /** May turn out too early if the effect is taken back; that is allowed. */

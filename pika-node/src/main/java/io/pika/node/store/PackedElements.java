@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.DecodedRows;
 import io.pika.node.store.api.ElementSnapshot;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
@@ -111,6 +112,18 @@ final class PackedElements implements Elements {
   @Override
   public byte @Nullable [] random(byte[] from, byte @Nullable [] to, RandomGenerator random) {
     return unpacked == null ? rowsToWalk().random(from, to, random) : unpacked.random(from, to, random);
+  }
+
+  @Override
+  public @Nullable DecodedRows takeDecoded() {
+    return unpacked == null ? null : unpacked.takeDecoded();
+  }
+
+  @Override
+  public void keepDecoded(DecodedRows decoded) {
+    if (unpacked != null) {
+      unpacked.keepDecoded(decoded);
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pika.node.store;
 
+import io.pika.node.store.api.DecodedRows;
 import io.pika.node.store.api.ElementSnapshot;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
@@ -104,6 +105,16 @@ final class SlotElements implements Elements {
   @Override
   public ElementWalk walkBack(byte[] from, byte @Nullable [] to) {
     return ElementWalks.downwards(cursor(from, to), bound(to));
+  }
+
+  @Override
+  public @Nullable DecodedRows takeDecoded() {
+    return slot.ranges().decoded().take(collection);
+  }
+
+  @Override
+  public void keepDecoded(DecodedRows rows) {
+    slot.ranges().decoded().keep(collection, rows);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.pika.node.type;
 
 import io.pika.core.bytes.Bytes;
+import io.pika.node.store.api.DecodedRows;
 import io.pika.node.store.api.ElementSnapshot;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** One collection in memory. A walk sees what was there when it began, so that types which change what lies ahead fail. */
 public final class InMemoryElements implements Elements {
   private final NavigableMap<Bytes, byte[]> elements;
+  private @Nullable DecodedRows decoded;
 
   public InMemoryElements(NavigableMap<Bytes, byte[]> elements) {
     this.elements = elements;
@@ -36,16 +38,37 @@ public final class InMemoryElements implements Elements {
   @Override
   public void put(byte[] name, byte[] value) {
     elements.put(Bytes.of(name), value);
+    changed(name);
   }
 
   @Override
   public void delete(byte[] name) {
     elements.remove(Bytes.of(name));
+    changed(name);
   }
 
   @Override
   public void deleteRange(byte[] from, byte @Nullable [] to) {
     part(from, to).clear();
+    decoded = null;
+  }
+
+  private void changed(byte[] name) {
+    if (decoded != null && name.length > 0 && name[0] == decoded.prefix()) {
+      decoded = null;
+    }
+  }
+
+  @Override
+  public @Nullable DecodedRows takeDecoded() {
+    DecodedRows taken = decoded;
+    decoded = null;
+    return taken;
+  }
+
+  @Override
+  public void keepDecoded(DecodedRows rows) {
+    decoded = rows;
   }
 
   @Override

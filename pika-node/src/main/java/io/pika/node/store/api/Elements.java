@@ -55,4 +55,17 @@ public interface Elements {
    */
   @Nullable
   ElementSnapshot snapshot(byte[] from, byte @Nullable [] to);
+
+  /**
+   * Removes and returns what was last given to {@link #keepDecoded}. Returns null if it was evicted, or if one of its rows has since been
+   * written, deleted or rolled back.
+   */
+  default @Nullable DecodedRows takeDecoded() {
+    return null;
+  }
+
+  /** Offers an object that matches the current rows, for later commands. A collection has at most one. */
+  default void keepDecoded(DecodedRows rows) {
+    // Caching is optional.
+  }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * All keys that RocksDB has of a slot from one key to another, with their values, one behind the other in one array: the
  * collector sees few objects. Never changes. Under the slot's lock, but for {@link #evict}.
  */
-public final class CachedRange {
+public final class CachedRange extends RangeCacheEntry {
   /** Heap of its objects, and of those that lead here. */
   private static final int OVERHEAD_BYTES = 400;
 
@@ -20,7 +20,6 @@ public final class CachedRange {
   private final int size;
   private final int bytes;
   private @Nullable Packed packed;
-  private boolean used;
   private int earned;
 
   /** Key i lies from {@code ends[2 * i]} to {@code ends[2 * i + 1]}, and then its value to {@code ends[2 * i + 2]}. */
@@ -112,25 +111,19 @@ public final class CachedRange {
     return granted;
   }
 
-  /** Of heap. */
-  int bytes() {
+  @Override
+  long bytes() {
     return bytes;
   }
 
   /** It has to make room: any thread. Who reads it at that moment has a {@link Reader}. */
+  @Override
   void evict() {
     packed = null;
   }
 
-  /** Any thread. */
+  @Override
   boolean isEvicted() { return packed == null; }
-
-  /** Whether it has been read since this was last asked; what happens at the same time may be missed. Any thread. */
-  boolean takeUsed() {
-    boolean was = used;
-    used = false;
-    return was;
-  }
 
   /** Null: it had to make room. */
   @Nullable
@@ -139,7 +132,7 @@ public final class CachedRange {
     if (kept == null) {
       return null;
     }
-    used = true;
+    markUsed();
     return new Reader(this, kept.bytes, kept.ends);
   }
 

@@ -5,18 +5,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Which {@link CachedRange}s of all slots may stay in memory: of all together so many bytes of the heap. The oldest makes room, unless
+ * Which {@link CachedRange}s and {@link SlotDecodedRows} of all slots may stay in memory: of all together so many bytes of the heap. The oldest makes room, unless
  * somebody has used it since it was last looked at. Any thread.
  */
 public final class RangeCache {
-  /** Ranges that a single new one leaves where they are. */
+  /** Used entries that a single new one leaves where they are. Those that are far larger than it are always spared. */
   private static final int MOST_SPARED = 16;
   /** See {@link SlotRangeCache}: what a node spends on finding out, some tenths of a second, and what it keeps for later. */
   private static final int FIRST_CREDIT = 1 << 17;
   private static final int MOST_CREDIT = 1 << 20;
 
   private final long mostBytes;
-  private final ArrayDeque<CachedRange> ranges = new ArrayDeque<>();
+  private final ArrayDeque<RangeCacheEntry> ranges = new ArrayDeque<>();
   private volatile long bytes;
   private int removed;
   private final LongAdder read = new LongAdder();
@@ -27,15 +27,16 @@ public final class RangeCache {
     this.mostBytes = mostBytes;
   }
 
-  synchronized void add(CachedRange range) {
+  synchronized void add(RangeCacheEntry range) {
     ranges.add(range);
     bytes += range.bytes();
     int spared = 0;
     while (bytes > mostBytes) {
-      CachedRange oldest = ranges.remove();
+      RangeCacheEntry oldest = ranges.remove();
       if (oldest.isEvicted()) {
         removed--;
-      } else if (spared < MOST_SPARED && oldest.takeUsed()) {
+      } else if ((spared < MOST_SPARED || oldest.bytes() > MOST_SPARED * range.bytes())
+          && oldest.takeUsed()) {
         ranges.add(oldest);
         spared++;
       } else {
@@ -46,7 +47,7 @@ public final class RangeCache {
   }
 
   /** Nobody uses it any more. */
-  synchronized void remove(CachedRange range) {
+  synchronized void remove(RangeCacheEntry range) {
     if (range.isEvicted()) {
       return;
     }
@@ -54,9 +55,14 @@ public final class RangeCache {
     bytes -= range.bytes();
     removed++;
     if (removed > ranges.size() / 2) {
-      ranges.removeIf(CachedRange::isEvicted);
+      ranges.removeIf(RangeCacheEntry::isEvicted);
       removed = 0;
     }
+  }
+
+  /** One entry may take half of the cache. */
+  boolean admits(RangeCacheEntry entry) {
+    return entry.bytes() <= mostBytes / 2;
   }
 
   boolean isFull() { return bytes > mostBytes - mostBytes / 16; }

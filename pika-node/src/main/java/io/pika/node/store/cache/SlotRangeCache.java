@@ -50,10 +50,12 @@ public final class SlotRangeCache {
   private static final int MAX_EARNED = READ_FROM * FIND;
   private static final int SEEK = 4;
   private static final int TRY_EVERY = 32;
+  private static final int TRY_EVERY_WHEN_FULL = 128;
   /** With so many ranges those are looked for that had to make room. */
   private static final int SWEEP_LEAST = 64;
 
   private final RangeCache cache;
+  private final SlotDecodedRows decoded;
   /** In order; they do not overlap. Some had to make room. */
   private final List<CachedRange> ranges = new ArrayList<>(0);
   private KeyWords froms = new KeyWords(new Froms(), 0);
@@ -75,6 +77,11 @@ public final class SlotRangeCache {
 
   public SlotRangeCache(RangeCache cache) {
     this.cache = cache;
+    this.decoded = new SlotDecodedRows(cache);
+  }
+
+  public SlotDecodedRows decoded() {
+    return decoded;
   }
 
   /**
@@ -147,11 +154,12 @@ public final class SlotRangeCache {
 
   /** Reads what lies around a key, and keeps it if it is not too large. False: it is not worth it. Never call it during a flush of the slot. */
   public boolean read(byte[] key, Region region, byte[] prefix, KeyReader engine) {
-    int cost = cache.isFull() ? EVICTING_READ : READ;
+    boolean isFull = cache.isFull();
+    int cost = isFull ? EVICTING_READ : READ;
     if (credit < cost) {
       credit += cache.borrow(LOT);
     }
-    if (credit < cost && ++refused % TRY_EVERY != 0) {
+    if (credit < cost && ++refused % (isFull ? TRY_EVERY_WHEN_FULL : TRY_EVERY) != 0) {
       return false;
     }
     credit = Math.max(0, credit - cost);

@@ -181,7 +181,23 @@ public final class Layout {
     return key;
   }
 
-  static long collectionOfElement(byte[] elementKey) {
+  /** Whether a key is that of an element whose name is not empty. */
+  public static boolean isNamedElement(byte[] key) {
+    return key.length > ELEMENT_HEADER_BYTES && key[0] == ELEMENT;
+  }
+
+  /** The first byte of an element's name. */
+  public static byte namePrefix(byte[] elementKey) {
+    return elementKey[ELEMENT_HEADER_BYTES];
+  }
+
+  /** Whether a range of keys holds only elements of one collection. */
+  public static boolean isWithinCollection(byte[] from, byte[] to) {
+    return from.length >= ELEMENT_HEADER_BYTES && from[0] == ELEMENT
+        && ORDER.compare(to, elementsTo(collectionOfElement(from))) <= 0;
+  }
+
+  public static long collectionOfElement(byte[] elementKey) {
     return (long) LONG.get(elementKey, 1);
   }
 

@@ -144,6 +144,7 @@ public final class SlotRegistry implements AutoCloseable {
     switch (effect) {
       case LogRecord.Put put -> {
         layer.put(HashedKey.of(put.key()), put.value());
+        slot.ranges().decoded().changed(put.key());
         if (put.key()[0] == Layout.EXPIRY) {
           due(slot, Layout.dueOf(put.key()));
         } else if (put.key()[0] == Layout.STRAYS) {
@@ -152,10 +153,14 @@ public final class SlotRegistry implements AutoCloseable {
           transactions.add(slot.table(), slot.slot());
         }
       }
-      case LogRecord.Delete delete -> layer.put(HashedKey.of(delete.key()), Memtable.DELETED);
+      case LogRecord.Delete delete -> {
+        layer.put(HashedKey.of(delete.key()), Memtable.DELETED);
+        slot.ranges().decoded().changed(delete.key());
+      }
       case LogRecord.DeleteRange range -> {
         slot.reads().forget(range.from(), range.to());
         layer.deleteRange(range.from(), range.to());
+        slot.ranges().decoded().changed(range.from(), range.to());
         slot.requestFlush();
       }
       case LogRecord.DropTable drop -> throw new IllegalStateException("a drop in a record of one slot");

@@ -7,13 +7,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How many names lie before one, and which name lies at a place, in an ordered part of a collection: a tree of counts
  * beside the names. A block of level 1 stands for the names from its own first name to the next block's; a block of
- * level 2 for neighbouring blocks of level 1, and so on. A change touches one block a level; a look-up reads the children
- * of one block a level. A small collection has no index: there its names are counted.
+ * level 2 for neighbouring blocks of level 1, and so on. A change touches one block a level; a look-up descends the
+ * {@link BlockTree}. A small collection has no index: there its names are counted.
  *
  * <pre>
  * | part |                  -> | levels u8 | blocks of the highest level u32 |
@@ -74,9 +75,9 @@ public final class RankIndex {
 
   /** A name has been put that was not there. @param size count of names, with it */
   public void added(byte[] name, long size) {
-    Root root = root(size);
-    if (root != null) {
-      change(root, tail(name), 1, size);
+    BlockTree tree = takeTree(size);
+    if (tree != null) {
+      change(tree, tree.find(tail(name), this::load), 1, size);
     } else if (size > shape.unindexed) {
       build();
     }
@@ -84,14 +85,14 @@ public final class RankIndex {
 
   /** A name has been deleted. @param size count of names, without it */
   public void removed(byte[] name, long size) {
-    Root root = root(size + 1);
-    if (root == null) {
+    BlockTree tree = takeTree(size + 1);
+    if (tree == null) {
       return;
     }
     if (isTooSmall(size)) {
       drop();
     } else {
-      change(root, tail(name), -1, size);
+      change(tree, tree.find(tail(name), this::load), -1, size);
     }
   }
 
@@ -106,41 +107,44 @@ public final class RankIndex {
     }
     for (int done = 0; done < sorted.size();) {
       int start = done;
-      byte[] first = tail(sorted.get(start));
-      byte[] end = endOf(at(1, first));
+      BlockTree tree = Objects.requireNonNull(takeTree(size));
+      BlockTree.Path path = tree.find(tail(sorted.get(start)), this::load);
+      byte[] end = path.end(1);
       while (done < sorted.size()
           && (end == null || Arrays.compareUnsigned(tail(sorted.get(done)), end) < 0)) {
         done++;
       }
-      change(Objects.requireNonNull(root(size)), first, start - done, size + sorted.size() - done);
+      change(tree, path, start - done, size + sorted.size() - done);
     }
   }
 
   /** A name has been deleted and another put that was not there. */
   public void moved(byte[] from, byte[] to, long size) {
-    Root root = root(size);
-    if (root == null) {
+    BlockTree tree = takeTree(size);
+    if (tree == null) {
       return;
     }
-    Block source = at(1, tail(from));
-    Block target = at(1, tail(to));
-    boolean keepsShape = source.children() > shape.names / 4 && target.children() < shape.names;
-    if (!keepsShape && !Arrays.equals(source.first(), target.first())) {
-      change(root, tail(from), -1, size - 1);
+    BlockTree.Path source = tree.find(tail(from), this::load);
+    BlockTree.Path target = tree.find(tail(to), this::load);
+    boolean keepsShape = source.block(1).children() > shape.names / 4
+        && target.block(1).children() < shape.names;
+    if (!keepsShape && !source.sharesBlock(target, 1)) {
+      change(tree, source, -1, size - 1);
       added(to, size);
       return;
     }
     // The counts from the common ancestor upwards stay the same.
-    int children = 1;
-    while (source != null && target != null && !Arrays.equals(source.first(), target.first())) {
-      Block aboveSource = parentOf(root, source);
-      Block aboveTarget = parentOf(root, target);
-      put(source.grown(-1, -children, aboveSource));
-      put(target.grown(1, children, aboveTarget));
-      source = aboveSource;
-      target = aboveTarget;
-      children = 0;
+    for (int level = 1; level <= tree.levels() && !source.sharesBlock(target, level); level++) {
+      grow(source, level, -1);
+      grow(target, level, 1);
     }
+    elements.keepDecoded(tree);
+  }
+
+  private void grow(BlockTree.Path path, int level, int by) {
+    Block changed = path.block(level).grown(by, level == 1 ? by : 0);
+    put(changed);
+    path.update(changed);
   }
 
   /** How many names lie before a bound, which may be a name or not. @param size count of all names */
@@ -151,31 +155,17 @@ public final class RankIndex {
     if (Arrays.compareUnsigned(bound, ends.to()) >= 0) {
       return size;
     }
-    Root root = root(size);
-    byte[] first = FIRST;
-    byte[] end = null;
-    byte[] sought = tail(bound);
-    long rank = 0;
-    long count = 0;
-    for (int level = root == null ? 0 : root.levels; level > 0; level--) {
-      count = 0;
-      try (ElementWalk walk = elements.walk(key(level, first),
-          end == null ? levelTo(level) : key(level, end))) {
-        while (walk.next()) {
-          byte[] next = firstOf(walk.name());
-          if (Arrays.compareUnsigned(next, sought) > 0) {
-            end = next;
-            break;
-          }
-          rank += count;
-          count = countOf(walk.value());
-          first = next;
-        }
-      }
+    BlockTree tree = takeTree(size);
+    if (tree == null) {
+      return walked(nameFrom(FIRST), bound);
     }
-    return end != null && Interpolation.isInUpperHalf(first, sought, end)
-        ? rank + count - walked(bound, ends.clippedTo(name(end)))
-        : rank + walked(nameFrom(first), bound);
+    byte[] sought = tail(bound);
+    BlockTree.Path path = read(tree, () -> tree.find(sought, this::load));
+    Block leaf = path.block(1);
+    byte[] end = path.end(1);
+    return path.countBefore() + (end != null && Interpolation.isInUpperHalf(leaf.first(), sought, end)
+        ? leaf.count() - walked(bound, ends.clippedTo(name(end)))
+        : walked(nameFrom(leaf.first()), bound));
   }
 
   /** How many names lie in a range. @param to exclusive */
@@ -192,20 +182,12 @@ public final class RankIndex {
     if (size - rank <= shape.names / 2) {
       return nth(elements.walkBack(ends.from(), ends.to()), size - 1 - rank);
     }
-    Root root = rank <= shape.names / 2 ? null : root(size);
-    byte[] first = FIRST;
-    long left = rank;
-    for (int level = root == null ? 0 : root.levels; level > 0; level--) {
-      try (ElementWalk walk = elements.walk(key(level, first), levelTo(level))) {
-        long passed = 0;
-        while (left >= passed && walk.next()) {
-          left -= passed;
-          passed = countOf(walk.value());
-          first = firstOf(walk.name());
-        }
-      }
+    BlockTree tree = rank <= shape.names / 2 ? null : takeTree(size);
+    if (tree == null) {
+      return nth(elements.walk(nameFrom(FIRST), ends.to()), rank);
     }
-    return nth(elements.walk(nameFrom(first), ends.to()), left);
+    BlockTree.Path path = read(tree, () -> tree.findRank(rank, this::load));
+    return nth(elements.walk(nameFrom(path.block(1).first()), ends.to()), rank - path.countBefore());
   }
 
   /**
@@ -297,16 +279,21 @@ public final class RankIndex {
     return next == null ? null : next.first();
   }
 
-  private void change(Root root, byte[] name, int by, long size) {
+  /** Adds to the counts along a path, and returns the tree to the store unless its height changes. */
+  private void change(BlockTree tree, BlockTree.Path path, int by, long size) {
+    Root root = new Root(tree.levels(), tree.topBlocks());
     int more = by;
-    for (Block block = at(1, name); block != null;) {
-      Block above = parentOf(root, block);
-      Block changed = block.grown(by, more, above);
+    for (int level = 1; level <= root.levels; level++) {
+      Block changed = path.block(level).grown(by, more);
       more = by > 0 ? settle(root, changed) : mergeOrPut(root, changed);
-      block = above;
+      if (more == 0) {
+        path.update(changed);
+      } else {
+        path.reload(level, this::load);
+      }
     }
-    if (more != 0) {
-      settleRoot(new Root(root.levels, root.blocks + more), size);
+    if (more == 0 || settleRoot(new Root(root.levels, root.blocks + more), size) == root.levels) {
+      elements.keepDecoded(tree);
     }
   }
 
@@ -401,8 +388,8 @@ public final class RankIndex {
     }
   }
 
-  /** Writes how many blocks the highest level has; too many of them get a level above, and one alone needs none. */
-  private void settleRoot(Root changed, long size) {
+  /** Writes how many blocks the highest level has; too many of them get a level above, and one alone needs none. Returns the levels. */
+  private int settleRoot(Root changed, long size) {
     Root root = changed;
     if (root.blocks > shape.blocks) {
       split(new Block(root.levels + 1, FIRST, size, root.blocks));
@@ -414,6 +401,7 @@ public final class RankIndex {
       root = new Root(root.levels - 1, highest.children());
     }
     put(root);
+    return root.levels;
   }
 
   /** Makes the index in one walk over the names, and one over each level. */
@@ -486,14 +474,32 @@ public final class RankIndex {
         ByteBuffer.allocate(ROOT_BYTES).put((byte) root.levels).putInt(root.blocks).array());
   }
 
-  private @Nullable Block parentOf(Root root, Block block) {
-    int level = block.level() + 1;
-    if (level > root.levels) {
-      return null;
+  /** Null: there is no index. A command that fails before it returns the tree thereby discards it. */
+  private @Nullable BlockTree takeTree(long size) {
+    if (!isTooSmall(size) && elements.takeDecoded() instanceof BlockTree cached) {
+      return cached;
     }
-    byte[] value = elements.get(key(level, block.parent()));
-    Block hinted = value == null ? null : Block.decode(level, block.parent(), value);
-    return hinted != null && hinted.isKnownToCover(block) ? hinted : at(level, block.first()).covering(block);
+    Root root = root(size);
+    return root == null ? null : new BlockTree(part, load(root.levels, FIRST, null));
+  }
+
+  /** A search that misses the cache or runs out of time leaves the tree valid. */
+  private BlockTree.Path read(BlockTree tree, Supplier<BlockTree.Path> search) {
+    try {
+      return search.get();
+    } finally {
+      elements.keepDecoded(tree);
+    }
+  }
+
+  private Siblings load(int level, byte[] from, byte @Nullable [] to) {
+    List<Block> blocks = new ArrayList<>();
+    try (ElementWalk walk = elements.walk(key(level, from), to == null ? levelTo(level) : key(level, to))) {
+      while (walk.next()) {
+        blocks.add(block(walk));
+      }
+    }
+    return new Siblings(level, blocks);
   }
 
   /** The block in which a name lies. */
@@ -516,8 +522,7 @@ public final class RankIndex {
   }
 
   private void put(Block block) {
-    elements.put(key(block),
-        block.encode());
+    elements.put(key(block), block.encode());
   }
 
   private long walked(byte[] from, byte[] to) {

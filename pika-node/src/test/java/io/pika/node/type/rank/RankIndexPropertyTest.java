@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.node.store.api.ElementWalk;
+import io.pika.node.store.api.Elements;
 import io.pika.node.type.InMemoryElements;
 import io.pika.node.type.rank.RankIndex.Shape;
 import java.nio.ByteBuffer;
@@ -34,7 +35,7 @@ class RankIndexPropertyTest {
   void ranksAreThoseOfASortedListThroughAllChanges() {
     for (long seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
-      stored.clear();
+      elements.deleteRange(Elements.FROM_START, null);
       model.clear();
       Shape shape = new Shape(random.nextInt(2, 12), random.nextInt(4, 9), random.nextInt(4, 7));
       RankIndex index = new RankIndex(elements, NAMES, PART, shape, new OrderBounds(NAMES, new byte[0]));
@@ -51,7 +52,7 @@ class RankIndexPropertyTest {
   void anIndexThatWasBuiltWithLargerBlocksStaysCorrect() {
     for (long seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
-      stored.clear();
+      elements.deleteRange(Elements.FROM_START, null);
       model.clear();
       Shape large = new Shape(8, 16, 16);
       OrderBounds ends = new OrderBounds(NAMES, new byte[0]);

@@ -1,0 +1,71 @@
+package io.pika.node.store.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pika.node.store.api.DecodedRows;
+import io.pika.node.store.format.Layout;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class SlotDecodedRowsTest {
+  private static final int BUDGET_BYTES = 100_000;
+
+  private final RangeCache cache = new RangeCache(BUDGET_BYTES);
+  private final SlotDecodedRows decoded = new SlotDecodedRows(cache);
+
+  private record Rows(byte prefix, long bytes) implements DecodedRows {
+    Rows(long bytes) {
+      this((byte) 'c', bytes);
+    }
+  }
+
+  @Test
+  void rowsAreTakenOnce() {
+    decoded.keep(1, new Rows(100));
+    assertThat(decoded.take(1)).isEqualTo(new Rows(100));
+    assertThat(decoded.take(1)).isNull();
+  }
+
+  @Test
+  void onlyAChangeOfTheirOwnRowsDropsThem() {
+    LongStream.rangeClosed(1, 4).forEach(collection -> decoded.keep(collection, new Rows(100)));
+    decoded.changed(Layout.element(1, new byte[]{'c', 1}));
+    decoded.changed(Layout.element(2, new byte[]{'m', 1}));
+    decoded.changed(Layout.element(2, new byte[0]));
+    decoded.changed(Layout.element(3, new byte[0]), Layout.elementsTo(3));
+    assertThat(LongStream.rangeClosed(1, 4).filter(collection -> decoded.take(collection) != null))
+        .containsExactly(2L, 4L);
+  }
+
+  @Test
+  void clearingTheSlotFreesEverything() {
+    decoded.keep(1, new Rows(100));
+    decoded.changed(Layout.DATA_FROM, Layout.DATA_TO);
+    assertThat(decoded.take(1)).isNull();
+    assertThat(cache.bytes()).isZero();
+  }
+
+  @Test
+  void growthIsChargedUpToHalfOfTheBudget() {
+    decoded.keep(1, new Rows(100));
+    decoded.keep(1, new Rows(30_000));
+    assertThat(cache.bytes()).isBetween(30_000L, BUDGET_BYTES / 2L);
+    decoded.keep(1, new Rows(BUDGET_BYTES / 2));
+    assertThat(decoded.take(1)).isNull();
+    assertThat(cache.bytes()).isZero();
+  }
+
+  @Test
+  void manyCollectionsStayWithinTheBudgetAndSpareALargeOneInUse() {
+    Rows large = new Rows(30_000);
+    decoded.keep(0, large);
+    for (int collection = 1; collection < 1_000; collection++) {
+      decoded.keep(collection, new Rows(1_000));
+      assertThat(decoded.take(0)).isEqualTo(large);
+      decoded.keep(0, large);
+    }
+    assertThat(cache.bytes()).isLessThanOrEqualTo(BUDGET_BYTES);
+    assertThat(LongStream.range(1, 1_000).filter(collection -> decoded.take(collection) != null).count())
+        .isBetween(20L, 70L);
+  }
+}
