@@ -1,6 +1,5 @@
 package io.pika.node.event;
 
-import io.pika.node.store.api.DecodedRows;
 import io.pika.node.store.api.ElementSnapshot;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;

@@ -64,6 +64,20 @@ class CacheMissTest {
     assertThat(slot.engine.roundTrips).hasValue(1);
   }
 
+  /** Each attempt that misses is undone, while the rank index stays decoded between commands. */
+  @Test
+  void ranksOfALargeSortedSetCountEachRetriedWriteOnce() {
+    slot.load("for i = 1, 3000 do redis.call('ZADD', 'z', i, i) end");
+    for (int added = 1; added <= 80; added++) {
+      assertThat(
+          slot.eval("redis.call('ZADD', 'z', 1500, 'new" + added + "') redis.call('ZSCORE', 'z', " + added
+              + ") return redis.call('ZRANK', 'z', 2900)"))
+          .isEqualTo(":" + (2899 + added));
+    }
+    assertThat(slot.engine.roundTrips).hasValueGreaterThan(80);
+    assertThat(slot.call("ZRANGE z 1580 1580")).isEqualTo("[1501]");
+  }
+
   /** The fields of a packed hash come with its key. */
   @ParameterizedTest
   @CsvSource({"0,1", PackedRows.MAX_BYTES + ",2"})

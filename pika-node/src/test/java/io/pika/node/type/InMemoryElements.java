@@ -1,7 +1,6 @@
 package io.pika.node.type;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.node.store.api.DecodedRows;
 import io.pika.node.store.api.ElementSnapshot;
 import io.pika.node.store.api.ElementWalk;
 import io.pika.node.store.api.Elements;

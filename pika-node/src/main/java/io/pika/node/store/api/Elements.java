@@ -12,6 +12,18 @@ public interface Elements {
   /** The first name. */
   byte[] FROM_START = {};
 
+  /**
+   * An in-memory form of some of a collection's rows, such as a search tree over them. The store may keep it between commands, see
+   * {@link #takeDecoded}. It must not refer to the command that built it.
+   */
+  interface DecodedRows {
+    /** The first byte of the names of the rows that it depends on. */
+    byte prefix();
+
+    /** The heap that it takes now. */
+    long bytes();
+  }
+
   byte @Nullable [] get(byte[] name);
 
   /** The same as to get something, and cheaper where values are long. */

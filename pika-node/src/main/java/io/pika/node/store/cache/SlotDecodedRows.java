@@ -1,6 +1,6 @@
 package io.pika.node.store.cache;
 
-import io.pika.node.store.api.DecodedRows;
+import io.pika.node.store.api.Elements.DecodedRows;
 import io.pika.node.store.format.Layout;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.pika.node.type.rank;
 
-import io.pika.node.store.api.DecodedRows;
+import io.pika.node.store.api.Elements.DecodedRows;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.pika.node.store.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.node.store.api.DecodedRows;
+import io.pika.node.store.api.Elements.DecodedRows;
 import io.pika.node.store.format.Layout;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
