@@ -38,9 +38,12 @@
     <errorprone.strict>-Xplugin:ErrorProneWarnings</errorprone.strict>
     <!-- Null checking and unused imports are errors (Spotless would parse with Maven's own JDK, which knows no record patterns); the rest of Error Prone keeps its own levels. -->
     <errorprone.args>${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</errorprone.args>
-    <!-- Most tests are over before code is worth optimising: only what runs very often is, such as hashes of passwords. -->
     <test.processes>1</test.processes>
-    <test.jvm.args>-Xmx1g -Dpika.hash.seed=1 -XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4CompileThreshold=60000 -XX:-UsePerfData -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 -XX:LoopOptsCount=5 -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <!-- Most tests end before the optimizing compiler pays off. Simulations with many seeds and full-size suites turn it on. -->
+    <test.compilers>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.compilers>
+    <!-- ./pika test names a directory in memory. -->
+    <test.tmpdir>${java.io.tmpdir}</test.tmpdir>
+    <test.jvm.args>${test.compilers} -Xms256m -Xmx1g -XX:+UseSerialGC -XX:-UsePerfData "-Djava.io.tmpdir=${test.tmpdir}" -Dpika.hash.seed=1 -Dpika.test.password.iterations=1000 -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
 
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
@@ -58,6 +61,7 @@
     <jackson.version>3.2.4</jackson.version>
     <jackson2.version>2.22.4</jackson2.version>
     <javalin.version>7.2.3</javalin.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jedis.version>8.0.2</jedis.version>
     <jqwik.version>1.10.1</jqwik.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -101,7 +105,6 @@
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
-      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
       <!-- Without the asynchronous client, which needs Netty 4.1. -->
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws.version}</version>
         <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions>
@@ -156,6 +159,13 @@
       <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>${playwright.version}</version>
         <exclusions><exclusion><groupId>com.microsoft.playwright</groupId><artifactId>driver-bundle</artifactId></exclusion></exclusions>
       </dependency>
+      <!-- Only the comparison, without the libraries of its reports and its command line. -->
+      <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version>
+        <exclusions>
+          <exclusion><groupId>jakarta.xml.bind</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.glassfish.jaxb</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
       <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>${lettuce.version}</version></dependency>
     </dependencies>
@@ -208,12 +218,11 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:deprecation,unchecked,rawtypes,fallthrough,try,cast,divzero,empty,finally</arg>
-            <!-- Each javac is over before the optimising compiler has paid for itself. -->
+            <!-- javac runs inside Maven, with the options of .mvn/jvm.config. The -J options apply only if Maven runs on another JDK. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
           </compilerArgs>
@@ -230,6 +239,9 @@
           <forkCount>${test.processes}</forkCount>
           <!-- The longest of the node come first: package server. -->
           <runOrder>reversealphabetical</runOrder>
+          <systemPropertyVariables>
+            <logback.configurationFile>${pika.root}/build-config/logback-unit-tests.xml</logback.configurationFile>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -250,6 +262,23 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- ./pika test MODULE builds the module's dependencies, but runs only the tests of the modules that it has marked. -->
+      <id>not-selected</id>
+      <activation>
+        <property><name>pika.selected</name></property>
+        <file><missing>${basedir}/target/selected</missing></file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration><skipTests>true</skipTests></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Every change is checked with it; `-Dquick` leaves the checks out while a change is being written. -->
       <id>checked</id>

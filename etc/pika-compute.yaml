@@ -8,6 +8,7 @@ name: compute-1
 dir: data/compute
 #memory: 1536mb
 #compute-cache: 1gb
+#compute-rehearsal: 10s
 
 # 0 picks a free port, so several processes can share this file. Gateways must be able to reach peer-port.
 port: 0

@@ -16,7 +16,7 @@ rpc-port: 9301
 cluster-secret-file: ""
 
 # Turns on encryption of the WAL and the object store. One key per line, each the output of "openssl rand -base64 32"; the first is
-# the current one. Keep a copy: nothing can be recovered without it. See docs/encryption.md.
+# the current one. Keep a copy: nothing can be recovered without it. See docs/security.md#encryption-at-rest.
 master-key-file: ""
 # PEM files that switch both ports to TLS. Nodes then need manager-ca-file. Changed files are reloaded.
 tls-cert-file: ""
@@ -50,7 +50,7 @@ node-dead-after: 30s
 # Silence of the leading manager after which a standby takes over.
 election-lease: 5s
 
-# The metadata store: embedded (in dir, one manager) or etcd (several managers; docs/etcd.md).
+# The metadata store: embedded (in dir, one manager) or etcd (several managers; docs/manager.md#several-managers-on-etcd).
 store: embedded
 # The URL to which standbys redirect while this manager leads. Empty: derived from bind and port.
 advertise-url: ""

@@ -39,7 +39,7 @@
 #tls-cert-file: ""
 #tls-key-file: ""
 
-# Relays to and from the gateways of other regions (docs/regions.md).
+# Relays to and from the gateways of other regions (docs/gateway.md#regions).
 #region-secret-file: ""
 #region-ca-file: ""
 #peer-bind: 127.0.0.1

@@ -21,6 +21,7 @@
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -28,9 +29,8 @@
   <properties>
     <!-- -Dpika.full=true: the acceptance figures instead of the everyday sizes (docs/testing.md). -->
     <pika.full>false</pika.full>
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <pika.test.processes>2</pika.test.processes>
-    <!-- In everyday sizes the optimising compiler costs these suites more than it saves. -->
-    <black.box.compilers>-XX:TieredStopAtLevel=1</black.box.compilers>
   </properties>
 
   <build>
@@ -48,13 +48,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm.args} ${black.box.compilers}</argLine>
+          <argLine>${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <!-- Two side by side: they wait for processes more than they compute. The longest suites must not come last. -->
+          <!-- One suite per core: they compute more than they wait. The longest suites must not come last. -->
           <forkCount>${pika.test.processes}</forkCount>
           <reuseForks>true</reuseForks>
-          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <pika.full>${pika.full}</pika.full>
             <pika.test.start.caches>${project.build.directory}/start-caches</pika.test.start.caches>
@@ -69,7 +68,7 @@
     <profile>
       <id>full</id>
       <activation><property><name>pika.full</name><value>true</value></property></activation>
-      <properties><black.box.compilers/></properties>
+      <properties><test.compilers/></properties>
     </profile>
     <profile>
       <!-- ./pika bench runs from where Maven left the classes: the class path is written down for it. -->

@@ -5,6 +5,7 @@
 FROM eclipse-temurin:25-jdk AS package
 WORKDIR /build
 COPY pika pom.xml LICENSE README.md ./
+COPY build-config/*.sh build-config/
 COPY docs docs
 COPY etc etc
 COPY target/dist/lib target/dist/lib

@@ -1,4 +1,4 @@
-# Two managers and three nodes. Needs an existing etcd: set etcd-endpoints below. docs/deployment.md has the commands.
+# Two managers and three nodes. Needs an existing etcd: set etcd-endpoints below. docs/kubernetes.md has the commands.
 # Clients connect to the service pika:9221. Only tables with a password are served.
 # Traffic is not encrypted: restrict it with a NetworkPolicy, or configure TLS (docs/security.md).
 

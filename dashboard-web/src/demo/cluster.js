@@ -61,13 +61,13 @@ export function makeCluster({ nodes: nodeCount, slots, startedMs }) {
 
   const jobs = [
     job(41, 'move-slots', 'running', { table: 'shop', tableId: 1 }, 190,
-      [['plan', 'choose where slots go', 'done'], ['move', 'move the slots', 'running']],
+      [['plan', 'plan the slot moves', 'done'], ['move', 'move the slots', 'running']],
       { controls: ['pause', 'cancel'], slots: { done: 12, total: 32 }, etaSeconds: 118 }),
     job(40, 'set-replication', 'done', { table: 'carts', tableId: 3 }, 4100,
-      [['change', 'change the table', 'done'], ['reshape', 'bring the replicas to what was asked for', 'done'], ['announce', 'tell every node', 'done']]),
+      [['change', 'change the table', 'done'], ['reshape', 'add or remove replicas', 'done'], ['announce', 'notify all nodes', 'done']]),
     job(39, 'create-table', 'done', { table: 'carts', tableId: 3 }, 9300,
-      [['reserve', 'reserve name and id', 'done'], ['place', 'place slots on nodes', 'done'], ['confirm', 'wait for the leaders', 'done'], ['announce', 'tell every node', 'done']]),
-    job(38, 'rebalance', 'cancelled', { tables: 'all tables' }, 22000, [['plan', 'choose where slots go', 'done'], ['move', 'move the slots', 'pending']]),
+      [['reserve', 'reserve the name and id', 'done'], ['place', 'place slots on nodes', 'done'], ['confirm', 'wait for the leaders', 'done'], ['announce', 'notify all nodes', 'done']]),
+    job(38, 'rebalance', 'cancelled', { tables: 'all tables' }, 22000, [['plan', 'plan the slot moves', 'done'], ['move', 'move the slots', 'pending']]),
     job(37, 'drop-table', 'done', { table: 'trial', tableId: 6 }, 40000, [['mark', 'mark for removal', 'done'], ['purge', 'delete the data on every node', 'done']]),
   ];
 
@@ -91,9 +91,9 @@ export function makeCluster({ nodes: nodeCount, slots, startedMs }) {
     ['job-done', 'info', 'set replication carts is done', 4091, { table: 'carts', job: 40 }],
     ['node-back', 'info', 'node 2 is back after 6 min', 4840, { node: 2 }],
     ['failover', 'warning', 'node 2 was gone; its slots have other leaders after 2.1 s', 5203, { node: 2 }],
-    ['node-dead', 'error', 'node 2 is dead: silent for 10 s', 5205, { node: 2 }],
+    ['node-dead', 'error', 'node 2 is dead: no heartbeat for 10 s', 5205, { node: 2 }],
     ['table-created', 'info', 'table carts is ready', 9290, { table: 'carts', job: 39 }],
-    ['manager-leads', 'info', 'this manager leads the cluster from now on', 86000, {}],
+    ['manager-leads', 'info', 'this manager became the leader', 86000, {}],
   ].map(([kind, severity, text, ago, about], i) => ({ id: 90 - i, at: iso(ago), kind, severity, text, ...about }));
 
   return { nodes, tables, jobs, occurrences, iso };

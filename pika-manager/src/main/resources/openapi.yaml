@@ -130,7 +130,7 @@ paths:
         Sends a snapshot with the first 1,000 tables by name, then each changed resource at most twice a second.
         `event` is `cluster`, `node`, `job`, `table`, `alert` or `occurrence`, and `data` is the resource's JSON.
         `node-gone` has the `id` of a removed node; other removals have no event. `ping` is sent every 10 seconds.
-        The stream ends after a few minutes. Reconnect with `Last-Event-ID` to miss no occurrence.
+        The stream ends after a few minutes. Reconnect with `Last-Event-ID` to miss no `occurrence` event.
       x-role: viewer
       responses: {"200": {description: The stream, content: {text/event-stream: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/history:
@@ -408,7 +408,7 @@ paths:
   /api/v1/tables/{table}/scaling:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
-      summary: A serverless table's scaling bounds, size and load
+      summary: Get a serverless table's scaling bounds, size and load
       x-role: viewer
       responses:
         "200": {description: The bounds and the size, content: {application/json: {schema: {$ref: "#/components/schemas/Scaling"}}}}
@@ -425,7 +425,7 @@ paths:
   /api/v1/tables/{table}/branches:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
-      summary: The branch tree that contains a table
+      summary: Get the branch tree that contains a table
       x-role: viewer
       responses:
         "200": {description: Parents come first, content: {application/json: {schema: {type: object, properties: {tables: {type: array, items: {$ref: "#/components/schemas/Branch"}}}}}}}
@@ -451,7 +451,7 @@ paths:
   /api/v1/tables/{table}/timeline:
     parameters: [{$ref: "#/components/parameters/table"}]
     get:
-      summary: The times at which a serverless table can be branched
+      summary: Get the times at which a serverless table can be branched
       x-role: viewer
       responses:
         "200": {description: The timeline, content: {application/json: {schema: {$ref: "#/components/schemas/Timeline"}}}}
@@ -821,7 +821,7 @@ paths:
       responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
     put:
       summary: Change a tenant's limits or allow list
-      description: What is omitted stays as it is. A tenant can change only its allow list.
+      description: Omitted fields stay unchanged. A tenant can change only its allow list.
       x-role: operator
       parameters: [{$ref: "#/components/parameters/match"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}}}}}}
@@ -1025,7 +1025,7 @@ components:
     AllowList: {type: array, maxItems: 64, items: {type: string, example: 192.0.2.0/24}, description: The networks that Redis clients may connect from; empty allows all}
     Limits:
       type: object
-      description: 0 means no limit. In a request, an omitted limit stays as it is.
+      description: 0 means no limit. In a request, an omitted limit stays unchanged.
       properties:
         requestUnitsPerSecond: {type: integer, minimum: 0}
         burstRequestUnits: {type: integer, minimum: 0, description: 0 is one second of the rate}
@@ -1372,7 +1372,7 @@ components:
         crossSlotShare: {type: number, description: "crossSlotPerSecond divided by operationsPerSecond, from 0 to 1"}
         keys: {type: integer, description: Latest key count; absent until reported}
         bytes: {type: integer, description: Approximate disk size of one replica; absent until reported}
-        aloneRecords: {type: integer, description: Writes that only the leader has because no follower is in sync; replicated tables only}
+        aloneRecords: {type: integer, description: "Unreplicated writes, which only the leader has because no follower is in sync; replicated tables only"}
         aloneBytes: {type: integer, description: Log size of those writes}
         aloneMs: {type: integer, description: Upper bound on the age of those writes}
         ranges: {type: array, description: Omitted in lists, items: {$ref: "#/components/schemas/SlotRange"}}
@@ -1434,7 +1434,7 @@ components:
         createdAt: {type: string, format: date-time}
         finishedAt: {type: string, format: date-time}
         error: {type: string}
-        waiting: {type: string, description: What it waits for, example: waiting for node 2 to know the table}
+        waiting: {type: string, description: What it waits for, example: waiting for node 2 to load the table}
         progress: {type: string, example: 2/4}
         steps:
           type: array

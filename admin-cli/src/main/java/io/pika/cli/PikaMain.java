@@ -1,6 +1,5 @@
 package io.pika.cli;
 
-import io.pika.cli.command.PikaCommand;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.show.Screen;
 import io.pika.cli.show.Screen.TerminalTraits;

@@ -1,7 +1,6 @@
 package io.pika.cli;
 
 import io.pika.cli.api.ApiException;
-import io.pika.cli.command.PikaCommand;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;

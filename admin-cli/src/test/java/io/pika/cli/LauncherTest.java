@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -34,6 +35,12 @@ class LauncherTest {
     project = Files.createDirectories(temporary.resolve("a project"));
     home = Files.createDirectories(temporary.resolve("a home"));
     Files.copy(root().resolve("pika"), project.resolve("pika"));
+    Path scripts = Files.createDirectories(project.resolve("build-config"));
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(root().resolve("build-config"), "*.sh")) {
+      for (Path file : files) {
+        Files.copy(file, scripts.resolve(file.getFileName()));
+      }
+    }
     Files.createDirectories(project.resolve("admin-cli/src/main/java"));
     Files.writeString(project.resolve("pom.xml"), "");
     Files.writeString(project.resolve("admin-cli/pom.xml"), "");
@@ -196,6 +203,57 @@ class LauncherTest {
         "-Dquick", " test");
   }
 
+  private Path nestedModule(String name) throws IOException {
+    Path module = Files.createDirectories(project.resolve("pika-node").resolve(name));
+    Files.writeString(project.resolve("pika-node/pom.xml"), "");
+    Files.writeString(module.resolve("pom.xml"), "");
+    return module;
+  }
+
+  @Test
+  void changeInANestedModuleIsBuilt() throws Exception {
+    jdk("jdk-25", "25");
+    Path sources = Files.createDirectories(nestedModule("log").resolve("src/main"));
+    pika(Map.of(), "status");
+    setTime(Files.writeString(sources.resolve("A.java"), ""), Instant.now().plusSeconds(5));
+    pika(Map.of(), "status");
+    assertThat(builds()).isEqualTo(2);
+  }
+
+  @Test
+  void failureInANestedModuleFailsTheRunAndItsTimeIsShown() throws Exception {
+    jdk("jdk-25", "25");
+    fakeRedis();
+    Path stale = Files.createDirectories(nestedModule("log").resolve("target/surefire-reports"));
+    Files.writeString(stale.resolve("TEST-old.xml"), "<testsuite tests=\"7\" failures=\"7\">");
+    nestedModule("wal-server");
+    script(project.resolve("mvnw"),
+        """
+            cd pika-node/wal-server && mkdir -p target/surefire-reports
+            echo '<testsuite time="61.5" tests="3" failures="1">' > target/surefire-reports/TEST-io.pika.WalTest.xml""");
+    Run run = pika(Map.of(), "test");
+    assertThat(run.text())
+        .contains("failed: TEST-io.pika.WalTest", "1:01  pika-node/wal-server WalTest",
+            "1:01    sum of the unit test classes")
+        .endsWith("2 passed, 1 failed, 0 skipped\n");
+    assertThat(run.exitCode()).isEqualTo(1);
+  }
+
+  @Test
+  void onlyTheNamedModulesAreMarkedForTesting() throws Exception {
+    jdk("jdk-25", "25");
+    fakeRedis();
+    Path log = nestedModule("log").resolve("target/selected");
+    Path wal = nestedModule("wal-server").resolve("target/selected");
+    pika(Map.of(), "test", "pika-node");
+    assertThat(List.of(log, wal)).allMatch(Files::exists);
+    pika(Map.of(), "test", "pika-node/wal-server/");
+    assertThat(log).doesNotExist();
+    assertThat(wal).exists();
+    assertThat(Files.readAllLines(project.resolve("maven.log")).getLast())
+        .contains("-pl pika-node/wal-server -am -Dpika.selected");
+  }
+
   @Test
   void brokenBuildIsNoSuccessEvenIfNoTestFailed() throws Exception {
     jdk("jdk-25", "25");
@@ -232,6 +290,9 @@ class LauncherTest {
     pika(Map.of(), "soak", "tiering", "-Dpika.megabytes=9");
     assertThat(project.resolve("maven.log")).content()
         .contains("-Dpika.full=true -Dit.test=LargeTableIT -Dpika.megabytes=9");
+    pika(Map.of(), "soak", "upgrade", "serverless", "-Dpika.released.serverless=old");
+    assertThat(project.resolve("maven.log")).content()
+        .contains("-Dit.test=ServerlessUpgradeIT -Dpika.released.serverless=old");
     assertThat(pika(Map.of(), "soak", "full").text()).contains("names of integration suites");
     pika(Map.of(), "soak", "77");
     assertThat(project.resolve("maven.log")).content().contains("-Dpika.seeds=77", "-Dpika.storage.seeds=77");
@@ -244,6 +305,18 @@ class LauncherTest {
     assertThat(pika(Map.of(), "status").text()).contains(options);
     assertThat(pika(Map.of(), "import").text()).contains(options);
     assertThat(project.resolve("target/training.log")).content().contains(options);
+  }
+
+  @Test
+  void cliGetsItsJarsSortedInTrainingAndAtRunTime() throws Exception {
+    jdk("jdk-25", "25");
+    Path lib = Files.createDirectories(project.resolve("target/dist/lib"));
+    for (String name : List.of("b.jar", "Z.jar", "a.jar")) {
+      Files.createFile(lib.resolve(name));
+    }
+    String classPath = "[%1$s/Z.jar:%1$s/a.jar:%1$s/b.jar]".formatted(lib);
+    assertThat(pika(Map.of(), "status").text()).contains(classPath);
+    assertThat(project.resolve("target/training.log")).content().contains(classPath);
   }
 
   @Test

@@ -2,10 +2,10 @@ package io.pika.manager;
 
 import io.pika.core.journal.Disk;
 import io.pika.manager.control.Term;
-import io.pika.manager.rest.Tokens;
-import io.pika.manager.state.Decision;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.Role;
+import io.pika.manager.rest.http.Tokens;
+import io.pika.manager.state.access.Role;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Request;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +52,7 @@ final class AdminToken {
       }
       return true;
     } catch (ExecutionException | TimeoutException failure) {
-      throw new IOException("the administrator's token could not be kept: " + failure.getMessage(), failure);
+      throw new IOException("cannot store the admin token: " + failure.getMessage(), failure);
     }
   }
 }

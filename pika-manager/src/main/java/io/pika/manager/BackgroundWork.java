@@ -8,7 +8,7 @@ import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
 import io.pika.manager.control.Term;
 import io.pika.manager.scaling.ScalingLoop;
-import io.pika.manager.state.JobKind;
+import io.pika.manager.state.job.JobKind;
 import io.pika.manager.task.NodeChannels;
 import io.pika.manager.task.Task;
 import io.pika.manager.task.TaskRunner;

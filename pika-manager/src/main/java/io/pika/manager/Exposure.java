@@ -4,7 +4,7 @@ import io.pika.core.settings.Settings;
 import io.pika.core.text.SecretText;
 import io.pika.core.tls.ClusterTls;
 import io.pika.core.tls.ServerIdentity;
-import io.pika.manager.rest.Entrance;
+import io.pika.manager.rest.http.Entrance;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -23,19 +23,19 @@ final class Exposure {
     try {
       address = InetAddress.getByName(bind);
     } catch (UnknownHostException unknown) {
-      throw new UnsafeSettings("bind: " + bind + " is no address or host name known here");
+      throw new UnsafeSettings("bind: " + bind + " is not a valid address or a resolvable host name");
     }
     if (!address.isLoopbackAddress()) {
       if (settings.get(ManagerSettings.CLUSTER_SECRET_FILE).isEmpty()) {
         throw new UnsafeSettings(
-            "bind " + bind + " can be reached from other machines: set cluster-secret-file, so"
-                + " that only nodes of this cluster are let in");
+            "bind " + bind + " can be reached from other machines: set cluster-secret-file, so that only "
+                + "this cluster's nodes can connect");
       }
       if (!hasTls(settings) && !settings.get(ManagerSettings.ALLOW_PLAIN_HTTP)) {
         throw new UnsafeSettings(
-            "bind " + bind + " can be reached from other machines, and tokens would cross the"
-                + " network in the clear: set tls-cert-file and tls-key-file, or put a proxy with TLS in front of a manager on"
-                + " 127.0.0.1, or set allow-plain-http to yes in a network that you trust");
+            "bind " + bind + " can be reached from other machines, and tokens would cross the network "
+                + "unencrypted: set tls-cert-file and tls-key-file, bind to 127.0.0.1 behind a TLS proxy, "
+                + "or set allow-plain-http to yes on a trusted network");
       }
     }
     return address;
@@ -56,7 +56,7 @@ final class Exposure {
   static @Nullable ServerIdentity identity(Settings settings) throws UnsafeSettings {
     Path key = settings.get(ManagerSettings.TLS_KEY_FILE);
     if (hasTls(settings) == key.toString().isEmpty()) {
-      throw new UnsafeSettings("tls-cert-file and tls-key-file: there is one without the other");
+      throw new UnsafeSettings("tls-cert-file and tls-key-file must be set together");
     }
     if (!hasTls(settings)) {
       return null;
@@ -94,8 +94,8 @@ final class Exposure {
     }
     if (secret.length() < LEAST_SECRET_CHARS || !secret.chars().allMatch(c -> c > 0x20 && c < 0x7f)) {
       throw new UnsafeSettings(
-          "cluster-secret-file: " + file + " has to hold one word of " + LEAST_SECRET_CHARS
-              + " or more visible ASCII characters, such as: openssl rand -base64 32");
+          "cluster-secret-file: " + file + " must contain at least " + LEAST_SECRET_CHARS
+              + " visible ASCII characters and no spaces; generate a secret with: openssl rand -base64 32");
     }
     return secret;
   }

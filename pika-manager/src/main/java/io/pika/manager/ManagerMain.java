@@ -22,9 +22,10 @@ import io.pika.manager.plan.Planner;
 import io.pika.manager.plan.scaling.PoolDemand;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.provision.ProvisionerSettings;
-import io.pika.manager.rest.Entrance;
 import io.pika.manager.rest.RestServer;
-import io.pika.manager.rest.Standby;
+import io.pika.manager.rest.access.Standby;
+import io.pika.manager.rest.cluster.ManagerProcess;
+import io.pika.manager.rest.http.Entrance;
 import io.pika.manager.rpc.RpcServer;
 import io.pika.manager.store.StateStore;
 import io.pika.manager.task.NodeChannels;
@@ -61,7 +62,7 @@ public final class ManagerMain {
 
   private static final ProcessArguments.Switch NEW_ADMIN_TOKEN = new ProcessArguments.Switch(
       "--new-admin-token",
-      "Make another administrator's token and write it to the file admin.token, for when the last one is lost.");
+      "Create a new admin token and write it to admin.token. Use this if the last one is lost.");
   private static final Duration FIRST_TERM = Duration.ofSeconds(60);
 
   private ManagerMain() {}
@@ -102,9 +103,9 @@ public final class ManagerMain {
                 + settings.get(ManagerSettings.PORT) + " and rpc-port "
                 + settings.get(ManagerSettings.RPC_PORT) + ": "
                 + failure.getMessage()
-                + "; is a manager running already, or another program on these ports?");
+                + "; check whether another manager or program uses these ports");
       }
-      log.error("the manager ends", failure);
+      log.error("the manager is exiting", failure);
       return FAILED;
     } catch (InterruptedException stopped) {
       return FAILED;
@@ -162,7 +163,7 @@ public final class ManagerMain {
         if (provisioner instanceof KubernetesProvisioner kubernetes) {
           kubernetes.start(leader::term, rest);
         }
-        log.info("pika-manager {} serves people on {}:{} and nodes on port {}", version(),
+        log.info("pika-manager {} serves the REST API on {}:{} and nodes on port {}", version(),
             address.getHostAddress(), rest.port(), rpc.port());
         end.await();
       } finally {
@@ -175,7 +176,7 @@ public final class ManagerMain {
     if (why != null) {
       throw new IOException(why);
     }
-    log.info(exitCode.get() == RESTART ? "stopped, to be started again" : "stopped");
+    log.info(exitCode.get() == RESTART ? "stopped for a restart" : "stopped");
     return exitCode.get();
   }
 
@@ -186,7 +187,7 @@ public final class ManagerMain {
         AdminToken.ensure(disk, firstTerm(leader, fatal, Duration.ofDays(36_500)), new SecureRandom(),
             newToken);
       } catch (IOException | RuntimeException trouble) {
-        log.error("no administrator's token was made: {}", trouble.getMessage());
+        log.error("cannot create the admin token: {}", trouble.getMessage());
       } catch (InterruptedException stopping) {
         Thread.currentThread().interrupt();
       }
@@ -204,7 +205,8 @@ public final class ManagerMain {
   private static void warnOfUnusedMetadata(DirectoryDisk disk, Logger log) throws IOException {
     if (disk.files().contains("journal")) {
       log.warn(
-          "{} has the metadata of an embedded store, which is not used; to take it to an empty etcd, stop all managers"
+          "{} contains an embedded metadata store that is not in use; to move it to an empty etcd, stop "
+              + "all managers"
               + " and run: ./pika meta migrate --set dir={} --to-config FILE",
           disk.name(), disk.name());
     }
@@ -213,7 +215,7 @@ public final class ManagerMain {
   private static RestServer.Options options(Settings settings, Entrance entrance, Runnable restart) {
     return new RestServer.Options(entrance, version(),
         Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-        new RestServer.Self(url(settings), System.currentTimeMillis(), restart))
+        new ManagerProcess(url(settings), System.currentTimeMillis(), restart))
         .withGrafana(settings.get(ManagerSettings.GRAFANA_URL));
   }
 
@@ -253,7 +255,8 @@ public final class ManagerMain {
     try {
       Keyrings.checkSample(store, masters);
     } catch (MetadataException unreachable) {
-      LoggerFactory.getLogger(ManagerMain.class).debug("the master key is checked when this manager leads",
+      LoggerFactory.getLogger(ManagerMain.class).debug(
+          "the master key will be checked when this manager becomes the leader",
           unreachable);
     }
   }
@@ -275,19 +278,19 @@ public final class ManagerMain {
   private static void checkOrder(Settings settings) throws UnsafeSettings {
     if (settings.get(ManagerSettings.NODE_LEASE)
         .compareTo(settings.get(ManagerSettings.HEARTBEAT).multipliedBy(2)) < 0) {
-      throw new UnsafeSettings("node-lease has to be at least twice heartbeat-interval");
+      throw new UnsafeSettings("node-lease must be at least twice heartbeat-interval");
     }
     if (settings.get(ManagerSettings.FAILOVER_AFTER)
         .compareTo(settings.get(ManagerSettings.HEARTBEAT).multipliedBy(2)) < 0) {
-      throw new UnsafeSettings("failover-after has to be at least twice heartbeat-interval");
+      throw new UnsafeSettings("failover-after must be at least twice heartbeat-interval");
     }
     if (settings.get(ManagerSettings.NODE_DEAD).compareTo(settings.get(ManagerSettings.NODE_LEASE)) < 0) {
-      throw new UnsafeSettings("node-dead-after has to be at least node-lease");
+      throw new UnsafeSettings("node-dead-after must be at least node-lease");
     }
     if (settings.get(ManagerSettings.STORE) == MetadataStores.Kind.ETCD && settings.get(
         ManagerSettings.ELECTION_LEASE)
         .compareTo(settings.get(ManagerSettings.ETCD_TIMEOUT).multipliedBy(2)) < 0) {
-      throw new UnsafeSettings("election-lease has to be at least twice etcd-timeout");
+      throw new UnsafeSettings("election-lease must be at least twice etcd-timeout");
     }
   }
 
@@ -305,7 +308,7 @@ public final class ManagerMain {
       }
       Thread.sleep(Duration.ofMillis(10));
     }
-    throw new IOException("this manager did not come to lead within " + patience.toSeconds() + " s");
+    throw new IOException("this manager did not become the leader within " + patience.toSeconds() + " s");
   }
 
   private static int say(Logger log, int code, @Nullable String message) {

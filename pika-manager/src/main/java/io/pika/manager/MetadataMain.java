@@ -76,7 +76,7 @@ public final class MetadataMain {
 
   private static Path file(String[] arguments) throws Misuse {
     if (arguments.length < 2) {
-      throw new Misuse(arguments[0] + " needs the name of a file", MISUSE);
+      throw new Misuse(arguments[0] + " needs a file name", MISUSE);
     }
     return Path.of(arguments[1]);
   }
@@ -116,34 +116,34 @@ public final class MetadataMain {
     try (MetadataStore store = MetadataStores.open(settings, DirectoryDisk.at(directory), PATIENCE)) {
       List<Write.Put> entries = MetadataTransfer.read(new Place(store, name(settings)));
       MetadataFile.write(file, entries);
-      return entries.size() + " entries of " + name(settings) + " are in " + file
-          + "\nIt has the hashes of passwords and tokens: keep it as you keep those.";
+      return entries.size() + " entries were exported from " + name(settings) + " to " + file
+          + "\nThe file contains password and token hashes. Keep it secret.";
     }
   }
 
   private static String fill(Path file, Settings settings)
       throws IOException, TransferRefused, UnsafeSettings {
     if (MetadataFile.isOpen(file)) {
-      System.err.println("warning: others on this machine may read " + file
-          + ", which has the hashes of passwords and tokens: chmod 600 it");
+      System.err.println("warning: other users of this machine can read " + file
+          + ", which contains password and token hashes; run chmod 600 on it");
     }
     List<Write.Put> entries = MetadataFile.read(file);
     try (MetadataStore store = open(settings)) {
       MetadataTransfer.fill(new Place(store, name(settings)), entries);
     }
-    return entries.size() + " entries are in " + name(settings) + ": managers may start with it";
+    return entries.size() + " entries were imported into " + name(settings) + "; you can start the managers";
   }
 
   private static String migrate(String[] arguments)
       throws Misuse, IOException, TransferRefused, UnsafeSettings {
     int to = Arrays.asList(arguments).indexOf(TO);
     if (to < 0) {
-      throw new Misuse("migrate needs " + TO + " and the settings of the other store behind it", MISUSE);
+      throw new Misuse("migrate needs " + TO + " followed by the settings of the target store", MISUSE);
     }
     Settings from = settings(Arrays.copyOf(arguments, to));
     Settings other = settings(rest(arguments, to + 1));
     if (name(from).equals(name(other))) {
-      throw new Misuse("both are " + name(from), MISUSE);
+      throw new Misuse("the source and the target are the same store: " + name(from), MISUSE);
     }
     if (from.get(ManagerSettings.STORE) == MetadataStores.Kind.EMBEDDED
         && !Files.exists(from.get(ManagerSettings.DIR).resolve(JOURNAL))) {
@@ -151,8 +151,8 @@ public final class MetadataMain {
     }
     try (MetadataStore source = open(from); MetadataStore target = open(other)) {
       int entries = MetadataTransfer.migrate(new Place(source, name(from)), new Place(target, name(other)));
-      return entries + " entries went from " + name(from) + " to " + name(other)
-          + ".\nStart managers with the other store; they refuse the old one.";
+      return entries + " entries were migrated from " + name(from) + " to " + name(other)
+          + ".\nStart the managers with the new store; they refuse the old one.";
     }
   }
 

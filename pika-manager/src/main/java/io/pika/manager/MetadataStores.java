@@ -53,8 +53,8 @@ public final class MetadataStores {
     if (login != null && plain && !settings.get(ManagerSettings.ALLOW_PLAIN_HTTP)
         && !endpoints.stream().allMatch(MetadataStores::isHere)) {
       throw new UnsafeSettings(
-          "etcd-endpoints are plain http on other machines, and the password of etcd-user would cross the network in"
-              + " the clear: use https, or set allow-plain-http to yes in a network that you trust");
+          "etcd-endpoints use plain http to other machines, so the password of etcd-user would cross the "
+              + "network unencrypted: use https, or set allow-plain-http to yes on a trusted network");
     }
     return new EtcdOptions(endpoints, settings.get(ManagerSettings.ETCD_PREFIX), login,
         plain ? null : tls(settings), deadline);

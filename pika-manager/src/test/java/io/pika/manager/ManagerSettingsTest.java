@@ -86,7 +86,7 @@ final class ManagerSettingsTest {
     assertThat(Exposure.secret(of(secret))).isEqualTo("0123456789abcdef");
     String weak = "cluster-secret-file=" + Files.writeString(directory.resolve("weak"), "short");
     assertThatExceptionOfType(UnsafeSettings.class).isThrownBy(() -> Exposure.secret(of(weak)))
-        .withMessageContaining("16 or more");
+        .withMessageContaining("at least 16");
   }
 
   @Test
@@ -104,7 +104,7 @@ final class ManagerSettingsTest {
         .isThrownBy(() -> MetadataStores
             .etcd(of("etcd-user=pika", password, "etcd-endpoints=http://198.51.100.1:2379"),
                 Duration.ofSeconds(1)))
-        .withMessageContaining("in the clear");
+        .withMessageContaining("unencrypted");
     assertThat(MetadataStores.etcd(of("etcd-user=pika", password), Duration.ofSeconds(1)).login())
         .isEqualTo(new EtcdOptions.Login("pika", "word"));
   }

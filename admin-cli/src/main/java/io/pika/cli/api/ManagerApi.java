@@ -134,7 +134,7 @@ public final class ManagerApi {
   private record Order(String method, String path, @Nullable Map<String, ?> body, String key) {
     /** What a failure leaves open. */
     String doubt() {
-      return method.equals("GET") ? "" : "; whether it did what was asked is not known";
+      return method.equals("GET") ? "" : "; the request may or may not have been applied";
     }
   }
 
@@ -189,7 +189,7 @@ public final class ManagerApi {
       return http.send(request(order, base), HttpResponse.BodyHandlers.ofString());
     } catch (ConnectException | HttpConnectTimeoutException closed) {
       throw new ApiException(ApiException.Kind.UNREACHABLE, "no manager answers at " + base
-          + "; is the cluster up (./pika status)? another address is given by --manager");
+          + "; start a local cluster with ./pika up, or give another address with --manager");
     } catch (HttpTimeoutException late) {
       throw new ApiException(ApiException.Kind.BROKEN,
           "the manager at " + base + " did not answer within "
@@ -262,7 +262,7 @@ public final class ManagerApi {
     if (status == UNAUTHORIZED) {
       return message + (token == null
           ? "; no token was given (--token-file, or PIKA_TOKEN)"
-          : "; the token given is not one of this cluster");
+          : "; the token is not valid for this cluster");
     }
     return hint.isEmpty() ? message : message + "; " + hint;
   }

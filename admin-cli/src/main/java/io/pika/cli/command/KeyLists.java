@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Hot and big keys as tables. */
-final class KeyLists {
+public final class KeyLists {
   /** Operators see names; a viewer's token sees where such keys are. */
   private static final Column KEY = Column.computed("key", key -> key.path("key").asString("(not shown)"));
   private static final List<Column> HOT = List.of(KEY, Column.of("table", "table"),
@@ -21,11 +21,11 @@ final class KeyLists {
 
   private KeyLists() {}
 
-  static int hot(ManagerApi api, Screen screen, String path) throws Exception {
+  public static int hot(ManagerApi api, Screen screen, String path) throws Exception {
     return show(api, screen, path, HOT);
   }
 
-  static int big(ManagerApi api, Screen screen, String path) throws Exception {
+  public static int big(ManagerApi api, Screen screen, String path) throws Exception {
     return show(api, screen, path, BIG);
   }
 
@@ -35,7 +35,7 @@ final class KeyLists {
     String silent = answer.path("silentNodes").valueStream().map(JsonNode::asString)
         .collect(Collectors.joining(", "));
     if (!silent.isEmpty()) {
-      screen.hint("without what is at node " + silent + ", which did not answer");
+      screen.hint("the list is incomplete: no answer from node " + silent);
     }
     return ExitCode.OK;
   }

@@ -3,10 +3,10 @@ package io.pika.cli.command;
 import picocli.CommandLine.Option;
 
 /** How much of a list that has no end. */
-final class LimitOption {
+public final class LimitOption {
   @Option(names = "--limit", paramLabel = "N", defaultValue = "20", description = "Maximum number of entries, 1 to 1000. Default: ${DEFAULT-VALUE}.") private int limit;
 
-  String query() {
+  public String query() {
     return "?limit=" + limit;
   }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
  * Which manager is asked, and with which token: what the options say, else the environment, else the local cluster's
  * directory.
  */
-final class ManagerOptions {
+public final class ManagerOptions {
   @Option(names = "--manager", paramLabel = "URL", split = ",", description = "Manager URL, or a comma-separated list. Default: PIKA_MANAGER, then the local cluster, then http://127.0.0.1:9300.") List<URI> managers = List
       .of();
 
@@ -35,14 +35,13 @@ final class ManagerOptions {
   @Option(names = "--ca-file", paramLabel = "FILE", description = "PEM file of CA certificates for verifying TLS connections. Default: PIKA_CA_FILE, then Java's trust store.")
   @Nullable Path caFile;
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "Local cluster directory. Default: PIKA_DIR, else .pika in the checkout, or ~/.pika for a package.")
-  @Nullable Path dir;
+  @Option(names = "--dir", paramLabel = "DIR", description = "Local cluster directory. Default: PIKA_DIR, else .pika in the checkout, or ~/.pika for a package.") public @Nullable Path dir;
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init") // picocli
-  CommandSpec command;
+  public CommandSpec command;
 
-  ManagerApi api(Surroundings surroundings) throws IOException {
+  public ManagerApi api(Surroundings surroundings) throws IOException {
     ClusterDir local = surroundings.dir(dir);
     String bearer = token(surroundings, local);
     // The HTTP client would refuse it with an exception that quotes the header.
@@ -53,13 +52,12 @@ final class ManagerOptions {
   }
 
   /** Whether it is the manager of the local cluster's directory that is asked. */
-  boolean isLocal(Surroundings surroundings) {
+  public boolean isLocal(Surroundings surroundings) {
     return managers.isEmpty() && surroundings.environment().getOrDefault("PIKA_MANAGER", "").isEmpty();
   }
 
   /** Whose certificates are believed; null: those that Java trusts. */
-  @Nullable
-  SSLContext trust(Surroundings surroundings) throws IOException {
+  public @Nullable SSLContext trust(Surroundings surroundings) throws IOException {
     String fromEnvironment = surroundings.environment().getOrDefault("PIKA_CA_FILE", "");
     Path file = caFile == null && !fromEnvironment.isEmpty() ? Path.of(fromEnvironment) : caFile;
     return file == null ? null : PemFiles.trusting(file);

@@ -10,16 +10,15 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code --output}, for every command that has a result. */
-final class OutputOptions {
+public final class OutputOptions {
   @Option(names = {"-o",
-      "--output"}, paramLabel = "FORM", description = "Output format: table, json or tsv. Default: PIKA_OUTPUT, then table.")
-  @Nullable OutputForm form;
+      "--output"}, paramLabel = "FORM", description = "Output format: table, json or tsv. Default: PIKA_OUTPUT, then table.") public @Nullable OutputForm form;
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init") // picocli
-  CommandSpec command;
+  public CommandSpec command;
 
-  Screen screen(Surroundings surroundings) {
+  public Screen screen(Surroundings surroundings) {
     OutputForm chosen = form;
     String fromEnvironment = surroundings.environment().getOrDefault("PIKA_OUTPUT", "");
     if (chosen == null && !fromEnvironment.isEmpty()) {

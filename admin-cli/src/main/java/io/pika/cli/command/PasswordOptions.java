@@ -11,7 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The ways to give a password. */
-final class PasswordOptions {
+public final class PasswordOptions {
   @Option(names = "--password", paramLabel = "PASSWORD", description = "The password. It is saved in the shell history; prefer --password-prompt or --password-stdin.")
   @Nullable String password;
 
@@ -24,7 +24,7 @@ final class PasswordOptions {
   CommandSpec command;
 
   /** Empty when no way was chosen. */
-  Optional<String> read(Surroundings surroundings) throws IOException {
+  public Optional<String> read(Surroundings surroundings) throws IOException {
     int ways = (password != null ? 1 : 0) + (fromInput ? 1 : 0) + (ask ? 1 : 0);
     if (ways > 1) {
       throw usage("give the password in one way only: --password, --password-stdin or --password-prompt");
@@ -39,13 +39,13 @@ final class PasswordOptions {
   }
 
   /** Asks whatever the options say; for commands that are about nothing else. */
-  String prompt(Surroundings surroundings) throws IOException {
+  public String prompt(Surroundings surroundings) throws IOException {
     String first = surroundings.prompt().ask("Password: ");
     if (first == null) {
       throw usage("there is no terminal to ask for the password; use --password-stdin");
     }
     String secret = cleaned(first);
-    if (!secret.equals(cleaned(surroundings.prompt().ask("Once more: ")))) {
+    if (!secret.equals(cleaned(surroundings.prompt().ask("Repeat the password: ")))) {
       throw usage("the two passwords differ; nothing was changed");
     }
     return secret;

@@ -31,19 +31,19 @@ public record Surroundings(Screen screen, Map<String, String> environment, Path 
   }
 
   /** Warns, and returns whether the user then types the name. */
-  boolean confirms(String warning, String name) throws IOException {
-    screen.hint(warning + " Type its name to go on:");
+  public boolean confirms(String warning, String name) throws IOException {
+    screen.hint(warning + " Type its name to continue:");
     String answer = UserText.reader(in).readLine();
     return answer != null && name.equals(answer.strip());
   }
 
   /** The same with another place to write to. */
-  Surroundings with(Screen other) {
+  public Surroundings with(Screen other) {
     return new Surroundings(other, environment, home, java, in, out, prompt, version);
   }
 
   /** {@code .pika} in the checkout, unless an option or PIKA_DIR says otherwise. */
-  ClusterDir dir(@Nullable Path chosen) {
+  public ClusterDir dir(@Nullable Path chosen) {
     if (chosen != null) {
       return new ClusterDir(chosen);
     }
@@ -51,11 +51,11 @@ public record Surroundings(Screen screen, Map<String, String> environment, Path 
     return new ClusterDir(named.isEmpty() ? home.resolve(".pika") : Path.of(named));
   }
 
-  LocalCluster cluster(ClusterDir dir) {
+  public LocalCluster cluster(ClusterDir dir) {
     return new LocalCluster(dir, programs());
   }
 
-  Programs programs() {
+  public Programs programs() {
     return new Programs(home, java, environment.getOrDefault("PATH", ""));
   }
 }

@@ -1,3 +1,3 @@
-/** The commands of {@code ./pika}: options, help, and what each does with the API and the local cluster. */
+/** What all commands share: their environment, common options and exit codes. The commands are in the sub-packages, by subject. */
 @org.jspecify.annotations.NullMarked
 package io.pika.cli.command;

@@ -66,23 +66,25 @@ public final class MachineChecks {
     String message = Cells.bytes(free) + " free for " + dir.root();
     if (free < NO_DISK_BYTES) {
       return Finding.fail("disk", message,
-          "make room: on a full disk nodes refuse writes (they still answer reads)");
+          "free disk space: on a full disk, nodes serve reads but reject writes");
     }
     return free < LITTLE_DISK_BYTES
-        ? Finding.warn("disk", message, "make room before it is full, or use another --dir")
+        ? Finding.warn("disk", message, "free disk space, or use another --dir")
         : Finding.ok("disk", message);
   }
 
   private Finding memory(List<Member> nodes) throws IOException {
     long available = memoryAvailable();
     if (available < 0) {
-      return Finding.ok("memory", "cannot be told on this system");
+      return Finding.ok("memory", "not checked on this operating system");
     }
     long needed = nodes.stream().mapToLong(node -> Programs.memoryBytes(node, dir)).sum();
     String message = Cells.bytes(available) + " of memory available";
     return available < needed
-        ? Finding.warn("memory", message + "; " + nodes.size() + " nodes may take " + Cells.bytes(needed),
-            "run fewer nodes, or set memory to less in " + dir.settings(new Member.Node(1)) + " and the like")
+        ? Finding.warn("memory",
+            message + "; " + Cells.count(nodes.size(), "nodes") + " may use " + Cells.bytes(needed),
+            "run fewer nodes, or lower the memory setting in " + dir.settings(new Member.Node(1))
+                + " and the other nodes' files")
         : Finding.ok("memory", message);
   }
 
@@ -103,16 +105,16 @@ public final class MachineChecks {
   private static Finding openFiles() throws IOException {
     Path limits = Path.of("/proc/self/limits");
     if (!Files.isReadable(limits)) {
-      return Finding.ok("open files", "cannot be told on this system");
+      return Finding.ok("open files", "not checked on this operating system");
     }
     for (String line : Files.readAllLines(limits)) {
       if (line.startsWith("Max open files")) {
         String hard = line.split("\\s{2,}")[2].strip();
         boolean few = !hard.equals("unlimited") && Long.parseLong(hard) < FEW_FILES;
         return few
-            ? Finding.warn("open files", "at most " + hard + " for a process",
-                "raise the limit (ulimit -Hn 65536, or LimitNOFILE= of a systemd unit): each connection takes one, and so does each 64 MB of data")
-            : Finding.ok("open files", "at most " + hard + " for a process");
+            ? Finding.warn("open files", "the limit is " + hard + " per process",
+                "raise the limit (ulimit -Hn 65536, or LimitNOFILE= of a systemd unit): a node needs one file per connection and per 64 MB of data")
+            : Finding.ok("open files", "the limit is " + hard + " per process");
       }
     }
     return Finding.ok("open files", "no limit");
@@ -129,7 +131,7 @@ public final class MachineChecks {
             return Finding.fail("clock",
                 "it is " + now + ", but " + file + " was written " + Cells.duration(ahead)
                     + " later",
-                "set the clock right (NTP): keys with an expiry go by it");
+                "synchronize the clock with NTP: key expiry depends on it");
           }
         }
       } catch (NoSuchFileException | UncheckedIOException vanished) {

@@ -23,15 +23,16 @@ public final class ManagerChecks {
       nodes.forEach(node -> {
         if (node.path("state").asString("").equals("alive") && node.path("trouble").asString("").isEmpty()) {
           findings.add(Finding.ok("node " + node.path("id").asString(),
-              "holds its lease, " + Cells.text(node.path("keys")) + " keys"));
+              "is alive and holds " + Cells.count(node.path("keys").asLong(0), "keys"))
+              .labelled(Cells.nodeName(node)));
         }
       });
-      api.get("/alerts").path("alerts").forEach(alert -> findings.add(finding(alert)));
+      api.get("/alerts").path("alerts").forEach(alert -> findings.add(named(finding(alert), alert, nodes)));
       findings.addAll(tables(api.list("/tables", "tables").path("tables")));
     } catch (ApiException trouble) {
       findings.add(Finding.fail("manager", String.valueOf(trouble.getMessage()), switch (trouble.kind()) {
-        case UNREACHABLE, BROKEN -> "./pika up, or --manager URL for another one";
-        case NOT_PERMITTED -> "give a token that is valid: --token-file, or PIKA_TOKEN";
+        case UNREACHABLE, BROKEN -> "if it should be running, see ./pika logs manager";
+        case NOT_PERMITTED -> "give a valid token with --token-file or PIKA_TOKEN";
         case REFUSED, FAILED -> "./pika logs manager";
       }));
     }
@@ -48,6 +49,11 @@ public final class ManagerChecks {
     return alert.path("severity").asString("").equals("error")
         ? Finding.fail(subject, text, hint)
         : Finding.warn(subject, text, hint);
+  }
+
+  private static Finding named(Finding finding, JsonNode alert, JsonNode nodes) {
+    return nodes.valueStream().filter(node -> node.path("id").equals(alert.path("node"))).findFirst()
+        .map(node -> finding.labelled(Cells.nodeName(node))).orElse(finding);
   }
 
   private static List<Finding> tables(JsonNode tables) {

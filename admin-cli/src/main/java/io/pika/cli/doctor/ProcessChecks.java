@@ -5,6 +5,7 @@ import io.pika.cli.local.LocalCluster;
 import io.pika.cli.local.Member;
 import io.pika.cli.local.PortOwner;
 import io.pika.cli.local.Probe;
+import io.pika.cli.show.Cells;
 import io.pika.core.process.LogTail;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ public final class ProcessChecks {
         findings.add(serves(member, process.get()));
       } else {
         findings.add(Finding.fail(member.name(), "is not running", "./pika up starts it; ./pika logs "
-            + member.name() + " says why it ended"));
+            + member.name() + " shows why it exited"));
         findings.addAll(portsFree(member));
       }
       errorsInLog(member).ifPresent(findings::add);
@@ -66,10 +67,10 @@ public final class ProcessChecks {
       Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(secret);
       return permissions.stream().anyMatch(OTHERS::contains)
           ? Finding.fail("secrets", secret + " can be read or written by others", "chmod 600 " + secret)
-          : Finding.ok("secrets", secret + " is yours alone");
+          : Finding.ok("secrets", secret + " is accessible only to its owner");
     } catch (UnsupportedOperationException noPosix) {
-      return Finding.warn("secrets", "who may read " + secret + " cannot be told on this file system",
-          "see to it that nobody else can");
+      return Finding.warn("secrets", "cannot check the permissions of " + secret + " on this file system",
+          "make sure that only its owner can read it");
     }
   }
 
@@ -88,14 +89,14 @@ public final class ProcessChecks {
           "wait before you stop another node");
     }
     return answer.get().status() == OK
-        ? Finding.ok(member.name(), "process " + process.pid() + " serves")
+        ? Finding.ok(member.name(), "process " + process.pid() + " is ready")
         : Finding.fail(member.name(),
             "process " + process.pid() + " is not ready: " + firstLine(answer.get().body()),
             "./pika logs " + member.name());
   }
 
   private static String firstLine(String body) {
-    return body.lines().findFirst().orElse("it does not say why");
+    return body.lines().findFirst().orElse("no reason given");
   }
 
   private List<Finding> portsFree(Member.Fixed member) {
@@ -104,7 +105,7 @@ public final class ProcessChecks {
       if (!PortOwner.isFree(port.getValue())) {
         findings.add(Finding.fail("ports",
             "port " + port.getValue() + " of " + member.name() + " (" + port.getKey()
-                + ") is used by " + PortOwner.find(port.getValue()).orElse("a process that cannot be told"),
+                + ") is used by " + PortOwner.find(port.getValue()).orElse("an unknown process"),
             "stop that process, or ./pika up --base-port N"));
       }
     }
@@ -117,7 +118,9 @@ public final class ProcessChecks {
     return errors.isEmpty()
         ? Optional.empty()
         : Optional
-            .of(Finding.warn("logs", member.name() + " logged " + errors.size() + " errors lately, the last: "
-                + errors.getLast().strip(), "./pika logs " + member.name() + " -n 200"));
+            .of(Finding.warn("logs",
+                member.name() + " logged " + Cells.count(errors.size(), "errors") + " recently; the latest: "
+                    + errors.getLast().strip(),
+                "./pika logs " + member.name() + " -n 200"));
   }
 }

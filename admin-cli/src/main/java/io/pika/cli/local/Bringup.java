@@ -94,13 +94,13 @@ public final class Bringup implements AutoCloseable {
     while (!isReady(member)) {
       failIfEnded();
       if (System.nanoTime() > deadline) {
-        throw trouble(member, member.name() + " does not serve yet");
+        throw trouble(member, member.name() + " is not ready");
       }
       progress.waiting("waiting for " + member.name() + " on port " + mainPort(member));
       pause();
     }
-    progress.done(member.name() + " serves on port " + mainPort(member)
-        + (hasStarted(member) ? "" : " (ran already)"));
+    progress.done(member.name() + " is ready on port " + mainPort(member)
+        + (hasStarted(member) ? "" : " (already running)"));
   }
 
   public void awaitDefaultTable() throws IOException, LocalTrouble, InterruptedException {
@@ -109,13 +109,13 @@ public final class Bringup implements AutoCloseable {
     while (reply.isEmpty() || !reply.get().startsWith(":")) {
       failIfEnded();
       if (System.nanoTime() > deadline) {
-        throw trouble(first, "the table default is not served: " + reply.orElse("no reply"));
+        throw trouble(first, "the default table is not available: " + reply.orElse("no reply"));
       }
-      progress.waiting("waiting for the table default");
+      progress.waiting("waiting for the default table");
       pause();
       reply = probe.redis(mainPort(first), "DBSIZE");
     }
-    progress.done("table default is served by all nodes");
+    progress.done("the default table is ready");
   }
 
   private boolean isReady(Member.Fixed member) throws InterruptedException {

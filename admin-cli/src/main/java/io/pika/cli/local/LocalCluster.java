@@ -173,13 +173,13 @@ public final class LocalCluster {
       ports.of(member).forEach((use, port) -> {
         if (!except.contains(port) && !PortOwner.isFree(port)) {
           taken.add("port " + port + " (" + member.name() + ", " + use + ") is used by "
-              + PortOwner.find(port).orElse("a process that cannot be told"));
+              + PortOwner.find(port).orElse("an unknown process"));
         }
       });
     }
     if (!taken.isEmpty()) {
       taken.add(
-          "choose other ports with --base-port N: node n is then at N + n, everything else moves with it");
+          "choose other ports with --base-port N: node n then listens on N + n, and all other ports shift too");
       throw new LocalTrouble("ports are in use", taken);
     }
   }

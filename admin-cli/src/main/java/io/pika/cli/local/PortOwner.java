@@ -88,7 +88,7 @@ public final class PortOwner {
     try {
       name = Files.readString(process.resolve("comm")).strip();
     } catch (IOException gone) {
-      name = "gone meanwhile";
+      name = "exited";
     }
     return "process " + process.getFileName() + " (" + name + ")";
   }

@@ -58,7 +58,7 @@ public final class Probe {
     StringBuilder line = new StringBuilder();
     for (int next = in.read(); next != '\n'; next = in.read()) {
       if (next < 0 || line.length() > MAX_REPLY_BYTES) {
-        throw new IOException("no line of a reply");
+        throw new IOException("incomplete reply");
       }
       if (next != '\r') {
         line.append((char) next);

@@ -25,9 +25,6 @@ import java.util.stream.StreamSupport;
  * @param cache what makes starts fast
  */
 public record Programs(Path home, Path java, String path, StartCache cache) {
-  private static final String HUGE_PAGES = "UseTransparentHugePages";
-  private static final long LARGE_HEAP_BYTES = 1L << 30;
-
   public Programs(Path home, Path java, String path) {
     this(home, java, path, new StartCache(dist(home), StartCache.Use.READ));
   }
@@ -67,7 +64,7 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
   /**
   * The command of a server outside a local cluster, up to its main class.
   *
-  * @param kind selects the program and the AOT cache
+  * @param kind selects the program, the JVM options and the AOT cache
   * @param inherited the caller's environment, whose values win
   */
   public List<String> foreground(Member kind, long memoryBytes, Map<String, String> inherited)
@@ -115,7 +112,7 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
     return home.resolve("etc/jvm").resolve(program(member) + ".options");
   }
 
-  /** What a node's memory leaves to its JVM, but for what stands in the options file: somebody put it there. */
+  /** The options that follow from a node's memory and roles, except those that the options file sets. */
   private List<String> limits(Member member, long memoryBytes) throws IOException {
     if (member instanceof Member.Manager) {
       return List.of();
@@ -123,14 +120,8 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
     String written = Files.readString(options(member));
     NodeMemory memory = NodeMemory.planned(memoryBytes);
     return Stream.concat(memory.jvmArguments().stream().filter(limit -> !isWritten(limit, written)),
-        hugePages(memory, written)).toList();
-  }
-
-  /** Look-ups all over a large heap are faster by a tenth with them; a small node would miss the 10 MB that they take. Linux only. */
-  private static Stream<String> hugePages(NodeMemory memory, String options) {
-    boolean written = options.lines().anyMatch(line -> line.startsWith("-XX:") && line.contains(HUGE_PAGES));
-    boolean useful = memory.heapBytes() >= LARGE_HEAP_BYTES && "Linux".equals(System.getProperty("os.name"));
-    return useful && !written ? Stream.of("-XX:+" + HUGE_PAGES) : Stream.empty();
+        RoleOptions.of(member, memory, Runtime.getRuntime().availableProcessors(), written).stream())
+        .toList();
   }
 
   private static boolean isWritten(String limit, String options) {

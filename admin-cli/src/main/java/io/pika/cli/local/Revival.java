@@ -79,7 +79,7 @@ public final class Revival implements AutoCloseable {
     } catch (InterruptedException done) {
       Thread.currentThread().interrupt();
     } catch (IOException trouble) {
-      say.accept("a process could not be started again: " + trouble.getMessage() + "; ./pika up does it");
+      say.accept("cannot restart a process: " + trouble.getMessage() + "; run ./pika up to start it");
     }
   }
 

@@ -38,7 +38,7 @@ public record RedisAddress(String host, int port, boolean tls, @Nullable String 
       boolean tls = scheme.matches("(redis|valkey)s|pika");
       if (!scheme.matches("(redis|valkey)s?|pika") || uri.getHost() == null || uri.getPort() > MAX_PORT) {
         throw new IllegalArgumentException(
-            "an address is like redis://host:6379, or rediss:// or pika:// with TLS");
+            "expected an address such as redis://host:6379, or rediss:// or pika:// for TLS");
       }
       String path = uri.getPath() == null ? "" : uri.getPath().replaceAll("^/|/$", "");
       String login = uri.getUserInfo() == null ? "" : uri.getUserInfo();
@@ -50,7 +50,8 @@ public record RedisAddress(String host, int port, boolean tls, @Nullable String 
           tls, user, password, database(path, uri.getQuery()));
     } catch (URISyntaxException wrong) {
       throw new IllegalArgumentException(
-          "no address: " + wrong.getReason() + "; special characters of a password are written as %40",
+          "invalid address: " + wrong.getReason()
+              + "; percent-encode special characters in a password, such as %40 for @",
           wrong);
     }
   }

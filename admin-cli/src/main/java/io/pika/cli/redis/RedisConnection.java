@@ -181,7 +181,7 @@ public final class RedisConnection implements AutoCloseable {
       case '~' -> new RedisReply.Members(values(number()));
       case '%' -> new RedisReply.Pairs(values(2 * number()));
       default ->
-        throw new RedisTrouble("this does not speak the Redis protocol: a reply begins with byte " + type);
+        throw new RedisTrouble("invalid Redis protocol reply: it begins with byte " + type);
     };
   }
 
@@ -191,7 +191,7 @@ public final class RedisConnection implements AutoCloseable {
     for (int each = next(); each != '\n'; each = next()) {
       text.append((char) each);
       if (text.length() > LINE_MAX) {
-        throw new RedisTrouble("this does not speak the Redis protocol: a line without an end");
+        throw new RedisTrouble("invalid Redis protocol reply: unterminated line");
       }
     }
     int length = text.length();
@@ -263,7 +263,7 @@ public final class RedisConnection implements AutoCloseable {
     try {
       return Long.parseLong(digits);
     } catch (NumberFormatException none) {
-      throw new RedisTrouble("this does not speak the Redis protocol: no number but " + digits);
+      throw new RedisTrouble("invalid Redis protocol reply: expected a number, got " + digits);
     }
   }
 
@@ -276,7 +276,7 @@ public final class RedisConnection implements AutoCloseable {
   }
 
   private static EOFException closed() {
-    return new EOFException("the other side closed the connection");
+    return new EOFException("the server closed the connection");
   }
 
   @Override

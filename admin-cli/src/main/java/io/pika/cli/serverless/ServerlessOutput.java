@@ -8,6 +8,7 @@ import io.pika.cli.show.TextTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -42,7 +43,33 @@ public final class ServerlessOutput {
           List.of(Column.number("gateway", "id"), NAME, STATE, Column.of("host", "host"),
               Column.number("port", "clientPort"), Column.number("clients", "connections"))));
 
+  /** Columns that describe classic tables. The API reports 1 and 0 for a serverless table, whose writes the WAL protects. */
+  private static final Set<String> REPLICATION = Set.of("replicas", "acks");
+  private static final Column DURABILITY = Column.computed("durability",
+      _ -> "every write is committed to the write-ahead log before its reply");
+
   private ServerlessOutput() {}
+
+  /** The fields of a serverless table, with its durability in place of replicas and acks. */
+  public static List<Column> withDurability(List<Column> fields) {
+    return fields.stream().map(field -> REPLICATION.contains(field.title()) ? DURABILITY : field).distinct()
+        .toList();
+  }
+
+  /** The columns of a list of tables, with a dash for the replicas and acks of serverless ones. */
+  public static List<Column> blankReplication(List<Column> columns) {
+    return columns.stream().map(column -> new Column(column.title(), column.align(),
+        row -> row.has("serverless") && REPLICATION.contains(column.title())
+            ? "-"
+            : column.cell().apply(row)))
+        .toList();
+  }
+
+  /** The name of one of the table's compute nodes. Any other node is called by its ID. */
+  public static String nodeName(JsonNode table, int id) {
+    return table.at("/serverless/compute").valueStream().filter(node -> node.path("node").asInt(0) == id)
+        .findFirst().map(Cells::nodeName).orElse("node " + id);
+  }
 
   /** The fields that {@code table show} adds for a serverless table. */
   public static List<Column> tableFields() {
@@ -91,7 +118,7 @@ public final class ServerlessOutput {
   private static String readers(JsonNode serverless) {
     return serverless.path("compute").valueStream()
         .filter(node -> node.path("role").asString("").equals("reader"))
-        .map(node -> "node " + node.path("node").asInt(0)
+        .map(node -> Cells.nodeName(node)
             + (node.path("ready").asBoolean(false) ? "" : ", catching up")
             + (node.has("lagMs") ? ", lag " + node.get("lagMs").asLong(0) + " ms" : ""))
         .collect(Collectors.joining("; "));
@@ -135,7 +162,7 @@ public final class ServerlessOutput {
         + (rate.isNumber()
             ? String.format(Locale.ROOT, ", cache hit rate %.1f %%", 100 * rate.asDouble())
             : "")
-        + ", " + figures.path("requestCount").asLong(0) + " object store requests";
+        + ", " + Cells.count(figures.path("requestCount").asLong(0), "object store requests");
   }
 
   private static String counts(JsonNode counts, String... names) {

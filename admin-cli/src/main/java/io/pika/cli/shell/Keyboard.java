@@ -120,7 +120,7 @@ public final class Keyboard {
     try {
       say(InlineCommand.split(line.getBytes(StandardCharsets.UTF_8)));
     } catch (ProtocolException unbalanced) {
-      tell("a quote is not closed, or something follows it without a blank");
+      tell("a quote is not closed, or is not followed by a space");
     }
   }
 
@@ -131,7 +131,7 @@ public final class Keyboard {
       conversation.close();
     });
     try {
-      if (conversation.isOpen() || reconnect("the connection has ended")) {
+      if (conversation.isOpen() || reconnect("the connection was closed")) {
         shell.run(words);
       }
     } catch (RedisTrouble odd) {
@@ -142,7 +142,7 @@ public final class Keyboard {
         reconnect("");
       } else {
         reconnect(
-            "the connection broke (" + broken.getMessage() + "): whether this command was done is not known");
+            "the connection broke (" + broken.getMessage() + "): this command may or may not have run");
       }
     } finally {
       terminal.handle(Terminal.Signal.INT, before);
@@ -151,12 +151,12 @@ public final class Keyboard {
 
   /** @param why empty: the person wanted it */
   private boolean reconnect(String why) {
-    String lost = conversation.inTransaction() ? "; the transaction is gone, nothing of it was done" : "";
+    String lost = conversation.inTransaction() ? "; the transaction was discarded" : "";
     try {
       if (!why.isEmpty()) {
         tell(why + lost);
       } else if (!lost.isEmpty()) {
-        tell("the transaction is gone, nothing of it was done");
+        tell("the transaction was discarded");
       }
       conversation.connect();
       if (!why.isEmpty()) {
@@ -164,7 +164,7 @@ public final class Keyboard {
       }
       return lost.isEmpty();
     } catch (RedisTrouble refused) {
-      tell("not logged in any more: " + refused.getMessage());
+      tell("no longer logged in: " + refused.getMessage());
     } catch (IOException unreachable) {
       tell(unreachable.getMessage());
     }

@@ -75,7 +75,7 @@ public final class Shell {
         number++;
       } catch (ProtocolException unbalanced) {
         throw new IOException(
-            "line " + number + ": a quote is not closed, or something follows it without a blank",
+            "line " + number + ": a quote is not closed, or is not followed by a space",
             unbalanced);
       }
     }

@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
 /** How values are written for people. */
 public final class Cells {
   private static final List<String> BYTE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB");
+  private static final Pattern PLURAL_ENDING = Pattern.compile("(ies|s)\\b");
 
   private Cells() {}
 
@@ -26,6 +28,26 @@ public final class Cells {
       return String.join(",", parts);
     }
     return value.isContainer() ? value.toString() : value.asString();
+  }
+
+  /**
+   * A number and what it counts: {@code 1,000 keys}, {@code 1 function library}.
+   *
+   * @param plural a noun phrase whose first word that ends in s is the counted noun, with a regular plural
+   */
+  public static String count(long count, String plural) {
+    if (count != 1) {
+      return String.format(Locale.ROOT, "%,d %s", count, plural);
+    }
+    return "1 "
+        + PLURAL_ENDING.matcher(plural).replaceFirst(ending -> ending.group().equals("ies") ? "y" : "")
+            .replace(" that are ", " that is ");
+  }
+
+  /** What every message calls a node: its {@code name} setting, or {@code node 6} if it has none. */
+  public static String nodeName(JsonNode node) {
+    String name = node.path("name").asString("");
+    return name.isEmpty() ? "node " + node.path(node.has("id") ? "id" : "node").asInt(0) : name;
   }
 
   public static String bytes(long bytes) {

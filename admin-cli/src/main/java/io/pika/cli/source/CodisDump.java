@@ -1,5 +1,6 @@
 package io.pika.cli.source;
 
+import io.pika.cli.show.Cells;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,12 +36,13 @@ public final class CodisDump {
     try {
       JsonNode dump = JsonMapper.shared().readTree(file);
       if (!dump.path("slots").isArray() || !dump.path("group").isArray()) {
-        throw new IOException(file + " is no dump of a Codis 3 product: it has no lists slots and group"
-            + " (for Codis 2: codis-admin --config-convert first)");
+        throw new IOException(
+            file + " is not a dump of a Codis 3 product: the lists slots and group are missing"
+                + " (for Codis 2: codis-admin --config-convert first)");
       }
       return of(dump);
     } catch (JacksonException torn) {
-      throw new IOException(file + " is no whole JSON: " + torn.getOriginalMessage(), torn);
+      throw new IOException(file + " is not valid JSON: " + torn.getOriginalMessage(), torn);
     }
   }
 
@@ -78,16 +80,17 @@ public final class CodisDump {
   /** What becomes of the rest. */
   public List<String> notes() {
     List<String> notes = new ArrayList<>();
-    notes.add("The product has " + slots + " slots in " + masters.size() + " groups: "
+    notes.add("The product has " + Cells.count(slots, "slots") + " in "
+        + Cells.count(masters.size(), "groups") + ": "
         + String.join(", ", masters.entrySet().stream()
             .map(each -> "group " + each.getKey() + " (" + each.getValue().slots() + ")").toList())
-        + ". They become slots of one table, which the manager places on the nodes that there are.");
+        + ". They become slots of one table, which the manager places on the available nodes.");
     notes.add(
-        "Not taken over: which keys are in which slot (Codis hashes otherwise), proxies, sentinels, replicas and"
-            + " session_auth: any node takes clients, and the table has a password of its own.");
+        "Not migrated: the mapping of keys to slots (Codis uses another hash), proxies, sentinels, replicas and"
+            + " session_auth: every node accepts clients, and the table has a password of its own.");
     if (moving > 0) {
-      notes.add("warning: " + moving
-          + " slots are being moved in Codis: let that end first, else keys are missed");
+      notes.add("warning: Codis is moving " + Cells.count(moving, "slots")
+          + ": wait until that has finished, or keys will be missed");
     }
     return notes;
   }

@@ -129,7 +129,7 @@ public final class FileImport {
       if (!part.isLast) {
         throw new LogDamage(where + ", and is not the last of its files");
       }
-      run.tally().note(where + "; all before it is done, as Redis would do");
+      run.tally().note(where + "; everything before it was imported, as Redis does");
     }
     taker.end(source.safe());
     if (part.isLast) {

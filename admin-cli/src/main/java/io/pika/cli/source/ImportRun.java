@@ -2,6 +2,7 @@ package io.pika.cli.source;
 
 import io.pika.cli.redis.RedisConnection;
 import io.pika.cli.redis.RedisReply;
+import io.pika.cli.show.Cells;
 import io.pika.cli.transfer.Choice;
 import io.pika.cli.transfer.CommandFeed;
 import io.pika.cli.transfer.CommandTaker;
@@ -362,8 +363,8 @@ final class ImportRun implements AutoCloseable {
       long keys = connection.demand("DBSIZE").number();
       if (keys > 0 && !resumed) {
         throw new ImportTrouble(
-            "the table has " + keys + " keys already; say what becomes of those that are in the"
-                + " source too: --replace or --skip-existing");
+            "the table has " + Cells.count(keys, "keys")
+                + " already; choose what happens to keys that are also in the source with --replace or --skip-existing");
       }
     }
   }

@@ -70,7 +70,7 @@ record LogFiles(List<Part> parts) {
           listed.add(new Listed(words[1], Long.parseLong(words[3]), words[5].equals("b")));
         }
       } else if (!line.isBlank() && !line.startsWith("#")) {
-        throw new ImportTrouble(manifest + " is no manifest of an append only file: " + line);
+        throw new ImportTrouble(manifest + " is not the manifest of an append only file: " + line);
       }
     }
     if (listed.isEmpty()) {
@@ -85,7 +85,7 @@ record LogFiles(List<Part> parts) {
     long start = 0;
     for (Path path : paths) {
       if (!Files.isRegularFile(path)) {
-        throw new ImportTrouble("the manifest names " + path.getFileName() + ", which is not there");
+        throw new ImportTrouble("the manifest names " + path.getFileName() + ", which does not exist");
       }
       Part part = new Part(path, start, Files.size(path));
       parts.add(part);

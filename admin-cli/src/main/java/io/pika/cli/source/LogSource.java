@@ -97,7 +97,7 @@ final class LogSource {
         case null, default -> {
           if (isBetweenDatabases(request)) {
             tally.refused(request.text(0).toUpperCase(Locale.ROOT),
-                "it tells databases apart, and a table is one");
+                "it involves several databases, and a table has only one");
           } else if (choice.takesDatabase(database) || isServerWide(request)) {
             apply(request, after);
           }

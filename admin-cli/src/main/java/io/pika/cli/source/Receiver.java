@@ -93,8 +93,9 @@ final class Receiver implements AutoCloseable {
         if (next.isFull()) {
           next.close();
           throw new ReplicationRefusedException(
-              "the source has not kept what came since the connection was lost ("
-                  + lost.getMessage() + "): begin again, with a larger repl-backlog-size there");
+              "the source's replication backlog no longer has the writes since the connection was lost ("
+                  + lost.getMessage()
+                  + "); raise repl-backlog-size at the source and start the import again");
         }
         ReplicaIdentity.load(identityFile).withId(next.id()).save(identityFile);
         return next;

@@ -15,7 +15,7 @@ record ReplicaIdentity(String id, long start) {
   static ReplicaIdentity load(Path file) throws IOException {
     String[] words = Files.readString(file).strip().split(" ");
     if (words.length != 2) {
-      throw new IOException(file + " is not what an import has written");
+      throw new IOException(file + " is damaged or was not written by an import");
     }
     return new ReplicaIdentity(words[0], Long.parseLong(words[1]));
   }

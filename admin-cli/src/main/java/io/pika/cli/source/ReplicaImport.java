@@ -99,10 +99,10 @@ final class ReplicaImport {
     if (link.isFull()) {
       link.close();
       throw new ImportTrouble(
-          "the source has not kept what came since the importer was here, so it must begin again:"
+          "cannot resume: the source's replication backlog no longer has the writes since the last run. To start again,"
               + " delete " + run.statePath()
               + " and its .spool, and the table's keys (FLUSHDB); a larger repl-backlog-size"
-              + " at the source lets it keep more");
+              + " at the source prevents this");
     }
     link.identity(identity.start()).save(spool.directory().resolve("source"));
     return link;

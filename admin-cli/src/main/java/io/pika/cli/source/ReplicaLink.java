@@ -102,7 +102,7 @@ final class ReplicaLink implements AutoCloseable {
   void saveRdb(Path file, LongConsumer total, LongConsumer progress) throws IOException {
     String head = lineOf(connection);
     if (!head.startsWith("$")) {
-      throw new RedisTrouble("no RDB file comes, but " + head);
+      throw new RedisTrouble("expected an RDB file from the source, but received " + head);
     }
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
       if (head.startsWith("$EOF:")) {

@@ -67,7 +67,7 @@ final class ScanImport {
 
   void transfer() throws IOException, ImportTrouble {
     if (options.choice().database().isEmpty()) {
-      throw new ImportTrouble("a server that is scanned gives one database at a time: --db N");
+      throw new ImportTrouble("a scan reads one database at a time; give --db N");
     }
     try (SourceClient client = new SourceClient(
         source.withDatabase(options.choice().database().getAsLong() == 0

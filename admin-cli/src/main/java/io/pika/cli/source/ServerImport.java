@@ -2,6 +2,7 @@ package io.pika.cli.source;
 
 import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.redis.RedisTrouble;
+import io.pika.cli.show.Cells;
 import io.pika.cli.transfer.DeferredExpiry;
 import io.pika.cli.transfer.Meter;
 import io.pika.cli.transfer.Omissions;
@@ -62,7 +63,7 @@ public final class ServerImport implements AutoCloseable {
     transferAll();
     ImportResult result = end();
     if (shards.getFirst().isClustered()) {
-      tally.note("the source is a Redis Cluster of " + shards.size() + " shards");
+      tally.note("the source is a Redis Cluster of " + Cells.count(shards.size(), "shards"));
       if (!layout(Shard.discover(source)).equals(layout(shards))) {
         throw new RedisTrouble(
             "slots moved between the source's shards during the import, so keys may be missing; import again into an empty table");
@@ -136,12 +137,12 @@ public final class ServerImport implements AutoCloseable {
       } catch (ReplicationRefusedException refused) {
         if (reading.following != Following.SNAPSHOT) {
           throw new IOException(
-              "the source takes no replicas, so it cannot be followed: " + refused.getMessage()
+              "the source refuses replication, so it cannot be followed: " + refused.getMessage()
                   + " (without --follow it is read by SCAN)",
               refused);
         }
         reading.hints
-            .accept("the source takes no replicas (" + refused.getMessage() + "); it is read by SCAN");
+            .accept("the source refuses replication (" + refused.getMessage() + "); it is read by SCAN");
       }
     }
     scanned = true;
@@ -150,7 +151,7 @@ public final class ServerImport implements AutoCloseable {
 
   private ImportResult end() throws IOException {
     String from = runs.values().stream().anyMatch(run -> run.start() != null)
-        ? "where an earlier run had come to"
+        ? "the last checkpoint"
         : "";
     int compared = 0;
     List<Tally.Failure> different = new ArrayList<>();

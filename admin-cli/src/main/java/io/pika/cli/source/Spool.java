@@ -131,7 +131,7 @@ final class Spool implements AutoCloseable {
         }
         Map.Entry<Long, Path> wanted = files.floorEntry(at);
         if (wanted == null) {
-          throw new LogDamage("byte " + at + " of what the source sent is not in " + directory + " any more");
+          throw new LogDamage("byte " + at + " of the replication stream is no longer in " + directory);
         }
         if (wanted.getKey() != fileStart) {
           close();

@@ -20,7 +20,7 @@ public final class DryRun implements KeyTaker {
 
   @Override
   public void library(byte[] code) {
-    tally.note("there are libraries of functions in the source");
+    tally.note("the source has function libraries");
   }
 
   @Override

@@ -66,7 +66,7 @@ public final class KeyFeed implements KeyTaker {
       if (reply.isError()) {
         tally.refused("FUNCTION LOAD", reply.text());
       } else {
-        tally.note("library of functions " + reply.text() + " was loaded");
+        tally.note("function library " + reply.text() + " was loaded");
       }
     }
   }

@@ -102,7 +102,7 @@ final class Lane implements AutoCloseable {
       }
       RedisReply reply = outcome(open, step);
       if (reply instanceof Err(String text) && isPassing(text)) {
-        passing = new RedisTrouble("the table says: " + text);
+        passing = new RedisTrouble("the table replied: " + text);
       } else {
         each.remove();
         if (!judge(step, reply, again)) {

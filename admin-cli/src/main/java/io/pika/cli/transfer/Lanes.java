@@ -115,7 +115,7 @@ public final class Lanes implements AutoCloseable {
       failure.compareAndSet(null, trouble);
       ledger.wake();
     } catch (RuntimeException bug) {
-      failure.compareAndSet(null, new IOException("a mistake of ours: " + bug, bug));
+      failure.compareAndSet(null, new IOException("internal error: " + bug, bug));
       ledger.wake();
     } catch (InterruptedException ended) {
       Thread.currentThread().interrupt();

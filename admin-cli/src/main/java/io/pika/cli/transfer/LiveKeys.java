@@ -190,7 +190,7 @@ public final class LiveKeys {
   private static RedisReply told(Map<String, RedisReply> facts, String name) throws RedisTrouble {
     RedisReply told = facts.get(name);
     if (told == null) {
-      throw new RedisTrouble("the server does not tell the " + name + " of a group or consumer");
+      throw new RedisTrouble("the server did not report the " + name + " of a group or consumer");
     }
     return told;
   }

@@ -68,13 +68,13 @@ final class LogLane {
     if (reply instanceof Err(String text)) {
       if (Lane.isPassing(text)) {
         putOff = step;
-        return new RedisTrouble("the table says: " + text);
+        return new RedisTrouble("the table replied: " + text);
       }
       tally.refused(name(step.commands().getFirst()), text);
       return null;
     }
     if (marked instanceof Err(String text)) {
-      return new RedisTrouble("the table says: " + text);
+      return new RedisTrouble("the table replied: " + text);
     }
     tally.commands(1);
     return null;
@@ -87,7 +87,7 @@ final class LogLane {
       byte[][] command = each.next();
       if (open.read() instanceof Err(String text)) {
         if (Lane.isPassing(text)) {
-          passing = new RedisTrouble("the table says: " + text);
+          passing = new RedisTrouble("the table replied: " + text);
         } else {
           tally.refused(name(command), text);
           each.remove();
@@ -103,7 +103,7 @@ final class LogLane {
       return null;
     }
     if (!(done instanceof Items(List<RedisReply> replies))) {
-      return passing == null ? new RedisTrouble("the table says: " + done.text()) : passing;
+      return passing == null ? new RedisTrouble("the table replied: " + done.text()) : passing;
     }
     int refusals = 0;
     for (int i = 0; i < step.commands().size(); i++) {

@@ -1,8 +1,8 @@
 package io.pika.cli.transfer;
 
+import io.pika.cli.show.Cells;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,7 +23,7 @@ public final class Omissions {
     }
 
     public String describe() {
-      return String.format(Locale.ROOT, "%,d %s", count, what)
+      return Cells.count(count, what)
           + (names.isEmpty() ? "" : ": " + String.join(", ", names));
     }
   }

@@ -80,14 +80,14 @@ public record StateFile(Path path) {
     try {
       JsonNode node = JSON.readTree(Files.readAllBytes(path));
       if (node.path("format").asInt() != FORMAT) {
-        throw new IOException(path + " is no state of an import of this version");
+        throw new IOException(path + " is not an import state file of this version");
       }
       return Optional.of(new State(node.path("source").asString(), node.path("table").asString(),
           node.path("run").asString(), place(node),
           node.path("losses").valueStream().map(JsonNode::asString).toList(),
           node.path("deferredFields").asBoolean(false)));
     } catch (JacksonException damaged) {
-      throw new IOException(path + " is no state of an import: " + damaged.getOriginalMessage(), damaged);
+      throw new IOException(path + " is not an import state file: " + damaged.getOriginalMessage(), damaged);
     }
   }
 

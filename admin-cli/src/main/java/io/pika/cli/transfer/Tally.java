@@ -1,6 +1,7 @@
 package io.pika.cli.transfer;
 
 import io.pika.cli.redis.RedisTrouble;
+import io.pika.cli.show.Cells;
 import io.pika.proxy.rdb.RdbType.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -120,10 +121,10 @@ public final class Tally {
   public synchronized List<String> losses() {
     Set<String> losses = new TreeSet<>(earlierLosses);
     omissions.all().forEach(
-        each -> losses.add(each.count() + " " + each.what() + ", such as " + each.names().getFirst()));
-    refusedCommands.forEach((command, count) -> losses.add(count + " times " + command));
+        each -> losses.add(Cells.count(each.count(), each.what()) + ", such as " + each.names().getFirst()));
+    refusedCommands.forEach((command, count) -> losses.add(Cells.count(count, command + " commands")));
     if (failed > 0) {
-      losses.add(failed + " keys, such as " + failures.getFirst().key());
+      losses.add(Cells.count(failed, "keys") + ", such as " + failures.getFirst().key());
     }
     return List.copyOf(losses);
   }

@@ -65,11 +65,12 @@ public final class Verifier {
     ValueDigest digest = new ValueDigest();
     keys.read(sample.key(), kind, digest);
     if (digest.elements() != sample.elements()) {
-      return name(kind) + " of " + sample.elements() + " in the source and of " + digest.elements()
+      return "the " + name(kind) + " has size " + sample.elements() + " in the source and "
+          + digest.elements()
           + " in the table";
     }
     if (digest.sum() != sample.sum()) {
-      return name(kind) + " of the same size with another content";
+      return "the " + name(kind) + " has the same size but different contents";
     }
     return kind == Kind.HASH && sample.fieldExpirySum() != Sample.UNKNOWN
         ? fieldExpiryDifference(connection, sample)

@@ -48,7 +48,7 @@ class KeyboardTest {
   void newConnectionIsWhereTheLastOneWas() throws IOException {
     node.answer("INCR n", "");
     String seen = type("AUTH shop secret", "MULTI", "INCR n", "GET x");
-    assertThat(seen).contains("whether this command was done is not known; the transaction is gone");
+    assertThat(seen).contains("this command may or may not have run; the transaction was discarded");
     assertThat(node.asked).containsSubsequence("AUTH shop secret", "MULTI", "INCR n", "AUTH shop secret",
         "GET x");
   }

@@ -2,7 +2,7 @@ package io.pika.cli.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.cli.command.PikaCommand;
+import io.pika.cli.PikaCommand;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.redis.RedisAddress;
 import io.pika.cli.show.Screen;

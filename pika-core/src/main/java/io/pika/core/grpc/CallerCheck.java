@@ -1,6 +1,7 @@
 package io.pika.core.grpc;
 
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -10,8 +11,9 @@ import io.pika.core.grpc.RefusalCounters.Reason;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
-/** Admits holders of the cluster secret to every method, and compute nodes to what the rules allow (docs/internals/containment.md). */
+/** Admits holders of the cluster secret to every method, and compute nodes to what the rules allow (docs/internals/api.md). */
 public final class CallerCheck<C extends ComputeCaller> implements ServerInterceptor {
   /** The same for a table that does not exist. */
   private static final Status DENIED = Status.PERMISSION_DENIED
@@ -39,19 +41,27 @@ public final class CallerCheck<C extends ComputeCaller> implements ServerInterce
       return next.startCall(call, headers);
     }
     try {
-      C caller = identify(given);
-      checkMembership(caller);
-      ComputeRules.Rule<C, Q> rule = rules.find(call.getMethodDescriptor())
-          .orElseThrow(() -> refuse(Reason.SCOPE, DENIED));
-      return new CheckedCall<>(call).start(next, headers, request -> {
-        checkMembership(caller);
-        return rule.apply(caller, request).orElseThrow(() -> refuse(Reason.SCOPE, DENIED));
-      });
+      return new CheckedCall<>(call).start(next, headers, check(identify(given), call.getMethodDescriptor()));
     } catch (StatusRuntimeException refused) {
       call.close(refused.getStatus(), new Metadata());
       return new ServerCall.Listener<>() {
       };
     }
+  }
+
+  /** For a transport other than gRPC. Returns nothing for the cluster secret, and throws a StatusRuntimeException for an invalid credential. */
+  public Optional<C> computeCaller(String credential) {
+    return trusted.accepts(credential) ? Optional.empty() : Optional.of(identify(credential));
+  }
+
+  /** Returns the check for each of a compute node's messages to a method. Both refuse by throwing a StatusRuntimeException. */
+  public <Q> UnaryOperator<Q> check(C caller, MethodDescriptor<Q, ?> method) {
+    checkMembership(caller);
+    ComputeRules.Rule<C, Q> rule = rules.find(method).orElseThrow(() -> refuse(Reason.SCOPE, DENIED));
+    return request -> {
+      checkMembership(caller);
+      return rule.apply(caller, request).orElseThrow(() -> refuse(Reason.SCOPE, DENIED));
+    };
   }
 
   private C identify(String given) {

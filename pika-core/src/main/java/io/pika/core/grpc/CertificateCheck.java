@@ -7,12 +7,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.pika.core.tls.ClusterTls;
-import java.security.cert.Certificate;
-import java.security.cert.X509Certificate;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +23,7 @@ public final class CertificateCheck implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
       ServerCallHandler<Q, A> next) {
-    String refusal = cluster.refusal(shown(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
+    String refusal = cluster.sessionRefusal(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
     if (refusal == null) {
       return next.startCall(call, headers);
     }
@@ -41,14 +35,5 @@ public final class CertificateCheck implements ServerInterceptor {
         new Metadata());
     return new ServerCall.Listener<>() {
     };
-  }
-
-  private static X509Certificate[] shown(@Nullable SSLSession session) {
-    try {
-      Certificate[] shown = session == null ? new Certificate[0] : session.getPeerCertificates();
-      return Stream.of(shown).map(X509Certificate.class::cast).toArray(X509Certificate[]::new);
-    } catch (SSLPeerUnverifiedException none) {
-      return new X509Certificate[0];
-    }
   }
 }

@@ -84,7 +84,7 @@ public final class DirectoryDisk implements Disk {
         return;
       }
       if (size > Integer.MAX_VALUE) {
-        throw new IOException(directory.resolve(file) + " has " + size + " bytes; the most is 2 GiB");
+        throw new IOException(directory.resolve(file) + " has " + size + " bytes; the maximum is 2 GiB");
       }
       reader.read(channel.map(FileChannel.MapMode.READ_ONLY, 0, size, arena).asByteBuffer());
     }
@@ -102,7 +102,7 @@ public final class DirectoryDisk implements Disk {
           StandardCopyOption.REPLACE_EXISTING);
     } catch (AtomicMoveNotSupportedException unsafe) {
       throw new IOException("the file system of " + directory
-          + " cannot replace a file in one step; use a local file system", unsafe);
+          + " cannot replace a file atomically; use a local file system", unsafe);
     }
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);

@@ -114,7 +114,7 @@ public final class Journal implements Closeable {
     } catch (IOException failure) {
       // The operating system goes on showing what it could not write: the next process would append behind a hole.
       takeBack(failure);
-      throw broken("the disk did not take an append", failure);
+      throw broken("an append could not be written to disk", failure);
     }
     end += FRAME_HEADER_BYTES + frame.getInt(8);
     sequence++;
@@ -184,7 +184,7 @@ public final class Journal implements Closeable {
       try {
         disk.rename(NEW_FILE, FILE);
       } catch (IOException failure) {
-        throw broken("a new snapshot did not get into place", failure);
+        throw broken("the new snapshot could not be renamed into place", failure);
       }
       done = true;
       return fresh;
@@ -201,7 +201,7 @@ public final class Journal implements Closeable {
       length += 4L + record.size();
     }
     if (length > MAX_APPEND_BYTES) {
-      throw new IOException(length + " bytes in one append; the most is " + MAX_APPEND_BYTES);
+      throw new IOException(length + " bytes in one append; the maximum is " + MAX_APPEND_BYTES);
     }
     ByteBuffer frame = ByteBuffer.allocate(FRAME_HEADER_BYTES + (int) length);
     frame.putInt(MAGIC).putInt(0).putInt((int) length).putLong(sequence + 1).put(type)
@@ -225,14 +225,14 @@ public final class Journal implements Closeable {
     broken = true;
     return new JournalException(Kind.BROKEN,
         "journal in " + disk.name() + ": " + what + " (" + cause.getMessage()
-            + "); what is on the disk is not known until the journal is opened again",
+            + "); its state on disk is unknown until it is reopened",
         cause);
   }
 
   private void refuseIfBroken() throws JournalException {
     if (broken) {
       throw new JournalException(Kind.BROKEN, "journal in " + disk.name()
-          + " takes no writes since one failed; restart the process after the disk has been looked at");
+          + " refuses writes after a failed write; check the disk and restart the process");
     }
   }
 
@@ -244,7 +244,7 @@ public final class Journal implements Closeable {
     while (offset < content.limit() && isFrame(content, offset, sequence + 1)) {
       byte type = content.get(offset + 20);
       if (inSnapshot ? type != SNAPSHOT && type != SNAPSHOT_END : type != APPEND) {
-        throw damaged(file, offset, "a frame of type " + type + " does not belong there");
+        throw damaged(file, offset, "unexpected frame of type " + type);
       }
       show(content, offset, type, recovery);
       sequence++;
@@ -256,20 +256,20 @@ public final class Journal implements Closeable {
     }
     end = offset;
     if (inSnapshot) {
-      throw damaged(file, offset, "the snapshot is not whole");
+      throw damaged(file, offset, "the snapshot is incomplete");
     }
     for (int later = offset + 1; later <= content.limit() - FRAME_HEADER_BYTES; later++) {
       if (content.getInt(later) == MAGIC && isWhole(content, later)
           && content.getLong(later + 12) > sequence) {
-        throw damaged(file, offset, "whole records follow at offset " + later);
+        throw damaged(file, offset, "valid records follow at offset " + later);
       }
     }
   }
 
   private static JournalException damaged(String file, long offset, String why) {
     return new JournalException(Kind.DAMAGED, file + " is damaged at offset " + offset + ": " + why
-        + "; this is not the mark of a crash but of a failing disk or a foreign hand, so nothing was changed;"
-        + " restore the directory from a backup");
+        + "; a crash cannot cause this, so the disk is failing or another program wrote to the file. Nothing"
+        + " was changed; restore the directory from a backup");
   }
 
   private static void show(ByteBuffer content, int offset, byte type, Recovery recovery) {

@@ -43,7 +43,7 @@ public record JournalFormat(String kind, int version) {
       content.get(0, magic);
     }
     if (!Arrays.equals(magic, MAGIC)) {
-      throw new JournalException(JournalException.Kind.FOREIGN, file + " is not a journal of this program");
+      throw new JournalException(JournalException.Kind.FOREIGN, file + " is not a Pika journal");
     }
     int journalVersion = content.getInt(8);
     if (Integer.compareUnsigned(journalVersion, JOURNAL_VERSION) > 0) {
@@ -67,7 +67,7 @@ public record JournalFormat(String kind, int version) {
 
   private static JournalException newer(String file, String what, int known) {
     return new JournalException(JournalException.Kind.NEWER_FORMAT, file + " has " + what
-        + ", this program knows up to " + known + "; start the newer version that wrote it");
+        + ", but this release reads only up to " + known + "; start the newer version that wrote it");
   }
 
   private static int checksum(ByteBuffer header) {

@@ -50,7 +50,7 @@ public final class Election {
       RangeResult seen = store.range(candidates, 0);
       Entry own = seen.entries().stream().filter(entry -> entry.key().equals(key)).findFirst()
           .orElseThrow(() -> new MetadataException(MetadataException.Kind.LEASE_LOST,
-              "the lease of this candidate ran out before it was elected"));
+              "this candidate's lease expired before it was elected"));
       Entry first = seen.entries().stream().min(Comparator.comparingLong(Entry::createRevision)).orElse(own);
       if (first.equals(own)) {
         return new Leadership(key, new Compare.CreateRevision(key, own.createRevision()));

@@ -64,7 +64,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
     this.nanoTime = nanoTime;
     this.journal = Journal.open(disk, FORMAT, new Restore(map));
     if (journal.cutBytes() > 0) {
-      LOG.warn("{}: cut {} bytes of a transaction that a crash had left half-written", disk.name(),
+      LOG.warn("{}: discarded {} bytes of a transaction that a crash left incomplete", disk.name(),
           journal.cutBytes());
     }
     this.history = new History(bounds.historyChanges(), bounds.historyBytes(), map.revision());
@@ -176,7 +176,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
       throw new MetadataException(MetadataException.Kind.OUTCOME_UNKNOWN, closedBecause, broken);
     } catch (IOException failure) {
       throw new MetadataException(MetadataException.Kind.UNAVAILABLE,
-          "the metadata directory takes no writes: " + failure.getMessage(), failure);
+          "cannot write to the metadata directory: " + failure.getMessage(), failure);
     }
     for (Write write : effective) {
       map.get(write.key()).ifPresent(before -> detach(before.lease(), before.key()));
@@ -225,7 +225,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
       journal.compact(state);
     } catch (IOException failure) {
       compactionNotBefore = journal.bytes() + bounds.compactionBytes();
-      LOG.warn("could not write a snapshot of the metadata, going on with the longer file: {}",
+      LOG.warn("cannot write a metadata snapshot, so the journal keeps growing: {}",
           failure.getMessage());
     }
   }
@@ -262,7 +262,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
       leasesChanged.signalAll();
       journal.close();
     } catch (IOException failure) {
-      LOG.warn("closing the metadata directory: {}", failure.getMessage());
+      LOG.warn("cannot close the metadata directory: {}", failure.getMessage());
     } finally {
       lock.unlock();
     }
@@ -277,7 +277,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
   private void refuseIfLeaseIsOver(Write write) {
     if (write instanceof Write.Put put && put.lease() != 0 && !leases.containsKey(put.lease())) {
       throw new MetadataException(MetadataException.Kind.LEASE_LOST,
-          "lease " + put.lease() + " of key " + put.key() + " is over");
+          "lease " + put.lease() + " of key " + put.key() + " has expired");
     }
   }
 
@@ -319,7 +319,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
       over.forEach(this::end);
       return true;
     } catch (MetadataException failure) {
-      LOG.warn("entries of a lease that ran out stay for now: {}", failure.getMessage());
+      LOG.warn("cannot delete the entries of an expired lease yet: {}", failure.getMessage());
       return false;
     }
   }
@@ -422,7 +422,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
             History.Change change = history.at(next);
             if (change == null) {
               throw new MetadataException(MetadataException.Kind.COMPACTED,
-                  "changes are kept from revision " + history.oldest() + " on, asked from " + next);
+                  "the oldest retained revision is " + history.oldest() + ", but " + next + " was requested");
             }
             return change;
           }

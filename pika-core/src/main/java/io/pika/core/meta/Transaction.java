@@ -12,7 +12,7 @@ public record Transaction(List<Compare> compares, List<Write> writes) {
     writes = List.copyOf(writes);
     if (compares.size() + writes.size() > MetadataStore.MAX_OPERATIONS) {
       throw new IllegalArgumentException(compares.size() + " compares and " + writes.size()
-          + " writes in one transaction; the most is " + MetadataStore.MAX_OPERATIONS);
+          + " writes in one transaction; the maximum is " + MetadataStore.MAX_OPERATIONS);
     }
     Set<Bytes> written = new HashSet<>();
     long bytes = 0;
@@ -24,7 +24,7 @@ public record Transaction(List<Compare> compares, List<Write> writes) {
     }
     if (bytes > MetadataStore.MAX_TRANSACTION_BYTES) {
       throw new IllegalArgumentException(
-          bytes + " bytes in one transaction; the most is " + MetadataStore.MAX_TRANSACTION_BYTES);
+          bytes + " bytes in one transaction; the maximum is " + MetadataStore.MAX_TRANSACTION_BYTES);
     }
   }
 }

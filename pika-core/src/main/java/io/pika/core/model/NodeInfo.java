@@ -28,6 +28,10 @@ public record NodeInfo(int id, String host, int clientPort, int tlsPort, int pee
     return profile.roles().contains(role);
   }
 
+  public boolean acceptsClients() {
+    return has(NodeRole.DATA) || has(NodeRole.GATEWAY);
+  }
+
   /** Equal for nodes on one machine: the host label, or else the address. */
   public String machine() {
     return profile.host().isEmpty() ? host : profile.host();

@@ -25,8 +25,13 @@ public final class PasswordHash {
 
   private PasswordHash() {}
 
+  /** The cost of new hashes. Tests lower it with the system property {@code pika.test.password.iterations}. */
+  public static int iterations() {
+    return Integer.getInteger("pika.test.password.iterations", ITERATIONS);
+  }
+
   public static String hash(String password, SecureRandom random) {
-    return hash(password, random, ITERATIONS);
+    return hash(password, random, iterations());
   }
 
   /** At another cost, which is written into the hash. Fewer iterations than the usual are for tests. */

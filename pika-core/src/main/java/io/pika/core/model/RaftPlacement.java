@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The group of a raft table's range, and the state of its move to another one. See docs/internals/raft-tables.md.
+ * The group of a raft table's range, and the state of its move to another one. See docs/internals/replication.md.
  *
  * @param pending members that must still copy what the slots held when they came to this group
  * @param next the target of a move; null if there is none

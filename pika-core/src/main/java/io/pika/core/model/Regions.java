@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The other clusters that gateways relay tenants to. See docs/regions.md.
+ * The other clusters that gateways relay tenants to. See docs/gateway.md.
  *
  * @param local this cluster's region; empty if it has no name
  * @param remotes by region name

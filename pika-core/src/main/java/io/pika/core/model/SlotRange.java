@@ -46,7 +46,7 @@ public record SlotRange(int from, int to, long epoch, int leader, List<Integer> 
     }
     if (learners.contains(leader) || !replicas.containsAll(learners)) {
       throw new IllegalArgumentException("learners " + learners + " of slots " + from + "-" + to
-          + " are not among the replicas " + replicas + " that do not lead");
+          + " are not followers among the replicas " + replicas);
     }
   }
 

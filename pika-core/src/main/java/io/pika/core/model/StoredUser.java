@@ -64,7 +64,7 @@ public record StoredUser(boolean enabled, boolean anyPassword, List<String> pass
       return new StoredUser(user.getEnabled(), user.getAnyPassword(), user.getPasswordHashesList(),
           user.getRulesList().stream().map(rule -> Bytes.of(rule.toByteArray())).toList());
     } catch (InvalidProtocolBufferException damaged) {
-      throw new IllegalArgumentException("a user that cannot be read", damaged);
+      throw new IllegalArgumentException("the stored user is malformed", damaged);
     }
   }
 }

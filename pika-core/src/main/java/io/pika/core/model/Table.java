@@ -76,14 +76,14 @@ public record Table(int id, String name, int slots, TableState state, boolean bl
   public Table {
     ranges = List.copyOf(ranges);
     if (slots < 1 || coming < 0 || slots + coming > MAX_SLOTS) {
-      throw new IllegalArgumentException("table " + name + ": " + slots + " slots and " + coming
-          + " to come; it must be 1 to " + MAX_SLOTS);
+      throw new IllegalArgumentException("table " + name + " has " + slots + " slots and " + coming
+          + " pending; the total must be 1 to " + MAX_SLOTS);
     }
     int next = 0;
     for (SlotRange range : ranges) {
       if (range.from() != next) {
         throw new IllegalArgumentException(
-            "table " + name + ": slot ranges leave a hole or overlap at " + next);
+            "table " + name + ": slot ranges have a gap or overlap at " + next);
       }
       next = range.to() + 1;
     }

@@ -38,7 +38,8 @@ public record LocalProcess(long pid, long startedAtMs) {
     } catch (NoSuchFileException none) {
       return Optional.empty();
     } catch (JacksonException damaged) {
-      throw new IOException(file + " is damaged; if nothing of this cluster runs, delete it", damaged);
+      throw new IOException(file + " is damaged; delete it if no process of this cluster is running",
+          damaged);
     }
   }
 

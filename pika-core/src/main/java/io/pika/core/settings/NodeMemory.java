@@ -85,7 +85,7 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
     return List.of(HEAP_OPTION + heapBytes / MIB + "m", DIRECT_OPTION + directBytes / MIB + "m");
   }
 
-  /** Variables for the C library, which reads them when the process begins. See docs/internals/memory.md. */
+  /** Variables for the C library, which reads them when the process begins. See docs/internals/slot-store.md. */
   public Map<String, String> environment() {
     Map<String, String> variables = new HashMap<>(THRIFTY_MALLOC);
     if (budgetBytes >= LEAST_FOR_HUGE_PAGES) {
@@ -101,21 +101,20 @@ public record NodeMemory(long budgetBytes, long heapBytes, long directBytes) {
    */
   public @Nullable String refusal(long machineBytes) {
     if (budgetBytes > machineBytes) {
-      return "memory is " + text(budgetBytes) + ", but there are only " + text(machineBytes)
-          + " here: set memory to less";
+      return "memory is " + text(budgetBytes) + ", but this machine has only " + text(machineBytes)
+          + ": lower the memory setting";
     }
     if (dataBytes() >= LEAST_DATA_BYTES) {
       return null;
     }
-    String parts = "memory is " + text(budgetBytes) + ", of which the heap may take " + text(heapBytes)
-        + ", requests and replies " + text(directBytes) + ", the JVM itself " + text(JVM_BYTES)
-        + ": that leaves "
-        + (dataBytes() < 0 ? "nothing" : text(dataBytes())) + " for data, and " + text(LEAST_DATA_BYTES)
-        + " are needed; ";
+    String parts = "memory is " + text(budgetBytes) + ", of which the heap takes up to " + text(heapBytes)
+        + ", network buffers " + text(directBytes) + " and the JVM itself " + text(JVM_BYTES)
+        + ": that leaves " + (dataBytes() < 0 ? "nothing" : text(dataBytes()))
+        + " for data, which needs at least " + text(LEAST_DATA_BYTES) + "; ";
     NodeMemory planned = planned(budgetBytes);
     return parts + (planned.dataBytes() >= LEAST_DATA_BYTES
-        ? "set memory to more, or start the JVM with " + String.join(" ", planned.jvmArguments())
-        : "set memory to more");
+        ? "raise the memory setting, or start the JVM with " + String.join(" ", planned.jvmArguments())
+        : "raise the memory setting");
   }
 
   private static String text(long bytes) {

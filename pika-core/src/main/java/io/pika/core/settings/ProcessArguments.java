@@ -44,7 +44,7 @@ public final class ProcessArguments {
         }
         case "--config", "--set" -> {
           if (equals < 0 && ++i == arguments.length) {
-            return misuse(spec, option + " needs a value after it");
+            return misuse(spec, option + " needs a value");
           }
           String value = equals < 0 ? arguments[i] : argument.substring(equals + 1);
           if (option.equals("--config")) {
@@ -79,14 +79,14 @@ public final class ProcessArguments {
   }
 
   private static Outcome misuse(SettingsSpec spec, String problem) {
-    return new Outcome.Say(problem + "; " + spec.process() + " --help shows what there is", MISUSE);
+    return new Outcome.Say(problem + "; see " + spec.process() + " --help", MISUSE);
   }
 
   private static String help(SettingsSpec spec, Switch[] own) {
     StringBuilder text = new StringBuilder();
     text.append("Usage: ").append(spec.process()).append(" [--config FILE] [--set name=value]...\n\n");
-    text.append("  --config FILE      settings file (YAML, one \"name: value\" to a line)\n");
-    text.append("  --set name=value   one setting; wins over the file; repeatable\n");
+    text.append("  --config FILE      settings file (YAML, one \"name: value\" per line)\n");
+    text.append("  --set name=value   one setting; overrides the file; repeatable\n");
     for (Switch each : own) {
       text.append("  ").append(each.name()).append("\n      ").append(each.doc()).append('\n');
     }

@@ -46,7 +46,7 @@ public record SettingType<T>(String name, String allowed, Function<String, T> pa
       "a size such as 4096, 512kb, 64mb or 2gb",
       text -> withUnit(text, BYTE_UNITS), SettingType::formatBytes);
   public static final SettingType<Duration> DURATION = new SettingType<>("duration",
-      "a time with its unit such as 500ms, 5s, 10m, 2h or 1d",
+      "a duration with a unit, such as 500ms, 5s, 10m, 2h or 1d",
       SettingType::parseDuration, SettingType::formatDuration);
   static final SettingType<List<HostPort>> ADDRESSES = new SettingType<>("host:port, ...",
       "host:port, or several separated by commas", SettingType::parseAddresses,

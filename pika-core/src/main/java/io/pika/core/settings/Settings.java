@@ -52,7 +52,7 @@ public final class Settings {
       String where = file + ":" + line.line();
       Integer before = seen.putIfAbsent(line.name(), line.line());
       if (before != null) {
-        problems.add(where + ": " + line.name() + " stands in line " + before + " already");
+        problems.add(where + ": " + line.name() + " is already set on line " + before);
       } else {
         put(spec, values, line.name(), line.value(), where, problems);
       }
@@ -172,7 +172,7 @@ public final class Settings {
     texts.forEach((name, text) -> {
       Setting<?> row = spec.find(name);
       if (row != null && !row.isChangeable()) {
-        problems.add(name + " cannot be changed while the process runs; change the file and start it again");
+        problems.add(name + " cannot be changed at run time; edit the settings file and restart the process");
       } else {
         put(spec, changed, name, text, "changed", problems);
       }

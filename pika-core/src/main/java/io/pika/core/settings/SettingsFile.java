@@ -49,8 +49,8 @@ final class SettingsFile {
           List.of("cannot read the settings file " + file + ": " + trouble.getMessage()));
     } catch (JacksonException noYaml) {
       TokenStreamLocation at = noYaml.getLocation();
-      throw new SettingsException(List.of(file + (at == null ? "" : ":" + at.getLineNr())
-          + ": this is not YAML: " + cause(noYaml.getOriginalMessage())));
+      throw new SettingsException(List.of(file + (at == null ? "" : ":" + at.getLineNr()) + ": invalid YAML: "
+          + cause(noYaml.getOriginalMessage())));
     }
     if (!reader.problems.isEmpty()) {
       throw new SettingsException(reader.problems);
@@ -88,7 +88,7 @@ final class SettingsFile {
         return; // nothing but comments
       }
       if (first != JsonToken.START_OBJECT) {
-        refuse(1, "settings are written as \"name: value\", one to a line");
+        refuse(1, "write settings as \"name: value\", one per line");
         return;
       }
       while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
@@ -102,7 +102,7 @@ final class SettingsFile {
     int line = parser.currentTokenLocation().getLineNr();
     JsonToken token = parser.nextToken();
     if (token == JsonToken.START_OBJECT) {
-      refuse(line, name + " has settings below it; settings are flat, each is one line");
+      refuse(line, name + " has nested settings; write each setting on one line, without nesting");
       parser.skipChildren();
     } else if (token == JsonToken.VALUE_NULL) {
       refuse(line, name + " has no value; write \"\" for an empty one, or put # before the line");
@@ -110,7 +110,7 @@ final class SettingsFile {
       StringJoiner values = new StringJoiner(",");
       while (parser.nextToken() != JsonToken.END_ARRAY) {
         if (parser.currentToken().isStructStart()) {
-          refuse(line, name + " is a list of something else than plain values");
+          refuse(line, name + " must be a list of plain values");
           parser.skipChildren();
         } else {
           values.add(parser.getString());

@@ -52,6 +52,6 @@ public record SettingsSpec(String process, List<Setting<?>> rows, Map<String, St
     }
     String near = NearMiss.find(name, rows.stream().map(Setting::name).toList());
     return "there is no setting " + name
-        + (near == null ? "; " + process + " --help lists all" : "; did you mean " + near + "?");
+        + (near == null ? "; " + process + " --help lists all settings" : "; did you mean " + near + "?");
   }
 }

@@ -9,11 +9,14 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +51,7 @@ public final class ClusterTls {
       return null;
     }
     if (missing > 0) {
-      throw new IOException("one of these needs the others");
+      throw new IOException("set all of them or none");
     }
     return new ClusterTls(ServerIdentity.of(certificate, key, nanoTime),
         Authorities.of(authorities, nanoTime));
@@ -88,14 +91,24 @@ public final class ClusterTls {
   /** Why a caller with this certificate, and those that vouch for it, is no process of this cluster; null: it is one. */
   public @Nullable String refusal(X509Certificate[] shown) {
     if (shown.length == 0) {
-      return "it shows no certificate";
+      return "it presented no certificate";
     }
     try {
       authorities.checkClientTrusted(shown, shown[0].getPublicKey().getAlgorithm());
       return null;
     } catch (CertificateException untrusted) {
-      return "its certificate (" + shown[0].getSubjectX500Principal() + ") is not good: "
+      return "its certificate (" + shown[0].getSubjectX500Principal() + ") is not trusted: "
           + untrusted.getMessage();
+    }
+  }
+
+  /** The {@link #refusal} of a connection's peer, by the authorities and the time of this moment. */
+  public @Nullable String sessionRefusal(@Nullable SSLSession session) {
+    try {
+      Certificate[] shown = session == null ? new Certificate[0] : session.getPeerCertificates();
+      return refusal(Stream.of(shown).map(X509Certificate.class::cast).toArray(X509Certificate[]::new));
+    } catch (SSLPeerUnverifiedException none) {
+      return refusal(new X509Certificate[0]);
     }
   }
 
@@ -108,7 +121,7 @@ public final class ClusterTls {
     try {
       return builder.sslProvider(SslProvider.JDK).sessionTimeout(SESSION_SECONDS).build();
     } catch (SSLException missing) {
-      throw new IllegalStateException("this JDK has no TLS as it is needed", missing);
+      throw new IllegalStateException("this JDK lacks the required TLS support", missing);
     }
   }
 }

@@ -43,8 +43,8 @@ public final class PemFiles {
     Matcher pem = KEY.matcher(Files.readString(key, StandardCharsets.US_ASCII));
     if (!pem.find()) {
       throw new IOException(
-          key + " has no key in the form PKCS 8, not encrypted; to have it so: openssl pkcs8 -topk8"
-              + " -nocrypt -in OLD -out NEW");
+          key + " has no unencrypted PKCS #8 key; convert it with: openssl pkcs8 -topk8 -nocrypt -in OLD"
+              + " -out NEW");
     }
     PublicKey open = chain.getFirst().getPublicKey();
     try {
@@ -52,12 +52,12 @@ public final class PemFiles {
           .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
       if (!fit(open, secret)) {
         throw new IOException(
-            "the key in " + key + " is not that of the first certificate in " + certificates);
+            "the key in " + key + " does not match the first certificate in " + certificates);
       }
       return new Identity(chain, secret);
     } catch (GeneralSecurityException | IllegalArgumentException odd) {
       throw new IOException(
-          "the key in " + key + " does not go with the certificate in " + certificates + ": "
+          "the key in " + key + " does not match the certificate in " + certificates + ": "
               + odd.getMessage(),
           odd);
     }
@@ -82,11 +82,11 @@ public final class PemFiles {
       List<X509Certificate> found = CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
           .map(X509Certificate.class::cast).toList();
       if (found.isEmpty()) {
-        throw new IOException(file + " has no certificate in it");
+        throw new IOException(file + " contains no certificate");
       }
       return found;
     } catch (GeneralSecurityException odd) {
-      throw new IOException(file + " has no certificates in the form PEM: " + odd.getMessage(), odd);
+      throw new IOException(file + " contains no PEM certificates: " + odd.getMessage(), odd);
     }
   }
 

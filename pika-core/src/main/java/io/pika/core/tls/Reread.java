@@ -74,10 +74,11 @@ final class Reread<T> {
       List<FileTime> times = times();
       if (!times.equals(known.times())) {
         current = new Version<>(known.number() + 1, times, reader.read(), known.value());
-        LOG.info("what is in {} now is used from now on", files.getFirst());
+        LOG.info("reloaded {}", files.getFirst());
       }
     } catch (IOException trouble) {
-      LOG.warn("going on with what was in {} before: {}", files.getFirst(), trouble.getMessage());
+      LOG.warn("cannot reload {}, so its previous contents stay in use: {}", files.getFirst(),
+          trouble.getMessage());
     }
   }
 }

@@ -56,8 +56,8 @@ public final class ServerIdentity extends X509ExtendedKeyManager {
     Instant end = files.current().value().chain().getFirst().getNotAfter().toInstant();
     return now.plus(SOON).isBefore(end)
         ? null
-        : "the certificate in " + certificates + (end.isAfter(now) ? " ends at " : " has ended at ") + end
-            + ": put a new one there, it is taken without a restart";
+        : "the certificate in " + certificates + (end.isAfter(now) ? " expires at " : " expired at ") + end
+            + ": replace the file, which is reloaded without a restart";
   }
 
   private PemFiles.Identity identity(String version) {

@@ -121,7 +121,7 @@ final class JournalTest {
     byte[] whole = Files.readAllBytes(file);
     Files.write(file, Arrays.copyOf(whole, whole.length - 1));
     assertThatExceptionOfType(JournalException.class).isThrownBy(() -> open(new Found()))
-        .withMessageContaining("the snapshot is not whole");
+        .withMessageContaining("the snapshot is incomplete");
   }
 
   @Test
@@ -129,7 +129,7 @@ final class JournalTest {
     open(new Found()).close();
     assertThatExceptionOfType(JournalException.class).isThrownBy(() -> open(new JournalFormat("test", 1)))
         .matches(failure -> failure.kind() == JournalException.Kind.NEWER_FORMAT)
-        .withMessageContaining("test format 2, this program knows up to 1");
+        .withMessageContaining("test format 2, but this release reads only up to 1");
     open(new JournalFormat("test", 3)).close();
     assertThatExceptionOfType(JournalException.class).isThrownBy(() -> open(new JournalFormat("other", 2)))
         .matches(failure -> failure.kind() == JournalException.Kind.FOREIGN)

@@ -41,17 +41,19 @@ class NodeMemoryTest {
     NodeMemory memory = NodeMemory.planned(2048 * MIB);
     assertThat(memory.refusal(2048 * MIB)).isNull();
     assertThat(memory.refusal(2000 * MIB))
-        .isEqualTo("memory is 2048 MB, but there are only 2000 MB here: set memory to less");
+        .isEqualTo("memory is 2048 MB, but this machine has only 2000 MB: lower the memory setting");
   }
 
   @Test
   void tooLittleForDataIsRefusedWithWhatToDo() {
     assertThat(new NodeMemory(1536 * MIB, 6000 * MIB, 6000 * MIB).refusal(MACHINE)).isEqualTo(
-        "memory is 1536 MB, of which the heap may take 6000 MB, requests and replies 6000 MB, the JVM itself 160 MB:"
-            + " that leaves nothing for data, and 16 MB are needed; set memory to more, or start the JVM with"
+        "memory is 1536 MB, of which the heap takes up to 6000 MB, network buffers 6000 MB"
+            + " and the JVM itself 160 MB:"
+            + " that leaves nothing for data, which needs at least 16 MB; raise the memory setting,"
+            + " or start the JVM with"
             + " -Xmx688m -XX:MaxDirectMemorySize=344m");
     assertThat(NodeMemory.planned(256 * MIB).refusal(MACHINE))
-        .endsWith("16 MB are needed; set memory to more");
+        .endsWith("at least 16 MB; raise the memory setting");
     assertThat(new NodeMemory(576 * MIB, 200 * MIB, 200 * MIB).refusal(MACHINE)).isNull();
     assertThat(new NodeMemory(575 * MIB, 200 * MIB, 200 * MIB).refusal(MACHINE))
         .contains("leaves 15 MB for data");

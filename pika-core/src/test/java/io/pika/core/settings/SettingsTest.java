@@ -97,13 +97,13 @@ class SettingsTest {
         "FILE:2: the setting threads was removed: use workers",
         "FILE:3: memory-tier: \"10\" is not allowed; it must be a size such as 4096, 512kb, 64mb or 2gb"
             + " from 1mb to 8gb",
-        "FILE:4: lease: \"5\" is not allowed; it must be a time with its unit such as 500ms, 5s, 10m, 2h or 1d"
-            + " from 1s to 5m",
+        "FILE:4: lease: \"5\" is not allowed; it must be a duration with a unit, such as 500ms, 5s, 10m, 2h"
+            + " or 1d from 1s to 5m",
         "FILE:5: appendfsync: \"sometimes\" is not allowed; it must be one of always, every-second",
         "FILE:6: strict: \"maybe\" is not allowed; it must be yes or no",
         "FILE:7: port: \"70000\" is not allowed; it must be a port from 1 to 65535, or 0 for any free one",
-        "FILE:8: port stands in line 7 already",
-        "FILE:9: there is no setting zzzzzzzz; pika-node --help lists all");
+        "FILE:8: port is already set on line 7",
+        "FILE:9: there is no setting zzzzzzzz; pika-node --help lists all settings");
   }
 
   @Test
@@ -111,10 +111,10 @@ class SettingsTest {
     assertThat(problemsOf("port: 1\ndir:\n")).containsExactly(
         "FILE:2: dir has no value; write \"\" for an empty one, or put # before the line");
     assertThat(problemsOf("log:\n  dir: x\n"))
-        .containsExactly("FILE:1: log has settings below it; settings are flat, each is one line");
+        .containsExactly("FILE:1: log has nested settings; write each setting on one line, without nesting");
     assertThat(problemsOf("- port\n"))
-        .containsExactly("FILE:1: settings are written as \"name: value\", one to a line");
-    assertThat(problemsOf("port: [1\n").getFirst()).startsWith("FILE:").contains("this is not YAML");
+        .containsExactly("FILE:1: write settings as \"name: value\", one per line");
+    assertThat(problemsOf("port: [1\n").getFirst()).startsWith("FILE:").contains("invalid YAML");
   }
 
   @Test
@@ -205,7 +205,7 @@ class SettingsTest {
           assertThat(run.settings().get(LEASE)).isEqualTo(Duration.ofSeconds(2));
           assertThat(run.switches()).containsExactly(accept);
         });
-    assertSays(2, "unknown argument --prot; pika-node --help shows what there is", "--prot");
+    assertSays(2, "unknown argument --prot; see pika-node --help", "--prot");
     assertSays(2, "--set needs a value", "--set");
     assertSays(2, "--set port: write it as --set name=value", "--set", "port");
     assertSays(2, "did you mean port?", "--set", "prot=1");

@@ -8,7 +8,7 @@ import io.pika.core.rpc.BackupProto.BackupAnswer;
 import io.pika.core.rpc.BackupProto.BackupAnswer.State;
 import io.pika.core.rpc.BackupProto.ReadLog;
 import io.pika.core.rpc.BackupProto.Segment;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.Descriptors;
 import io.pika.manager.task.TaskFailure;
 import java.time.Duration;

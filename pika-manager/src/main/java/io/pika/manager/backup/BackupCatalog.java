@@ -7,7 +7,7 @@ import io.pika.core.rpc.BackupProto.BackupAnswer;
 import io.pika.core.rpc.BackupProto.BackupOrder;
 import io.pika.core.rpc.BackupProto.Describe;
 import io.pika.core.rpc.BackupProto.ListPage;
-import io.pika.manager.state.TenantRecord;
+import io.pika.manager.state.access.TenantRecord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -3,13 +3,13 @@ package io.pika.manager.backup;
 import io.pika.core.rpc.BackupProto.Backup;
 import io.pika.core.rpc.BackupProto.Backup.Trigger;
 import io.pika.manager.control.Term;
-import io.pika.manager.state.JobKind;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobRecord.Origin;
-import io.pika.manager.state.Lineage;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.TableRecord;
-import io.pika.manager.state.TaskState;
+import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.job.TaskState;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.Lineage;
+import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.NodeChannels;
 import io.pika.manager.task.Task;
 import io.pika.manager.task.TaskContext;
@@ -100,7 +100,7 @@ public final class BackupJobs {
     }
     catalog.nodes().onAny(BackupNodes.order(id).setDelete(true));
     if (catalog.list().backups().stream().anyMatch(each -> each.getId().equals(id))) {
-      throw NodeChannels.unavailable("its archive was extended meanwhile");
+      throw NodeChannels.unavailable("its archive was extended concurrently");
     }
   }
 }

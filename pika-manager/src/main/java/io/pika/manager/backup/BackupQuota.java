@@ -2,7 +2,7 @@ package io.pika.manager.backup;
 
 import io.pika.core.rpc.BackupProto.Backup;
 import io.pika.manager.state.ClusterState;
-import io.pika.manager.state.Refusal;
+import io.pika.manager.state.request.Refusal;
 import java.util.List;
 
 /** Bounds the backups of a tenant that no policy ever deletes: manual ones, and those of dropped tables. */

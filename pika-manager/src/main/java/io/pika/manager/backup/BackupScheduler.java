@@ -6,10 +6,10 @@ import io.pika.core.rpc.BackupProto.Backup.Trigger;
 import io.pika.core.rpc.BackupProto.BackupOrder;
 import io.pika.core.topology.BackupAttachments;
 import io.pika.manager.control.Term;
-import io.pika.manager.state.JobKind;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobRecord.Origin;
-import io.pika.manager.state.JobStatus;
+import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.task.NodeChannels;
 import io.pika.manager.task.TaskContext;
 import io.pika.manager.task.TaskFailure;
@@ -151,7 +151,7 @@ public final class BackupScheduler implements Workers.Work<BackupScheduler.Duty>
       String error = archive(table);
       // Only a change between working and failing is stored, because every node hears of it.
       if (error.isEmpty() != table.status().getArchiveError().isEmpty()) {
-        LOG.info("archive of table {}: {}", table.table(), error.isEmpty() ? "works again" : error);
+        LOG.info("archive of table {}: {}", table.table(), error.isEmpty() ? "recovered" : error);
         table.updateStatus(
             status -> status.setArchiveError(error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS))));
       }

@@ -5,7 +5,7 @@ import io.pika.core.rpc.BackupProto.BackupAnswer;
 import io.pika.core.rpc.BackupProto.Load;
 import io.pika.core.rpc.BackupProto.Replay;
 import io.pika.core.rpc.BackupProto.SlotSet;
-import io.pika.manager.state.TaskState;
+import io.pika.manager.state.job.TaskState;
 import io.pika.manager.task.Descriptors;
 import io.pika.manager.task.NodeChannels;
 import io.pika.manager.task.TaskContext;

@@ -2,7 +2,7 @@ package io.pika.manager.backup;
 
 import io.pika.core.model.SlotRange;
 import io.pika.core.rpc.BackupProto.SlotSet;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

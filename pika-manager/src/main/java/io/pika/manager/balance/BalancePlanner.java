@@ -7,7 +7,8 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.SlotLoad;
 import io.pika.manager.plan.Moves;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
+import io.pika.manager.text.Plural;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -105,7 +106,8 @@ final class BalancePlanner {
       return Optional.empty();
     }
     return Optional.of(new Proposal.Merge(right.start(), merge, "slots " + merge.source() + " and "
-        + merge.target() + " were cold, with " + sum(both, SlotLoad::getKeys) + " keys and " + ops
+        + merge.target() + " were cold, with " + Plural.of(sum(both, SlotLoad::getKeys), "key") + " and "
+        + ops
         + " ops/s"));
   }
 

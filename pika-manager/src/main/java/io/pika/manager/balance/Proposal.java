@@ -3,7 +3,7 @@ package io.pika.manager.balance;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.RangeChange;
 import io.pika.core.text.KeyText;
-import io.pika.manager.state.Move;
+import io.pika.manager.state.job.Move;
 import java.util.List;
 
 /** Something that would spread a table better. The reason goes to the timeline, so it names no key. */

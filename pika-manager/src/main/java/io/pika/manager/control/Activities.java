@@ -4,7 +4,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.TableReplicas;
 import io.pika.core.rpc.TableSize;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

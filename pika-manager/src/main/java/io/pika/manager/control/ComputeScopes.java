@@ -1,7 +1,7 @@
 package io.pika.manager.control;
 
 import io.pika.core.model.Tenant;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;

@@ -10,15 +10,15 @@ import io.pika.manager.plan.Planner;
 import io.pika.manager.plan.RaftReports;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
-import io.pika.manager.state.Decider;
-import io.pika.manager.state.Decision;
 import io.pika.manager.state.Draft;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Refusal;
-import io.pika.manager.state.Replication;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Refusal;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.Decider;
+import io.pika.manager.state.table.Replication;
+import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.store.StateStore;
 import io.pika.manager.usage.Metering;
 import io.pika.manager.usage.UsageSettings;
@@ -222,7 +222,8 @@ public final class Controller {
           calm = !pass();
         } catch (MetadataException trouble) {
           endUnlessPassing(trouble);
-          LOG.warn("cannot write: {}; trying again in {} ms", trouble.getMessage(), TROUBLE_PAUSE_MS);
+          LOG.warn("cannot write to the metadata store: {}; retrying in {} ms", trouble.getMessage(),
+              TROUBLE_PAUSE_MS);
           work.drainPermits();
           work.tryAcquire(TROUBLE_PAUSE_MS, TimeUnit.MILLISECONDS);
           continue;
@@ -262,7 +263,7 @@ public final class Controller {
   }
 
   private static MetadataException over() {
-    return new MetadataException(MetadataException.Kind.UNAVAILABLE, "this manager does not lead any more");
+    return new MetadataException(MetadataException.Kind.UNAVAILABLE, "this manager is no longer the leader");
   }
 
   /** One round; says whether it changed something. */
@@ -409,7 +410,7 @@ public final class Controller {
       switch (change) {
         case Change.JobPut put -> LOG.info("job {} {} {} ({}): {}", put.job().id(), put.job().kind(),
             put.job().name(), put.job().status(), put.job().step().text());
-        case Change.NodePut put -> LOG.info("node {} is at {}:{}", put.node().id(), put.node().info().host(),
+        case Change.NodePut put -> LOG.info("{} is at {}:{}", put.node().label(), put.node().info().host(),
             put.node().info().clientPort());
         case Change.NodeGone gone -> {
           nodes.reports().forget(gone.id());
@@ -428,7 +429,7 @@ public final class Controller {
         case Change.JobGone gone -> {
         }
         case Change.TokenPut put ->
-          LOG.info("token {} ({}, {}) was made", put.token().id(), put.token().name(),
+          LOG.info("token {} ({}, {}) was created", put.token().id(), put.token().name(),
               put.token().role());
         case Change.TokenGone gone -> LOG.info("token {} was revoked", gone.id());
         case Change.AuditPut put -> AUDIT.info("{} from {}: {} {}, {} {} -> {}", put.entry().by(),

@@ -9,7 +9,7 @@ import io.pika.core.meta.MetadataStore;
 import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.state.ClusterState;
-import io.pika.manager.state.Request;
+import io.pika.manager.state.request.Request;
 import io.pika.manager.store.Layout;
 import io.pika.manager.store.ManagerLevels;
 import io.pika.manager.store.StateStore;
@@ -135,7 +135,8 @@ public final class Leader implements AutoCloseable {
         }
         LOG.warn("not leading: {}", trouble.getMessage());
       } catch (RuntimeException bug) {
-        LOG.error("the term ended by a bug; the next one begins from the store", bug);
+        LOG.error("an internal error ended the leader's term; reloading the state from the metadata store",
+            bug);
       }
       rival = "";
       if (!pause()) {
@@ -202,7 +203,7 @@ public final class Leader implements AutoCloseable {
 
   private void follow(String leads) {
     if (!leads.equals(rival)) {
-      LOG.info("standing by: the manager at {} leads", leads);
+      LOG.info("standing by: the leader is the manager at {}", leads);
     }
     rival = leads;
   }
@@ -211,7 +212,7 @@ public final class Leader implements AutoCloseable {
     try {
       lease.revoke();
     } catch (MetadataException gone) {
-      LOG.debug("the lease ends by itself: {}", gone.getMessage());
+      LOG.debug("cannot revoke the lease, so it will expire: {}", gone.getMessage());
     }
   }
 }

@@ -10,8 +10,8 @@ import io.pika.core.rpc.SlotsAsked;
 import io.pika.manager.plan.Ballot;
 import io.pika.manager.plan.Failover.Asked;
 import io.pika.manager.plan.HandOver;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.Request.SlotSpan;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Request.SlotSpan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -209,7 +209,7 @@ public final class NodeOrders implements Ballot {
         ? FIRST_PATIENCE_MS
         : Math.min(2 * attendant.patienceMs, LONGEST_PATIENCE_MS);
     if (!why.isEmpty()) {
-      LOG.info("node {} does not hand over all slots that it was to; it will be asked again: {}", node, why);
+      LOG.info("node {} did not transfer the leadership of all requested slots; retrying: {}", node, why);
       attendant.noHandOverUntilNanos = nanoTime.getAsLong() + NEXT_HAND_OVER_NANOS;
       attendant.rest = null;
     }
@@ -265,7 +265,7 @@ public final class NodeOrders implements Ballot {
       return false;
     }
     if (!answer.getRefusal().isEmpty()) {
-      LOG.warn("node {} does not say its positions: {}; it will be asked again", node, answer.getRefusal());
+      LOG.warn("node {} did not report its log positions: {}; retrying", node, answer.getRefusal());
       return false;
     }
     attendant.unanswered = null;
@@ -316,7 +316,7 @@ public final class NodeOrders implements Ballot {
         || attendant.isEnding && now - attendant.sentNanos < SENT_ANEW_NANOS) {
       return;
     }
-    LOG.info("node {} is told to end, and to be started again", told.node());
+    LOG.info("asking node {} to restart", told.node());
     attendant.isEnding = true;
     attendant.sentNanos = now;
     attendant.line

@@ -8,11 +8,11 @@ import io.pika.manager.plan.serverless.WakeQueue;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.ComputePool;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Request;
 import io.pika.manager.state.Revisions;
-import io.pika.manager.state.Rollout;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.cluster.Rollout;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -98,7 +98,9 @@ final class PoolSizer {
     waiting.expire(now);
     recent.observe(assigned(), now);
     Map<String, Integer> demand = state.config().walGroups().isEmpty() ? Map.of() : demand(awaited);
-    boolean canWait = total(demand) == total(target) + 1 && idleNodes > 0;
+    boolean onlyReplacesSpare = waiting.nodesNeeded() == 0 && awaited.isEmpty()
+        && (refillAtMs != NO_REFILL || isAnyWaking());
+    boolean canWait = total(demand) == total(target) + 1 && (idleNodes > 0 || onlyReplacesSpare);
     if (!canWait) {
       refillAtMs = NO_REFILL;
     } else if (refillAtMs == NO_REFILL) {
@@ -111,6 +113,11 @@ final class PoolSizer {
         .scaleTo(state.cluster().rollout().all().stream().map(revision -> new Provisioner.Pool(
             revision.name().equals(Rollout.BASE) ? "" : revision.name(), revision.image(),
             target.getOrDefault(revision.name(), 0))).toList());
+  }
+
+  private boolean isAnyWaking() {
+    return state.serverless().assigned().stream()
+        .anyMatch(table -> table.asServerless().phase() == Phase.WAKING);
   }
 
   /** A wake takes any revision. While processes fail to start, it asks every pool. */

@@ -4,7 +4,7 @@ import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.Order;
 import io.pika.core.rpc.OrderAnswer;
 import io.pika.core.rpc.WithdrawOrder;
-import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.cluster.NodeRecord;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -101,7 +101,8 @@ final class Withdrawals {
 
   private long backedLast(OrderAnswer answer, long heardNanos) {
     if (!answer.hasWithdraw()) {
-      throw new IllegalStateException("the node does not say whom it backs: " + answer.getRefusal());
+      throw new IllegalStateException(
+          "the node did not report which peer leases it extends: " + answer.getRefusal());
     }
     return answer.getWithdraw().getBacked()
         ? reports.nowNanos() - Duration.ofMillis(answer.getWithdraw().getAgoMs()).toNanos()

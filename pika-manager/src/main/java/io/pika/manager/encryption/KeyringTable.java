@@ -80,7 +80,8 @@ final class KeyringTable {
       // A write that arrives late could overwrite a newer key. It cannot once this term is over.
       uncertain = true;
       endTerm.run();
-      throw new MetadataException(MetadataException.Kind.OUTCOME_UNKNOWN, "this manager no longer leads");
+      throw new MetadataException(MetadataException.Kind.OUTCOME_UNKNOWN,
+          "this manager is no longer the leader");
     }
     keyrings.forEach(this::index);
   }

@@ -16,7 +16,7 @@ import io.pika.core.rpc.EncryptionProto.KeyringOrBuilder;
 import io.pika.core.rpc.EncryptionProto.KeysReply;
 import io.pika.core.rpc.EncryptionProto.WrappedKey;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TenantRecord;
+import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.store.StateStore;
 import java.security.SecureRandom;
 import java.util.ArrayList;

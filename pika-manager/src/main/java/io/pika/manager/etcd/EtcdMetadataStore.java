@@ -325,12 +325,12 @@ public final class EtcdMetadataStore implements MetadataStore {
       return future.get(nanos, TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       future.cancel(true);
-      throw new MetadataException(late, "etcd does not answer within " + nanos / 1_000_000 + " ms", e);
+      throw new MetadataException(late, "etcd did not respond within " + nanos / 1_000_000 + " ms", e);
     } catch (ExecutionException e) {
       throw failure(e.getCause() == null ? e : e.getCause(), late);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new MetadataException(late, "interrupted while etcd was asked", e);
+      throw new MetadataException(late, "interrupted while waiting for etcd", e);
     } catch (RuntimeException e) {
       throw failure(e, late);
     }

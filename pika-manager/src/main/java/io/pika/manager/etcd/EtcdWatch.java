@@ -105,7 +105,7 @@ final class EtcdWatch implements MetadataStore.Watch {
     } catch (InterruptedException stopped) {
       LOG.trace("closed");
     } catch (RuntimeException bug) {
-      LOG.error("A watch ends over a bug", bug);
+      LOG.error("an internal error ended an etcd watch", bug);
       listener.failed(new MetadataException(Kind.CLOSED, "the watch failed", bug));
     } finally {
       ended.accept(this);
@@ -124,11 +124,12 @@ final class EtcdWatch implements MetadataStore.Watch {
         switch (signal) {
           case Signal.Shown(WatchResponse response) -> show(response);
           case Signal.Failed(CompactedException compacted) -> {
-            return new MetadataException(Kind.COMPACTED, "etcd does not keep revision " + next + " any more",
+            return new MetadataException(Kind.COMPACTED, "etcd has compacted revision " + next,
                 compacted);
           }
           // The client connects again by itself.
-          case Signal.Failed(Throwable why) -> LOG.debug("a watch was disturbed: {}", why.getMessage());
+          case Signal.Failed(Throwable why) ->
+            LOG.debug("an etcd watch was interrupted: {}", why.getMessage());
           case Signal.Over _ -> {
             return null;
           }

@@ -6,10 +6,11 @@ import io.pika.manager.history.Look.Seen;
 import io.pika.manager.history.Occurrence.Kind;
 import io.pika.manager.plan.Alert.Severity;
 import io.pika.manager.plan.Health;
-import io.pika.manager.state.JobKind;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.table.TableRecord;
+import io.pika.manager.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -60,7 +61,7 @@ final class Comparison {
     }
     if (now.health() == Health.DEAD && before.health() != Health.DEAD) {
       return Occurrence.of(Kind.NODE_DEAD, Severity.ERROR,
-          now.name() + " is dead: silent for " + seconds(now.silentMs()));
+          now.name() + " is dead: no heartbeat for " + seconds(now.silentMs()));
     }
     if (now.health() == Health.ALIVE && before.health() == Health.DEAD) {
       return Occurrence.of(Kind.NODE_BACK, Severity.INFO,
@@ -68,7 +69,7 @@ final class Comparison {
     }
     return now.node().startedAtMs() == before.node().startedAtMs()
         ? null
-        : Occurrence.of(Kind.NODE_RESTARTED, Severity.INFO, now.name() + " was started anew");
+        : Occurrence.of(Kind.NODE_RESTARTED, Severity.INFO, now.name() + " was restarted");
   }
 
   private static String seconds(long ms) {
@@ -121,9 +122,9 @@ final class Comparison {
     Seen is = now.nodes().get(node);
     long silentMs = Math.max(was == null ? 0 : was.silentMs(), is == null ? 0 : is.silentMs());
     String leaders = String.join(", ", failover.slots.entrySet().stream()
-        .map(each -> "node " + each.getKey() + " (" + each.getValue() + ")").toList());
-    String text = slots + (slots == 1 ? " slot" : " slots") + " of node " + node
-        + " have new leaders: " + leaders + ". Without one they were for at most " + seconds(silentMs);
+        .map(each -> each.getValue() + " to node " + each.getKey()).toList());
+    String text = Plural.of(slots, "slot") + " failed over from node " + node + " after at most "
+        + seconds(silentMs) + " without a leader: " + leaders;
     Occurrence occurrence = Occurrence.of(Kind.FAILOVER, Severity.WARNING, text).ofNode(node);
     return failover.tables.size() == 1 ? occurrence.ofTable(failover.tables.getFirst()) : occurrence;
   }
@@ -136,7 +137,7 @@ final class Comparison {
         found
             .add(Occurrence
                 .of(Kind.FAILOVER, Severity.INFO, "raft group " + group + " elected node " + range.leader()
-                    + " in term " + term(range) + "; node " + was.leader() + " led before")
+                    + " in term " + term(range) + "; the previous leader was node " + was.leader())
                 .ofNode(was.leader()));
       }
     });

@@ -11,6 +11,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.manager.history.Occurrence.Kind;
 import io.pika.manager.plan.Alert.Severity;
+import io.pika.manager.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -71,10 +72,10 @@ final class ComputeEvents {
       changes.add("from " + units(from) + " to " + units(to) + " units");
     }
     if (from.readers() != to.readers()) {
-      changes.add("from " + from.readers() + " to " + to.readers() + " readers");
+      changes.add("from " + from.readers() + " to " + Plural.of(to.readers(), "reader"));
     }
     if (from.writers() != to.writers()) {
-      changes.add("from " + from.writers() + " to " + to.writers() + " writers");
+      changes.add("from " + from.writers() + " to " + Plural.of(to.writers(), "writer"));
     }
     if (!from.equals(to)) {
       add(Kind.TABLE_SCALED, "scales " + changes + ": " + scaling.reason());

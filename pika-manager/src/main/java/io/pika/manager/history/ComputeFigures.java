@@ -2,7 +2,7 @@ package io.pika.manager.history;
 
 import io.pika.manager.plan.scaling.ComputeLoad;
 import io.pika.manager.scaling.CapacityReports;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
 
 /** The {@link Series} that only serverless tables have. NaN: there is no such figure. */
 record ComputeFigures(double capacity, double load, double readers, double writers) {

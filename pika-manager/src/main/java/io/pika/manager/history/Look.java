@@ -5,9 +5,9 @@ import io.pika.manager.plan.Health;
 import io.pika.manager.plan.Observations;
 import io.pika.manager.plan.Observed;
 import io.pika.manager.state.ClusterState;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -23,7 +23,7 @@ record Look(SortedMap<Integer, Seen> nodes, SortedMap<Integer, TableRecord> repl
   /** A node and how it was. */
   record Seen(NodeRecord node, Health health, long silentMs) {
     String name() {
-      return "node " + node.id() + " at " + node.info().host() + ":" + node.info().clientPort();
+      return node.label() + " at " + node.info().host() + ":" + node.info().clientPort();
     }
   }
 

@@ -11,8 +11,8 @@ import io.pika.manager.control.Term;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.plan.Alerts;
 import io.pika.manager.scaling.CapacityReports;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.status.ServerlessAlerts;
 import io.pika.manager.status.ServerlessStatus;
 import io.pika.manager.status.Tiering;
@@ -77,7 +77,7 @@ public final class Recorder implements AutoCloseable {
         try {
           look();
         } catch (RuntimeException bug) {
-          LOG.error("a look at the cluster failed by a bug; the next one is in a second", bug);
+          LOG.error("internal error while sampling the cluster; retrying in a second", bug);
         }
       } while (!closing.await(LOOK_MS, TimeUnit.MILLISECONDS));
     } catch (InterruptedException stopping) {
@@ -102,7 +102,7 @@ public final class Recorder implements AutoCloseable {
       Comparison.of(last, look).forEach(occurrence -> occurrences.add(occurrence, now));
     } else {
       occurrences.add(Occurrence.of(Occurrence.Kind.MANAGER_LEADS, Alert.Severity.INFO,
-          "this manager leads the cluster from now on"), now);
+          "this manager became the leader"), now);
     }
     if (serverless == null || !term.equals(lookedAt)) {
       serverless = new ServerlessEvents(term.feed());
@@ -141,7 +141,7 @@ public final class Recorder implements AutoCloseable {
   private static Occurrence occurrence(Alert alert, Occurrence.Kind kind) {
     boolean over = kind == Occurrence.Kind.ALERT_ENDED;
     return Occurrence.of(kind, over ? Alert.Severity.INFO : alert.code().severity(),
-        (over ? "no longer: " : "") + alert.text()).ofNode(alert.node()).ofTenant(alert.tenant());
+        (over ? "resolved: " : "") + alert.text()).ofNode(alert.node()).ofTenant(alert.tenant());
   }
 
   private static SortedMap<Integer, Alerts.Alone> alone(Term term) {
@@ -236,7 +236,7 @@ public final class Recorder implements AutoCloseable {
     } catch (InterruptedException impatient) {
       Thread.currentThread().interrupt();
     } catch (IOException trouble) {
-      LOG.warn("the last figures were not written: {}", trouble.getMessage());
+      LOG.warn("cannot write the latest metric history: {}", trouble.getMessage());
     }
   }
 }

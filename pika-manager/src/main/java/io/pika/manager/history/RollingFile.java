@@ -105,7 +105,7 @@ final class RollingFile implements Closeable {
       troubled = false;
     } catch (IOException trouble) {
       if (!troubled) {
-        LOG.warn("{} in {} does not grow: {}", name, disk.name(), trouble.getMessage());
+        LOG.warn("cannot append to {} in {}: {}", name, disk.name(), trouble.getMessage());
       }
       troubled = true;
     }

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.pika.core.model.NodeRole;
 import io.pika.manager.control.Term;
 import io.pika.manager.rest.InProcessApi;
-import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.cluster.NodeRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.pika.manager.kubernetes;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.pika.core.grpc.ComputeTicket;
+import io.pika.core.rate.Backoff;
 import io.pika.manager.provision.Provisioner;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ final class PodPool {
   static final long MIN_BACKOFF_MS = 500;
   /** How long a created pod counts although the watch has not shown it. */
   static final long WATCH_LAG_MS = 30_000;
-  private static final long MAX_BACKOFF_MS = 30_000;
+  private static final Backoff RETRY_MS = new Backoff(MIN_BACKOFF_MS, 30_000);
   /** Per revision, so that a large pool does not delay the others or the deletions. */
   private static final int MAX_CREATES_PER_PASS = 20;
   private static final Logger LOG = LoggerFactory.getLogger(PodPool.class);
@@ -170,7 +171,7 @@ final class PodPool {
   private void fail(String revision, String message, long nowMs) {
     if (isDue(revision, nowMs)) {
       Failure last = failures.get(revision);
-      long backoffMs = last == null ? MIN_BACKOFF_MS : Math.min(2 * last.backoffMs(), MAX_BACKOFF_MS);
+      long backoffMs = RETRY_MS.next(last == null ? 0 : last.backoffMs());
       failures.put(revision, new Failure(message, backoffMs, nowMs + backoffMs));
       LOG.warn("{}; next attempt in {} ms", message, backoffMs);
     }

@@ -3,11 +3,12 @@ package io.pika.manager.plan;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.RaftGroup;
 import io.pika.manager.plan.Alert.Code;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.RaftTables;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.rules.RaftTables;
+import io.pika.manager.state.table.TableRecord;
+import io.pika.manager.text.Plural;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -78,8 +79,8 @@ public final class Alerts {
         && (!observed.isAlive() || state.tableOfCompute(node.id()) == null)) {
       return; // the manager replaces these by itself; POOL_EMPTY reports when it cannot
     }
-    String name = "node " + node.id() + " at " + node.info().host() + ":" + node.info().clientPort();
-    String silent = name + " has been silent for " + observed.silentMs() / 1000 + " s";
+    String name = node.label() + " at " + node.info().host() + ":" + node.info().clientPort();
+    String silent = name + " has sent no heartbeat for " + observed.silentMs() / 1000 + " s";
     switch (observed.health()) {
       case DEAD -> add(Code.NODE_DEAD, node.id(), silent + ": slots with no other replica are unavailable",
           "restart it; if it is permanently lost: pika node remove " + node.id());
@@ -102,7 +103,7 @@ public final class Alerts {
       return;
     }
     if (!vitals.trouble.isEmpty()) {
-      add(Code.NODE_TROUBLE, node.id(), name + " says: " + vitals.trouble, "check its log");
+      add(Code.NODE_TROUBLE, node.id(), name + " reports: " + vitals.trouble, "check its log");
     }
     long all = vitals.diskUsedBytes + vitals.diskFreeBytes;
     if (all > 0 && vitals.diskFreeBytes >= 0
@@ -119,7 +120,8 @@ public final class Alerts {
           "restart the nodes; if they have failed and the manager's network is healthy: pika failover release");
     }
     sources.failover.alarms().stream().sorted().forEach(
-        alarm -> add(Code.REPLICAS_DIFFER, 0, alarm, "a bug or a broken disk: keep both directories"));
+        alarm -> add(Code.REPLICAS_DIFFER, 0, alarm,
+            "this indicates a bug or disk corruption; keep both nodes' data directories for analysis"));
     SortedMap<Integer, Integer> slots = new TreeMap<>();
     SortedMap<Integer, String> reasons = new TreeMap<>();
     for (Failover.Stuck stuck : sources.failover.stuck()) {
@@ -127,7 +129,8 @@ public final class Alerts {
       reasons.putIfAbsent(stuck.table(), stuck.why());
     }
     slots.forEach((table, count) -> found.add(new Alert(Code.SLOTS_WITHOUT_LEADER,
-        count + (count == 1 ? " slot" : " slots") + " of table " + name(table) + " have no leader: "
+        Plural.of(count, "slot") + " of table " + name(table) + (count == 1 ? " has" : " have")
+            + " no leader: "
             + reasons.get(table),
         "restart the missing nodes; if they are permanently lost: pika failover accept-loss", 0,
         table)));
@@ -164,7 +167,7 @@ public final class Alerts {
       }
     }
     Function<SortedMap<Integer, Integer>, String> words = nodes -> String.join(", ", nodes.entrySet().stream()
-        .map(node -> node.getValue() + " on node " + node.getKey()).toList());
+        .map(node -> Plural.of(node.getValue(), "slot") + " on node " + node.getKey()).toList());
     behind.forEach((table, nodes) -> found.add(new Alert(Code.REPLICAS_BEHIND,
         "replicas of table " + name(table) + " are behind their leaders: " + words.apply(nodes),
         "they catch up automatically; if the lag grows, check those nodes' disks and network", 0, table)));
@@ -172,8 +175,8 @@ public final class Alerts {
 
   private void lookAtWrites() {
     sources.alone.forEach((table, alone) -> found.add(new Alert(Code.WRITES_ON_ONE_NODE,
-        alone.records + " writes to table " + name(table) + " of the last " + alone.ms / 1000
-            + " s are on one node only",
+        "table " + name(table) + " has " + Plural.of(alone.records, "unreplicated write") + " from the last "
+            + alone.ms / 1000 + " s",
         "a disk failure would lose them; restart the nodes that hold the other replicas", 0, table)));
   }
 
@@ -181,7 +184,7 @@ public final class Alerts {
     for (JobRecord job : sources.runningJobs) {
       String waiting = sources.waiting.apply(job.id());
       if (waiting != null) {
-        found.add(new Alert(Code.JOB_WAITS, "job " + job.id() + " about " + job.name() + " waits: " + waiting,
+        found.add(new Alert(Code.JOB_WAITS, "job " + job.id() + " (" + job.name() + "): " + waiting,
             "pika job show " + job.id(), 0, job.kind().isAboutATable() ? job.subject() : Alert.NO_TABLE));
       }
     }

@@ -3,12 +3,12 @@ package io.pika.manager.plan;
 import io.pika.core.model.Acks;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Ballot.Answer;
-import io.pika.manager.state.Earlier;
-import io.pika.manager.state.Elections;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.Elections;
+import io.pika.manager.state.table.PreviousConfiguration;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -141,8 +141,8 @@ public final class Failover {
     long gone = holders.stream().filter(node -> !observations.of(node).isAlive()).count();
     if (!lost.isEmpty() && gone > Math.max(1, holders.size() / 2) && !overrides.brakeIsOff()) {
       return gone + " of " + holders.size()
-          + " nodes with replicas are silent at once: leaders are not replaced until "
-          + "some come back, or an operator says so";
+          + " nodes with replicas are unreachable: failover is paused until some return or an operator "
+          + "releases it";
     }
     for (int node : lost) {
       NodeRecord known = state.node(node);
@@ -242,16 +242,17 @@ public final class Failover {
    * Any record that was acknowledged is on n + 1 of the r replicas that count, so in one of any r - n answers. When nothing was
    * promised, one is enough.
    */
-  private static int needed(Earlier promise) {
+  private static int needed(PreviousConfiguration promise) {
     int counting = promise.counting().size();
     int followers = promise.acks().needed(counting);
     return followers == 0 ? 1 : counting - followers;
   }
 
   /** By what writes of a slot may have been acknowledged: the newest, and what the leader may still go by. */
-  private static List<Earlier> promises(TableRecord table, SlotRange range, int slot) {
-    List<Earlier> promises = new ArrayList<>();
-    promises.add(new Earlier(slot, slot, Earlier.counting(range), table.replication().acks()));
+  private static List<PreviousConfiguration> promises(TableRecord table, SlotRange range, int slot) {
+    List<PreviousConfiguration> promises = new ArrayList<>();
+    promises.add(new PreviousConfiguration(slot, slot, PreviousConfiguration.counting(range),
+        table.replication().acks()));
     table.earlier().stream().filter(earlier -> earlier.isOf(slot)).forEach(promises::add);
     return promises;
   }
@@ -266,10 +267,11 @@ public final class Failover {
   private Verdict verdict(TableRecord table, SlotRange range, int slot) {
     // One that has come back although it is being removed has the data.
     if (Elections.isAbandoned(state, table, range.part(slot, slot))
-        && Earlier.counting(range).stream().noneMatch(node -> observations.of(node).isAlive())) {
+        && PreviousConfiguration.counting(range).stream()
+            .noneMatch(node -> observations.of(node).isAlive())) {
       return salvage(table, range, slot);
     }
-    List<Earlier> promises = promises(table, range, slot);
+    List<PreviousConfiguration> promises = promises(table, range, slot);
     List<Vote> votes = new ArrayList<>();
     List<String> missing = new ArrayList<>();
     boolean owed = false;
@@ -289,11 +291,11 @@ public final class Failover {
     compareContents(table, slot, votes);
     if (votes.isEmpty() || !areEnough(votes, promises) && !overrides.acceptsLoss(table.id())) {
       int needed = promises.stream().mapToInt(Failover::needed).max().orElseThrow();
-      return new Verdict.Waits(votes.size() + " of " + needed + " answers that it takes; missing: node"
+      return new Verdict.Waits(votes.size() + " of " + needed + " required replicas responded; missing: node"
           + (missing.size() == 1 ? " " : "s ") + String.join(", ", missing));
     }
     return owed
-        ? new Verdict.Waits("waiting a moment for the other replicas")
+        ? new Verdict.Waits("waiting briefly for the other replicas")
         : choose(table, votes, promises);
   }
 
@@ -307,7 +309,7 @@ public final class Failover {
       }
       Answer answer = ballot.answer(learner, node.startedAtMs(), table.id(), slot, range.epoch() + 1);
       if (answer == null || answer.refused() || observations.of(learner).leaseIsOver()) {
-        return new Verdict.Waits("waiting for node " + learner + ", which has all that is left of them");
+        return new Verdict.Waits("waiting for node " + learner + ", which has the only remaining replica");
       }
       if (answer.counts()) {
         votes.add(new Vote(new Request.Voter(learner, node.startedAtMs()), answer));
@@ -325,7 +327,7 @@ public final class Failover {
         .min(Comparator.comparingLong(Placement.Candidate::load))
         .<Verdict>map(candidate -> new Verdict.Leads(candidate.node(), List.of()))
         .orElse(new Verdict.Waits(others.isEmpty()
-            ? "their nodes were removed; add one, on which they begin empty"
+            ? "their nodes were removed; add a node to recreate them empty"
             : "waiting for a node to delete its old slots of the table"));
   }
 
@@ -341,13 +343,13 @@ public final class Failover {
     return !table.replication().acks().equals(Acks.NONE);
   }
 
-  private static boolean areEnough(List<Vote> votes, List<Earlier> promises) {
+  private static boolean areEnough(List<Vote> votes, List<PreviousConfiguration> promises) {
     return promises.stream().allMatch(promise -> votes.stream()
         .filter(vote -> promise.counting().contains(vote.node())).count() >= needed(promise));
   }
 
   /** One without a lease would be deposed at once, and elected again: with a full disk it never gets one. */
-  private Verdict choose(TableRecord table, List<Vote> votes, List<Earlier> promises) {
+  private Verdict choose(TableRecord table, List<Vote> votes, List<PreviousConfiguration> promises) {
     Vote highest = highest(votes);
     List<Vote> able = votes.stream().filter(vote -> !observations.of(vote.node()).leaseIsOver()).toList();
     if (!able.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.pika.manager.plan;
 
-import io.pika.manager.state.Request.SlotSpan;
-import io.pika.manager.state.Request.Voter;
+import io.pika.manager.state.request.Request.SlotSpan;
+import io.pika.manager.state.request.Request.Voter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.Move;
-import io.pika.manager.state.Move.Part;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.job.Move;
+import io.pika.manager.state.job.Move.Part;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;

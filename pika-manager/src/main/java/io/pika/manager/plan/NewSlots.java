@@ -1,13 +1,13 @@
 package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
-import io.pika.manager.state.Elections;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.Elections;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -67,7 +67,7 @@ final class NewSlots {
     List<SlotRange> ranges = origins();
     boolean ready = table.earlier().isEmpty();
     if (!ready) {
-      waits.add("its replicas to be what was asked for");
+      waits.add("the replica change to finish");
     }
     for (SlotRange range : ranges) {
       ready &= isReady(range);
@@ -92,8 +92,8 @@ final class NewSlots {
   private String waiting(List<SlotRange> origins) {
     String what = "waiting for " + String.join(", ", waits.stream().limit(3).toList());
     return isClosed()
-        ? what + "; nobody is served in " + origins.stream().map(Settlement::slots).collect(
-            Collectors.joining(", ")) + " until then"
+        ? what + "; clients of " + origins.stream().map(Settlement::slots).collect(
+            Collectors.joining(", ")) + " are paused until then"
         : what;
   }
 
@@ -149,7 +149,7 @@ final class NewSlots {
       if (has) {
         holders.computeIfAbsent(range, _ -> new TreeSet<>()).add(node);
       } else {
-        waits.add("node " + node + " to make " + Settlement.slots(order.from(), order.to())
+        waits.add("node " + node + " to create " + Settlement.slots(order.from(), order.to())
             + (said == null || said.why().isEmpty() ? "" : ", which " + said.why()));
       }
     }

@@ -6,12 +6,12 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import io.pika.manager.plan.serverless.NodeStatus;
 import io.pika.manager.plan.serverless.WalPlanner;
-import io.pika.manager.state.Earlier;
-import io.pika.manager.state.Elections;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.Elections;
+import io.pika.manager.state.table.PreviousConfiguration;
+import io.pika.manager.state.table.TableRecord;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -125,7 +125,7 @@ public final class NodeLifecycle {
 
   private boolean isCatchingUp(Group group, NodeRecord node) {
     if (Elections.isContested(state, group.range)) {
-      return Earlier.counting(group.range).stream().allMatch(this::isUp);
+      return PreviousConfiguration.counting(group.range).stream().allMatch(this::isUp);
     }
     int leader = group.range.leader();
     // An older report describes the node's previous process.
@@ -142,12 +142,13 @@ public final class NodeLifecycle {
   private Stream<Group> groupsOf(int voter) {
     return replicatedTables.stream().filter(table -> table.state() == TableState.READY)
         .flatMap(table -> table.ranges().stream()
-            .filter(range -> range.isReplicated() && Earlier.counting(range).contains(voter))
+            .filter(range -> range.isReplicated() && PreviousConfiguration.counting(range).contains(voter))
             .map(range -> new Group(table, range)));
   }
 
   private Stream<Integer> followersUp(Group group) {
-    return Earlier.counting(group.range).stream().filter(node -> node != group.range.leader() && isUp(node));
+    return PreviousConfiguration.counting(group.range).stream()
+        .filter(node -> node != group.range.leader() && isUp(node));
   }
 
   private Stream<NodeRecord> stoppingNodes() {

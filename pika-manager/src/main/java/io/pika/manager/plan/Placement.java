@@ -2,7 +2,7 @@ package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

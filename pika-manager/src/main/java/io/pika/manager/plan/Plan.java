@@ -1,6 +1,6 @@
 package io.pika.manager.plan;
 
-import io.pika.manager.state.Request;
+import io.pika.manager.state.request.Request;
 import java.util.List;
 import java.util.SortedMap;
 

@@ -10,14 +10,14 @@ import io.pika.core.model.WalGroup;
 import io.pika.manager.plan.Placement.Candidate;
 import io.pika.manager.plan.serverless.StoragePlanner;
 import io.pika.manager.plan.serverless.WalPlanner;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.Move;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Replication;
-import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.job.Move;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.Replication;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -110,7 +110,8 @@ public final class Planner {
       case MERGE -> merge(job, jobs);
       case RUN -> reportRetry(job);
       case ACCEPT, RESERVE, CHANGE, MARK, PLAN -> throw new IllegalStateException(
-          "job " + job.id() + " stands at step " + job.step() + ", which is done with accepting it");
+          "job " + job.id() + " is at step " + job.step()
+              + ", which should have ended when the job was accepted");
     }
   }
 
@@ -201,7 +202,7 @@ public final class Planner {
       }
       steps.add(new Request.PlaceTable(job.id(), ranges));
     } else {
-      waitFor(job, late, "to know the table");
+      waitFor(job, late, "to load the table");
     }
   }
 
@@ -216,7 +217,7 @@ public final class Planner {
     if (late.isEmpty()) {
       steps.add(new Request.FinishJob(job.id()));
     } else {
-      waitFor(job, late, "to know the change");
+      waitFor(job, late, "to apply the change");
     }
   }
 
@@ -246,7 +247,7 @@ public final class Planner {
       steps.add(new Request.RemoveTable(job.id()));
     } else {
       boolean dead = late.stream().anyMatch(node -> observations.of(node).health() == Health.DEAD);
-      waitFor(job, late, "to delete its data" + (dead ? "; when it is gone for good, remove the node" : ""));
+      waitFor(job, late, "to delete its data" + (dead ? "; remove the node if it is permanently lost" : ""));
     }
   }
 
@@ -260,7 +261,7 @@ public final class Planner {
       return;
     }
     if (candidates().isEmpty()) {
-      waiting.put(job.id(), "waiting for a node that is alive, to lead the slots of node " + job.subject());
+      waiting.put(job.id(), "waiting for a live node to take over the slots of node " + job.subject());
       return;
     }
     List<Request.Placed> moves = new ArrayList<>();
@@ -427,7 +428,7 @@ public final class Planner {
       steps.add(new Request.NodeIsBack(job.id()));
     } else {
       waiting.put(job.id(), "waiting for node " + node.id() + " to come back"
-          + (observed.isAlive() ? "" : ", silent for " + observed.silentMs() / 1000 + " s"));
+          + (observed.isAlive() ? "" : ", no heartbeat for " + observed.silentMs() / 1000 + " s"));
       if (!isNew && observed.isAlive()) {
         restarts.add(new Request.Voter(node.id(), node.startedAtMs()));
       }
@@ -471,7 +472,7 @@ public final class Planner {
     List<Move> moves = Draining.plan(tables.after(-1), candidates(), job.subject(), job.successor());
     if (moves.isEmpty()) {
       waiting.put(job.id(),
-          "waiting for more nodes: those that there are have copies of the same slots already");
+          "waiting for more nodes: the remaining nodes already have replicas of these slots");
     } else {
       steps.add(new Request.MoreMoves(job.id(), moves));
     }
@@ -508,11 +509,13 @@ public final class Planner {
   private void waitFor(JobRecord job, List<Integer> late, String what) {
     String others = late.size() == 1 ? "" : " and " + (late.size() - 1) + " more";
     int first = late.getFirst();
+    NodeRecord node = state.node(first);
     Observed observed = observations.of(first);
-    String state = observed.isAlive()
+    String health = observed.isAlive()
         ? ""
-        : " (" + (observed.health() == Health.DEAD ? "dead" : "suspect") + ", silent for "
+        : " (" + (observed.health() == Health.DEAD ? "dead" : "suspect") + ", no heartbeat for "
             + observed.silentMs() / 1000 + " s)";
-    waiting.put(job.id(), "waiting for node " + first + state + others + " " + what);
+    waiting.put(job.id(),
+        "waiting for " + (node == null ? "node " + first : node.label()) + health + others + " " + what);
   }
 }

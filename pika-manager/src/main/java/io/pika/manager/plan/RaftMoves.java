@@ -4,9 +4,9 @@ import io.pika.core.model.RaftGroup;
 import io.pika.core.model.RaftPlacement;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Placement.Candidate;
-import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -33,7 +33,7 @@ final class RaftMoves {
       return Optional.of("node " + raft.pending().getFirst() + " to copy " + Settlement.slots(range));
     }
     return range.learners().stream().findFirst()
-        .map(node -> "node " + node + " to give up " + Settlement.slots(range));
+        .map(node -> "node " + node + " to release " + Settlement.slots(range));
   }
 
   static List<Request.Reshaped> reshape(StateView state, Observations observations,

@@ -4,11 +4,11 @@ import io.pika.core.model.RaftEpoch;
 import io.pika.core.model.RaftGroup;
 import io.pika.core.model.RaftPlacement;
 import io.pika.core.model.SlotRange;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.RaftTables;
-import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.RaftTables;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Records the leaders that raft groups have elected, and carries every move that has begun to its end, whatever becomes of its job. See
- * docs/internals/raft-tables.md.
+ * docs/internals/replication.md.
  */
 final class RaftPlanner {
   private final StateView state;

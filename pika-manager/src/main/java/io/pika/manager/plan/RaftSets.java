@@ -5,7 +5,7 @@ import io.pika.core.model.RaftGroup;
 import io.pika.core.model.RaftPlacement;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Placement.Candidate;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

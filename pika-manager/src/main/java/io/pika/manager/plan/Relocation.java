@@ -3,16 +3,16 @@ package io.pika.manager.plan;
 import io.pika.core.model.RaftGroup;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
-import io.pika.manager.state.Elections;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.Move;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.Request.SlotSpan;
-import io.pika.manager.state.Request.Voter;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.job.Move;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.request.Request.SlotSpan;
+import io.pika.manager.state.request.Request.Voter;
+import io.pika.manager.state.rules.Elections;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The next steps of a job's moves, from what is written down of the slots alone: the target gets a replica and fills it while the
  * source serves; when it is in step it takes the source's place, the leader's by a hand-over; then the source's replica goes. See
- * docs/internals/slot-migration.md.
+ * docs/internals/replication.md.
  */
 final class Relocation {
   /**
@@ -191,7 +191,7 @@ final class Relocation {
       raftSets = raftSets == null ? new RaftSets(state.replicatedTables()) : raftSets;
       if (!raftSets.admit(set) && !job.kind().emptiesANode()) {
         leftOver.add(
-            "one of the nodes " + set + " is in " + RaftSets.MAX_GROUPS_PER_NODE + " raft groups already");
+            "one of the nodes " + set + " is already in " + RaftSets.MAX_GROUPS_PER_NODE + " raft groups");
         return false;
       }
       if (underWay < SLOTS_UNDER_WAY) {
@@ -212,7 +212,7 @@ final class Relocation {
         return true;
       }
       if (!settlement.isKnown(range)) {
-        waits.add("node " + range.leader() + " to know the change");
+        waits.add("node " + range.leader() + " to apply the change");
         return true;
       }
       if (!observations.of(range.leader()).isAlive()) {
@@ -245,7 +245,7 @@ final class Relocation {
         }
       }
       if (behind > 0) {
-        waits.add("node " + move.target() + " to have the data of " + Settlement.slots(range));
+        waits.add("node " + move.target() + " to catch up on " + Settlement.slots(range));
       }
       return true;
     }
@@ -255,8 +255,8 @@ final class Relocation {
         return false;
       }
       if (isLost(move.target())) {
-        leftOver.add("node " + move.target() + " is gone, " + Settlement.slots(range) + " of " + table.name()
-            + " stay where they are");
+        leftOver.add("node " + move.target() + " is gone, so the move of " + Settlement.slots(range) + " of "
+            + table.name() + " was abandoned");
         return false;
       }
       int free = SLOTS_UNDER_WAY - underWay;
@@ -295,7 +295,7 @@ final class Relocation {
       } else if (settlement.isInStep(range, move.target())) {
         change(range, range.replicas(), with(without(range.learners(), move.target()), move.source()));
       } else {
-        waits.add("node " + move.target() + " to have the data of " + Settlement.slots(range));
+        waits.add("node " + move.target() + " to catch up on " + Settlement.slots(range));
       }
       return true;
     }

@@ -2,14 +2,14 @@ package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Placement.Candidate;
-import io.pika.manager.state.Earlier;
-import io.pika.manager.state.Elections;
-import io.pika.manager.state.JobKind;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Request;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.Elections;
+import io.pika.manager.state.table.PreviousConfiguration;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -91,7 +91,8 @@ final class Reshape {
   }
 
   private boolean lacksFollowers() {
-    return table.ranges().stream().flatMap(range -> Earlier.counting(range).stream()).anyMatch(this::isLost);
+    return table.ranges().stream().flatMap(range -> PreviousConfiguration.counting(range).stream())
+        .anyMatch(this::isLost);
   }
 
   private Outcome outcome(long job, List<Request.Reshaped> changes) {
@@ -158,7 +159,7 @@ final class Reshape {
     if (!ready.isEmpty()) {
       return with(range, range.replicas(), without(range.learners(), ready));
     }
-    learning.forEach(node -> waits.add("node " + node + " to have the data of " + Settlement.slots(range)));
+    learning.forEach(node -> waits.add("node " + node + " to catch up on " + Settlement.slots(range)));
     if (wanted == 0) {
       return learning.isEmpty() ? leave(range) : null;
     }
@@ -166,7 +167,7 @@ final class Reshape {
         .toList();
     if (free.size() < wanted) {
       int more = wanted - free.size();
-      waits.add(more + (more == 1 ? " more node" : " more nodes") + " for copies of its slots");
+      waits.add(more + (more == 1 ? " more node" : " more nodes") + " for its replicas");
       return null;
     }
     List<Integer> joining = Placement.more(zones(range), wanted, free, held);

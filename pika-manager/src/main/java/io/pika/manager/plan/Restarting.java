@@ -2,10 +2,10 @@ package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
-import io.pika.manager.state.Earlier;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.Move;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.Move;
+import io.pika.manager.state.table.PreviousConfiguration;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -29,7 +29,8 @@ public final class Restarting {
         if (range.leader() != node || moves.size() == JobRecord.MOST_MOVES) {
           continue;
         }
-        Earlier.counting(range).stream().filter(heir -> heir != node && observations.of(heir).isAlive())
+        PreviousConfiguration.counting(range).stream()
+            .filter(heir -> heir != node && observations.of(heir).isAlive())
             .min(Comparator.comparingInt((Integer heir) -> given.getOrDefault(heir, 0))
                 .thenComparing(heir -> heir))
             .ifPresent(heir -> {
@@ -54,7 +55,7 @@ public final class Restarting {
     Map<String, Integer> slots = new TreeMap<>();
     for (TableRecord table : tables) {
       for (SlotRange range : ready(table)) {
-        Collection<Integer> counting = Earlier.counting(range);
+        Collection<Integer> counting = PreviousConfiguration.counting(range);
         boolean waits = range.leader() == node && !range.isReplicated()
             || counting.contains(node) && counting.size() > 1
                 && table.replication().acks().needed(counting.size()) > counting.size() - 2;
@@ -74,14 +75,14 @@ public final class Restarting {
           continue;
         }
         Observed leader = observations.of(range.leader());
-        TreeSet<Integer> late = new TreeSet<>(Earlier.counting(range));
+        TreeSet<Integer> late = new TreeSet<>(PreviousConfiguration.counting(range));
         late.removeIf(each -> each == range.leader() || leader.saysInStep(table.id(), range, each));
         if (!leader.isAlive() || leader.appliedVersion() < table.changedVersion()) {
           return "node " + range.leader() + ", which leads " + Settlement.slots(range) + " of "
               + table.name();
         }
         if (!late.isEmpty()) {
-          return "node " + late.getFirst() + " to have the data of " + Settlement.slots(range) + " of "
+          return "node " + late.getFirst() + " to catch up on " + Settlement.slots(range) + " of "
               + table.name();
         }
       }

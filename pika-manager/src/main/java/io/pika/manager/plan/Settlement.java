@@ -1,11 +1,11 @@
 package io.pika.manager.plan;
 
 import io.pika.core.model.SlotRange;
-import io.pika.manager.state.Earlier;
-import io.pika.manager.state.Elections;
-import io.pika.manager.state.Request.SlotSpan;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.request.Request.SlotSpan;
+import io.pika.manager.state.rules.Elections;
+import io.pika.manager.state.table.PreviousConfiguration;
+import io.pika.manager.state.table.TableRecord;
 import java.util.Collection;
 import java.util.List;
 
@@ -48,7 +48,7 @@ final class Settlement {
       if (Elections.isContested(state, range)) {
         waits.add("a leader of " + slots(range));
       } else if (!isKnown(range)) {
-        waits.add("node " + range.leader() + " to know the change");
+        waits.add("node " + range.leader() + " to apply the change");
       } else if (range.isReplicated() && !isCovered(range)) {
         waits.add("followers of " + slots(range));
       }
@@ -57,7 +57,7 @@ final class Settlement {
   }
 
   private boolean isCovered(SlotRange range) {
-    long inStep = Earlier.counting(range).stream()
+    long inStep = PreviousConfiguration.counting(range).stream()
         .filter(node -> node != range.leader() && isInStep(range, node)).count();
     return inStep >= table.replication().acks().needed(range.counting());
   }

@@ -5,6 +5,7 @@ import io.pika.core.process.LocalFiles;
 import io.pika.core.process.LocalProcess;
 import io.pika.core.process.LogTail;
 import io.pika.core.process.ProcessDirectory;
+import io.pika.core.rate.Backoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ final class ProcessPool {
   static final long MIN_BACKOFF_MS = 500;
   /** A process that has run this long counts as started successfully. */
   static final long STABLE_AFTER_MS = 10_000;
-  private static final long MAX_BACKOFF_MS = 10_000;
+  private static final Backoff RETRY_MS = new Backoff(MIN_BACKOFF_MS, 10_000);
   private static final Logger LOG = LoggerFactory.getLogger(ProcessPool.class);
   private static final String PREFIX = "compute-";
   /** Stopped, released by the manager, SIGKILL and SIGTERM. */
@@ -213,7 +214,7 @@ final class ProcessPool {
   private void fail(String message, long nowMs) {
     error = message;
     if (nowMs >= retryAtMs) {
-      backoffMs = Math.clamp(2 * backoffMs, MIN_BACKOFF_MS, MAX_BACKOFF_MS);
+      backoffMs = RETRY_MS.next(backoffMs);
       retryAtMs = nowMs + backoffMs;
       LOG.warn("{}; next attempt in {} ms", message, backoffMs);
     }

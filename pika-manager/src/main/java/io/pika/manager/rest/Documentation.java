@@ -1,6 +1,7 @@
 package io.pika.manager.rest;
 
 import io.javalin.http.Context;
+import io.pika.manager.rest.http.ApiError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;

@@ -12,7 +12,50 @@ import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.pika.core.model.PasswordHash;
 import io.pika.manager.control.Term;
 import io.pika.manager.history.Recorder;
-import io.pika.manager.state.Role;
+import io.pika.manager.rest.access.AccountsApi;
+import io.pika.manager.rest.access.AuditApi;
+import io.pika.manager.rest.access.Callers;
+import io.pika.manager.rest.access.SessionApi;
+import io.pika.manager.rest.access.Standby;
+import io.pika.manager.rest.access.TenantGate;
+import io.pika.manager.rest.access.TokensApi;
+import io.pika.manager.rest.backup.BackupPolicyApi;
+import io.pika.manager.rest.backup.BackupsApi;
+import io.pika.manager.rest.backup.RecoveryApi;
+import io.pika.manager.rest.cluster.ClusterApi;
+import io.pika.manager.rest.cluster.ManagerProcess;
+import io.pika.manager.rest.cluster.RegionsApi;
+import io.pika.manager.rest.cluster.RevisionsApi;
+import io.pika.manager.rest.cluster.UpgradeApi;
+import io.pika.manager.rest.http.ApiError;
+import io.pika.manager.rest.http.Call;
+import io.pika.manager.rest.http.Caller;
+import io.pika.manager.rest.http.Entrance;
+import io.pika.manager.rest.http.Route;
+import io.pika.manager.rest.input.Passwords;
+import io.pika.manager.rest.job.JobsApi;
+import io.pika.manager.rest.monitoring.EventsApi;
+import io.pika.manager.rest.monitoring.HistoryApi;
+import io.pika.manager.rest.monitoring.ManagerMetrics;
+import io.pika.manager.rest.node.FailoverApi;
+import io.pika.manager.rest.node.KeysApi;
+import io.pika.manager.rest.node.MovesApi;
+import io.pika.manager.rest.node.NodesApi;
+import io.pika.manager.rest.node.RestartApi;
+import io.pika.manager.rest.serverless.BranchesApi;
+import io.pika.manager.rest.serverless.LayoutApi;
+import io.pika.manager.rest.serverless.ScalingApi;
+import io.pika.manager.rest.serverless.ServerlessApi;
+import io.pika.manager.rest.table.RaftApi;
+import io.pika.manager.rest.table.RangesApi;
+import io.pika.manager.rest.table.TablesApi;
+import io.pika.manager.rest.table.UsersApi;
+import io.pika.manager.rest.table.VerificationApi;
+import io.pika.manager.rest.tenant.EncryptionApi;
+import io.pika.manager.rest.tenant.TenantsApi;
+import io.pika.manager.rest.tenant.UsageApi;
+import io.pika.manager.rest.view.Views;
+import io.pika.manager.state.access.Role;
 import io.pika.manager.task.NodeChannels;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -54,23 +97,15 @@ public final class RestServer implements AutoCloseable {
    * @param grafana where the console finds curves; empty: nowhere
    */
   public record Options(Entrance entrance, String version, int hashesAtATime, int hashIterations,
-      Self self, String grafana) {
-    public Options(Entrance entrance, String version, int hashesAtATime, Self self) {
-      this(entrance, version, hashesAtATime, PasswordHash.ITERATIONS, self, "");
+      ManagerProcess self, String grafana) {
+    public Options(Entrance entrance, String version, int hashesAtATime, ManagerProcess self) {
+      this(entrance, version, hashesAtATime, PasswordHash.iterations(), self, "");
     }
 
     public Options withGrafana(String url) {
       return new Options(entrance, version, hashesAtATime, hashIterations, self, url);
     }
   }
-
-  /**
-   * This process.
-   *
-   * @param url where others send who wants this manager
-   * @param restart ends it so that it is started again
-   */
-  public record Self(String url, long startedAtMs, Runnable restart) {}
 
   /**
    * Listens; a RuntimeException with the cause when it cannot.
@@ -163,8 +198,9 @@ public final class RestServer implements AutoCloseable {
     config.routes.exception(InterruptedException.class, (stopping, context) -> answer(context,
         new ApiError(503, "stopping", "the manager is stopping", "try again in a second")));
     config.routes.exception(Exception.class, (bug, context) -> {
-      LOG.error("{} {} failed by a bug", context.method(), route(context), bug);
-      answer(context, new ApiError(500, "internal", "this is a bug of the manager", "its log says more"));
+      LOG.error("internal error in {} {}", context.method(), route(context), bug);
+      answer(context,
+          new ApiError(500, "internal", "internal error in the manager", "see the manager's log"));
     });
     config.routes.after(this::measure);
   }
@@ -184,7 +220,7 @@ public final class RestServer implements AutoCloseable {
         LOG.warn("{} from {} may not {} {}", caller.author().by(), caller.address(), route.method(),
             route.path());
         throw new ApiError(403, "forbidden", "the role " + Views.word(caller.role()) + " may not do this",
-            "it takes the role " + Views.word(role));
+            "it requires the role " + Views.word(role));
       }
       Call call = new Call(context, term, caller);
       if (caller.isTenant()) {
@@ -197,8 +233,9 @@ public final class RestServer implements AutoCloseable {
 
   private static ApiError notLeading(String leader) {
     return leader.isEmpty()
-        ? new ApiError(503, "not_leading", "this manager does not lead (yet)", "try again in a second")
-        : new ApiError(307, "not_leading", "the manager at " + leader + " leads", "send the request there");
+        ? new ApiError(503, "not_leading", "this manager is not the leader", "try again in a second")
+        : new ApiError(307, "not_leading", "the leader is the manager at " + leader,
+            "send the request there");
   }
 
   /**
@@ -273,10 +310,10 @@ public final class RestServer implements AutoCloseable {
 
   private static ApiError ofJavalin(HttpResponseException error) {
     return switch (error.getStatus()) {
-      case 404 -> new ApiError(404, "not_found", "there is no such route", "/api/docs shows all");
-      case 405 -> new ApiError(405, "method_not_allowed", "the route does not know this method",
-          "/api/docs shows all");
-      case 413 -> new ApiError(413, "body_too_large", "the body is too large", "");
+      case 404 -> new ApiError(404, "not_found", "there is no such route", "/api/docs lists the routes");
+      case 405 -> new ApiError(405, "method_not_allowed", "the route does not support this method",
+          "/api/docs lists the routes");
+      case 413 -> new ApiError(413, "body_too_large", "the request body is too large", "");
       default -> new ApiError(error.getStatus(), "refused", String.valueOf(error.getMessage()), "");
     };
   }

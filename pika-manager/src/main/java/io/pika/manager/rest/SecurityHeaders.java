@@ -1,6 +1,7 @@
 package io.pika.manager.rest;
 
 import io.javalin.http.Context;
+import io.pika.manager.rest.http.Entrance;
 import java.util.Map;
 
 /**

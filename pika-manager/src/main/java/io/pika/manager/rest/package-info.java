@@ -1,3 +1,3 @@
-/** What people and programs reach the manager by: HTTP with JSON, tokens with roles, metrics, documentation. */
+/** The HTTP server, its route table, the console and the API documentation. The sub-packages hold the routes by subject. */
 @org.jspecify.annotations.NullMarked
 package io.pika.manager.rest;

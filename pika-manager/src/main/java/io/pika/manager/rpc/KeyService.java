@@ -11,7 +11,7 @@ import io.pika.core.rpc.EncryptionProto.KeysReply;
 import io.pika.core.rpc.EncryptionProto.TableKeysRequest;
 import io.pika.core.rpc.KeyServiceGrpc;
 import io.pika.manager.control.Term;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.function.Supplier;
 
 /** Hands unwrapped keys to nodes; see encryption.proto. */

@@ -4,8 +4,8 @@ import io.pika.core.grpc.ComputeCaller;
 import io.pika.core.grpc.ComputeTicket;
 import io.pika.core.model.NodeRole;
 import io.pika.manager.control.Term;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -38,12 +38,12 @@ import io.pika.manager.backup.BackupNodes;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
 import io.pika.manager.plan.Observed;
-import io.pika.manager.state.AttachmentChanges;
-import io.pika.manager.state.Decision;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Refusal;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Refusal;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.AttachmentChanges;
+import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,8 +176,8 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
         || info.peerPort() != request.getPeerPort()) {
       throw Status.ABORTED.withDescription("node " + known.id() + " is alive at " + info.host() + ":"
           + info.clientPort()
-          + " with a directory of the same store id; was the directory copied? If the node"
-          + " was stopped a moment ago, its lease runs out by itself").asRuntimeException();
+          + " with the same store id; was the directory copied? If the node has just stopped, wait for "
+          + "its lease to expire").asRuntimeException();
     }
   }
 
@@ -247,7 +247,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       check(term, request.getClusterId(), request.getNodeId(), "");
       Optional<AttachmentKind> kind = AttachmentKind.of(request.getKind());
       if (kind.isEmpty()) {
-        return refusal("this manager does not know what a " + request.getKind() + " is");
+        return refusal("this manager does not support the attachment kind " + request.getKind());
       }
       Optional<Refusal> noBackups = kind.get() == AttachmentKind.BACKUP
           ? backupRefusal(term)
@@ -382,9 +382,10 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   /** To such a node it is as if no manager could be reached: it goes on with what it has, and deletes nothing. */
   private void refuseWhoKnowsMore(Term term, String clusterId, int node, Seen seen) {
     if (clusterId.equals(term.state().cluster().clusterId()) && isLost(term, seen)) {
-      String words = "node " + node + " knows a topology (version " + seen.getVersion()
-          + ") that this manager has not: if that was restored from an old copy, restore a newer one, or copy"
-          + " the data out and start the node with --accept-restored-manager; see docs/manager.md";
+      String words = "node " + node + " has a topology (version " + seen.getVersion()
+          + ") that is unknown to this manager: if the metadata was restored from an old backup, restore "
+          + "a newer one, "
+          + "or export the data and start the node with --accept-restored-manager; see docs/manager.md";
       if (toldOf.add(node)) {
         LOG.error("{}", words);
       }
@@ -395,8 +396,8 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   private static void checkCluster(Term term, String clusterId) {
     String ours = term.state().cluster().clusterId();
     if (!clusterId.equals(ours)) {
-      throw Status.FAILED_PRECONDITION.withDescription("the node is of cluster " + clusterId
-          + ", this manager is of cluster " + ours).asRuntimeException();
+      throw Status.FAILED_PRECONDITION.withDescription("the node belongs to cluster " + clusterId
+          + ", but this manager belongs to cluster " + ours).asRuntimeException();
     }
   }
 
@@ -405,12 +406,14 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     NodeRecord node = term.state().node(nodeId);
     if (node == null) {
       throw Status.FAILED_PRECONDITION.withDescription("node " + nodeId
-          + " is not in this cluster (any more); start it with an empty directory to make it a new one")
+          + " is not a member of this cluster; start it with an empty directory to join as a new node")
           .asRuntimeException();
     }
     if (!storeId.isEmpty() && !storeId.equals(node.storeId())) {
-      throw Status.FAILED_PRECONDITION.withDescription("another directory is node " + nodeId + " (store "
-          + node.storeId() + ", this one is " + storeId + "); was it copied?").asRuntimeException();
+      throw Status.FAILED_PRECONDITION
+          .withDescription("node " + nodeId + " is registered with another directory (store "
+              + node.storeId() + ", this one is " + storeId + "); was it copied?")
+          .asRuntimeException();
     }
   }
 
@@ -419,8 +422,8 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     if (term == null) {
       String leader = rival.get();
       throw Status.UNAVAILABLE.withDescription(leader.isEmpty()
-          ? "this manager does not lead (yet)"
-          : "this manager stands by, the one at " + leader + " leads").asRuntimeException();
+          ? "this manager is not the leader"
+          : "this manager is a standby; the leader is at " + leader).asRuntimeException();
     }
     return term;
   }
@@ -433,7 +436,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       throw Status.UNAVAILABLE.withDescription("the manager is stopping").asRuntimeException();
     } catch (TimeoutException slow) {
       throw Status.UNAVAILABLE
-          .withDescription("the manager did not come to it within " + REGISTER_TIMEOUT_MS + " ms")
+          .withDescription("the manager did not process the request within " + REGISTER_TIMEOUT_MS + " ms")
           .asRuntimeException();
     } catch (ExecutionException failure) {
       String why = failure.getCause() instanceof MetadataException trouble

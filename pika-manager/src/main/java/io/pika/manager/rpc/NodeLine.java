@@ -43,7 +43,8 @@ final class NodeLine implements StreamObserver<NodeWord>, NodeOrders.Line {
           entered.answered(greeting.getNodeId(), greeting.getStartedAtMs(), word.getAnswer());
         }
       }
-      case WORD_NOT_SET -> LOG.debug("node {} says what this version does not know", greeting.getNodeId());
+      case WORD_NOT_SET ->
+        LOG.debug("node {} sent a message that this version does not support", greeting.getNodeId());
     }
   }
 
@@ -66,7 +67,7 @@ final class NodeLine implements StreamObserver<NodeWord>, NodeOrders.Line {
         try {
           out.onNext(order);
         } catch (IllegalStateException closed) {
-          LOG.debug("the line to node {} is closed", greeting.getNodeId(), closed);
+          LOG.debug("the control stream of node {} is closed", greeting.getNodeId(), closed);
         }
       }
     }
@@ -95,7 +96,7 @@ final class NodeLine implements StreamObserver<NodeWord>, NodeOrders.Line {
     synchronized (out) {
       if (!out.isCancelled()) {
         out.onError(
-            Status.UNAVAILABLE.withDescription("this manager does not lead any more").asRuntimeException());
+            Status.UNAVAILABLE.withDescription("this manager is no longer the leader").asRuntimeException());
       }
     }
   }

@@ -47,7 +47,7 @@ final class TopologyWatcher implements Runnable {
           }
           case TopologyFeed.Next.Over over -> {
             out.onError(
-                Status.UNAVAILABLE.withDescription("this manager does not lead any more").asException());
+                Status.UNAVAILABLE.withDescription("this manager is no longer the leader").asException());
             return;
           }
           case TopologyFeed.Next.Changes changes -> {
@@ -68,12 +68,14 @@ final class TopologyWatcher implements Runnable {
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
     } catch (TooSlow slow) {
-      out.onError(Status.ABORTED.withDescription("the node took no topology for " + WAIT_MS
-          + " ms; watch again from the version it has").asException());
+      out.onError(Status.ABORTED
+          .withDescription(
+              "the node read no topology update for " + WAIT_MS + " ms; watch again from its current version")
+          .asException());
     } catch (StatusRuntimeException refused) {
       out.onError(refused);
     } catch (RuntimeException hungUp) {
-      LOG.debug("a node hung up: {}", hungUp.getMessage());
+      LOG.debug("a node closed its topology stream: {}", hungUp.getMessage());
     }
   }
 

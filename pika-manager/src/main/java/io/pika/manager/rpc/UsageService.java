@@ -41,7 +41,7 @@ final class UsageService extends UsageGrpc.UsageImplBase {
   private <T> void answer(String clusterId, StreamObserver<T> reply, Function<Metering, T> call) {
     Term term = terms.get();
     if (term == null) {
-      reply.onError(Status.UNAVAILABLE.withDescription("this manager does not lead").asException());
+      reply.onError(Status.UNAVAILABLE.withDescription("this manager is not the leader").asException());
     } else if (!term.state().cluster().clusterId().equals(clusterId)) {
       reply.onError(
           Status.FAILED_PRECONDITION.withDescription("the node belongs to another cluster").asException());

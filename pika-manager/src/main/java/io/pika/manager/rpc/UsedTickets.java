@@ -3,7 +3,7 @@ package io.pika.manager.rpc;
 import io.pika.core.grpc.ComputeTicket;
 import io.pika.core.rpc.RegisterRequest;
 import io.pika.manager.control.Term;
-import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.cluster.NodeRecord;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.pika.manager.scaling;
 
 import io.pika.manager.control.Term;
-import io.pika.manager.state.Request;
+import io.pika.manager.state.request.Request;
 import io.pika.manager.task.Workers;
 import java.time.Duration;
 import java.util.Set;

@@ -1,6 +1,8 @@
 package io.pika.manager.state;
 
 import io.pika.core.model.TenantNames;
+import io.pika.manager.state.access.AccountRecord;
+import io.pika.manager.state.access.LoginRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,9 @@ package io.pika.manager.state;
 
 import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
+import io.pika.manager.state.access.AccountRecord;
+import io.pika.manager.state.access.AuditRecord;
+import io.pika.manager.state.access.LoginRecord;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.pika.manager.state;
 
+import io.pika.manager.state.access.AccountRecord;
+import io.pika.manager.state.access.LoginRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,17 @@ package io.pika.manager.state;
 
 import io.pika.core.model.Attachment;
 import io.pika.core.model.ClusterConfig;
+import io.pika.manager.state.access.AccountRecord;
+import io.pika.manager.state.access.AuditRecord;
+import io.pika.manager.state.access.LoginRecord;
+import io.pika.manager.state.access.TenantRecord;
+import io.pika.manager.state.access.TokenRecord;
+import io.pika.manager.state.cluster.ClusterRecord;
+import io.pika.manager.state.cluster.Counters;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.table.AttachmentKey;
+import io.pika.manager.state.table.TableRecord;
 
 /** One event: what a record is from now on, or that it is gone. All durable state comes from these. */
 public sealed interface Change {

@@ -6,6 +6,15 @@ import io.pika.core.model.BalancePolicy;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
+import io.pika.manager.state.access.TenantRecord;
+import io.pika.manager.state.access.TokenRecord;
+import io.pika.manager.state.cluster.ClusterRecord;
+import io.pika.manager.state.cluster.Counters;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.table.AttachmentKey;
+import io.pika.manager.state.table.TableRecord;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -382,7 +391,7 @@ public final class ClusterState implements StateView {
     return tenants.byName();
   }
 
-  /** The ids of the tenants that need a {@link Request.AdvanceTenant}, ascending. */
+  /** The ids of the tenants that need a {@code Request.AdvanceTenant}, ascending. */
   public Set<Integer> unfinishedTenants() {
     return tenants.unfinished();
   }

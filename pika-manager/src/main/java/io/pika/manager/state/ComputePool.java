@@ -4,6 +4,8 @@ import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Tenant;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -70,12 +72,12 @@ public record ComputePool(List<Integer> spares, List<Integer> unusable) {
   }
 
   /** Falls back to another revision, because clients are waiting. */
-  Optional<Integer> nodeFor(StateView state, TableRecord table) {
+  public Optional<Integer> nodeFor(StateView state, TableRecord table) {
     return candidates(state, table, List.of()).stream().map(NodeRecord::id).findFirst();
   }
 
   /** Prefers a node with a warm cache: the range's handover target, or a ready reader. */
-  Optional<Integer> successor(StateView state, TableRecord table, SlotRange lost) {
+  public Optional<Integer> successor(StateView state, TableRecord table, SlotRange lost) {
     ComputeLayout layout = table.layout();
     Stream<Integer> target = layout.targets().stream()
         .filter(range -> range.from() == lost.from() && range.to() == lost.to()).map(SlotRange::leader);
@@ -92,7 +94,7 @@ public record ComputePool(List<Integer> spares, List<Integer> unusable) {
   }
 
   /** Whether the node may be given a role in the table: it has none yet, and has never served another tenant. */
-  static boolean mayJoin(StateView state, TableRecord table, int id) {
+  public static boolean mayJoin(StateView state, TableRecord table, int id) {
     NodeRecord node = state.node(id);
     return node != null && node.has(NodeRole.COMPUTE) && node.stays() && !table.hasCompute(id)
         && state.tablesOfCompute(id).stream()

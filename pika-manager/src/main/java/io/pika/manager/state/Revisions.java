@@ -1,6 +1,9 @@
 package io.pika.manager.state;
 
 import io.pika.core.model.TenantNames;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.cluster.Rollout;
+import io.pika.manager.state.table.TableRecord;
 
 /** Matches tables and compute nodes by their revision in the {@link Rollout}. */
 public final class Revisions {

@@ -4,6 +4,7 @@ import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenant;
+import io.pika.manager.state.table.TableRecord;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,9 @@ package io.pika.manager.state;
 
 import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
+import io.pika.manager.state.access.TenantRecord;
+import io.pika.manager.state.access.TokenRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

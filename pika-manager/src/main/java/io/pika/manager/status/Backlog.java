@@ -5,7 +5,7 @@ import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.TableBacklog;
 import io.pika.core.rpc.TableUpload;
 import io.pika.manager.control.Term;
-import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.cluster.NodeRecord;
 import java.util.Set;
 import java.util.TreeSet;
 

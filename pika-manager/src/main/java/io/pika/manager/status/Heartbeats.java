@@ -1,11 +1,11 @@
 package io.pika.manager.status;
 
+import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.WalGroupStatus;
-import io.pika.core.model.WalGroup;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
-import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.cluster.NodeRecord;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,10 +1,10 @@
 package io.pika.manager.status;
 
-import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Revisions;
-import io.pika.manager.state.Rollout;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.cluster.Rollout;
+import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

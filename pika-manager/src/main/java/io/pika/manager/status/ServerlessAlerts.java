@@ -4,7 +4,8 @@ import io.pika.core.rpc.TableUpload;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.plan.Alert.Code;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -70,8 +71,9 @@ public final class ServerlessAlerts {
 
   private void checkStorage(StorageHealth server) {
     int node = server.node().id();
+    String name = "storage " + NodeRecord.label(server.node());
     if (!server.report().getError().isEmpty()) {
-      alerts.add(new Alert(Code.OBJECT_STORE_FAILING, "storage node " + node + " cannot use "
+      alerts.add(new Alert(Code.OBJECT_STORE_FAILING, name + " cannot use "
           + server.report().getObjectStore() + ": " + server.report().getError(),
           "check the bucket, endpoint and credentials; writes continue up to wal-table-limit", node,
           Alert.NO_TABLE));
@@ -79,14 +81,14 @@ public final class ServerlessAlerts {
     }
     if (server.uploadLagMs() > MAX_UPLOAD_LAG_MS) {
       alerts.add(new Alert(Code.UPLOAD_LAGGING,
-          "uploads of storage node " + node + " are " + server.uploadLagMs() / 1000 + " s behind",
+          "uploads of " + name + " are " + server.uploadLagMs() / 1000 + " s behind",
           "check its load and the object store; writes continue up to wal-table-limit", node,
           Alert.NO_TABLE));
     }
     for (TableUpload upload : server.report().getTablesList()) {
       if (!upload.getError().isEmpty()) {
         addForTable(Code.UPLOAD_FAILED, upload.getTable(), "has a storage error: " + upload.getError(),
-            "see the log of storage node " + node);
+            "see the log of " + name);
       }
     }
   }

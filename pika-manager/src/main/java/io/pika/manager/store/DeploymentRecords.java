@@ -2,7 +2,7 @@ package io.pika.manager.store;
 
 import io.pika.core.model.Regions;
 import io.pika.core.settings.HostPort;
-import io.pika.manager.state.Rollout;
+import io.pika.manager.state.cluster.Rollout;
 import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;

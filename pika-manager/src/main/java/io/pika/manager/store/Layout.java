@@ -4,8 +4,8 @@ import io.pika.core.bytes.Bytes;
 import io.pika.core.meta.KeyRange;
 import io.pika.core.meta.Write;
 import io.pika.core.model.AttachmentKind;
-import io.pika.manager.state.AttachmentKey;
 import io.pika.manager.state.Change;
+import io.pika.manager.state.table.AttachmentKey;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

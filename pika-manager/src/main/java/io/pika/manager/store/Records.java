@@ -22,28 +22,28 @@ import io.pika.core.model.TableState;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.AttachmentEntry;
 import io.pika.core.topology.TopologyCodec;
-import io.pika.manager.state.AccountRecord;
-import io.pika.manager.state.AuditRecord;
-import io.pika.manager.state.ClusterRecord;
-import io.pika.manager.state.Counters;
-import io.pika.manager.state.Earlier;
-import io.pika.manager.state.Eras;
-import io.pika.manager.state.JobKind;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobRecord.Origin;
-import io.pika.manager.state.JobRecord.StepTimes;
-import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.JobStep;
-import io.pika.manager.state.Lineage;
-import io.pika.manager.state.LoginRecord;
-import io.pika.manager.state.Move;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Replication;
-import io.pika.manager.state.Role;
-import io.pika.manager.state.TableDetails;
-import io.pika.manager.state.TableRecord;
-import io.pika.manager.state.TaskState;
-import io.pika.manager.state.TokenRecord;
+import io.pika.manager.state.access.AccountRecord;
+import io.pika.manager.state.access.AuditRecord;
+import io.pika.manager.state.access.LoginRecord;
+import io.pika.manager.state.access.Role;
+import io.pika.manager.state.access.TokenRecord;
+import io.pika.manager.state.cluster.ClusterRecord;
+import io.pika.manager.state.cluster.Counters;
+import io.pika.manager.state.cluster.Eras;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.job.JobRecord.StepTimes;
+import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.job.JobStep;
+import io.pika.manager.state.job.Move;
+import io.pika.manager.state.job.TaskState;
+import io.pika.manager.state.table.Lineage;
+import io.pika.manager.state.table.PreviousConfiguration;
+import io.pika.manager.state.table.Replication;
+import io.pika.manager.state.table.TableDetails;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -274,8 +274,8 @@ final class Records {
     return number == MAJORITY ? Acks.MAJORITY : Acks.of(number);
   }
 
-  private static Earlier earlier(JsonNode json) {
-    return new Earlier(json.get(0).asInt(), json.get(1).asInt(), numbers(json.get(3)),
+  private static PreviousConfiguration earlier(JsonNode json) {
+    return new PreviousConfiguration(json.get(0).asInt(), json.get(1).asInt(), numbers(json.get(3)),
         acks(json.get(2).asInt()));
   }
 

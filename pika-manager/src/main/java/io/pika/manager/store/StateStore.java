@@ -10,10 +10,10 @@ import io.pika.core.meta.Transaction;
 import io.pika.core.meta.TransactionResult;
 import io.pika.core.meta.Write;
 import io.pika.core.model.FeatureLevel;
-import io.pika.manager.state.AttachmentKey;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
-import io.pika.manager.state.TokenRecord;
+import io.pika.manager.state.access.TokenRecord;
+import io.pika.manager.state.table.AttachmentKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -35,7 +35,7 @@ public final class StateStore {
     private static final long serialVersionUID = 1L;
 
     Deposed() {
-      super("another manager leads or has written; this one begins anew");
+      super("another manager leads or has written to the store; reloading the state");
     }
   }
 
@@ -57,7 +57,8 @@ public final class StateStore {
       super(mark.equals(Layout.MOVED)
           ? "this metadata was moved to " + said.utf8()
               + " by ./pika meta migrate: start managers with that store"
-          : "the metadata in this store is not whole: ./pika meta import or migrate was broken off, repeat it");
+          : "the metadata in this store is incomplete: ./pika meta import or migrate was interrupted; "
+              + "run it again");
     }
   }
 

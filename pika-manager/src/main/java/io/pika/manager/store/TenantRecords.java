@@ -5,7 +5,7 @@ import io.pika.core.model.Limits;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
 import io.pika.core.net.Cidr;
-import io.pika.manager.state.TenantRecord;
+import io.pika.manager.state.access.TenantRecord;
 import java.util.Map;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;

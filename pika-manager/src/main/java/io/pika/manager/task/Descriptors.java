@@ -18,10 +18,10 @@ import io.pika.core.topology.LayoutCodec;
 import io.pika.core.topology.TenantCodec;
 import io.pika.manager.control.Term;
 import io.pika.manager.control.TopologyFeed;
-import io.pika.manager.state.JobRecord.Origin;
-import io.pika.manager.state.Replication;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.Replication;
+import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,42 +2,35 @@ package io.pika.manager.task;
 
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
-import io.grpc.ConnectivityState;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContext;
+import io.pika.core.grpc.ChannelCache;
 import io.pika.core.grpc.SecretCheck;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.settings.HostPort;
-import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.StateView;
+import io.pika.manager.state.cluster.NodeRecord;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One authenticated gRPC channel per service address, opened on first use. Callers set their own deadlines. Thread-safe. */
 public final class NodeChannels implements AutoCloseable {
   private static final int MAX_MESSAGE_BYTES = 16 << 20;
-  private static final int MAX_CHANNELS = 1024;
   private static final Set<Status.Code> RETRYABLE = Set.of(Status.Code.UNAVAILABLE,
       Status.Code.DEADLINE_EXCEEDED, Status.Code.RESOURCE_EXHAUSTED, Status.Code.ABORTED,
       Status.Code.CANCELLED);
 
   private final String secret;
-  private final @Nullable SslContext tls;
-  /** The least recently used first. */
-  private final LinkedHashMap<HostPort, ManagedChannel> channels = new LinkedHashMap<>();
+  private final ChannelCache<HostPort> channels;
 
   /** The TLS context is null if the cluster has no certificates. */
   public NodeChannels(String secret, @Nullable SslContext tls) {
-    this.tls = tls;
+    this.channels = new ChannelCache<>(tls, builder -> builder.maxInboundMessageSize(MAX_MESSAGE_BYTES));
     this.secret = secret;
   }
 
@@ -57,24 +50,7 @@ public final class NodeChannels implements AutoCloseable {
     if (node.profile().servicePort() == 0) {
       throw unavailable("node " + node.id() + " has no service port");
     }
-    HostPort address = new HostPort(node.host(), node.profile().servicePort());
-    ManagedChannel channel = channels.computeIfAbsent(address, this::open);
-    channels.putLast(address, channel);
-    if (channels.size() > MAX_CHANNELS) {
-      channels.pollFirstEntry().getValue().shutdown();
-    }
-    if (channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE) {
-      // Callers pace their retries; gRPC's own back-off grows to two minutes.
-      channel.resetConnectBackoff();
-    }
-    return channel;
-  }
-
-  private ManagedChannel open(HostPort address) {
-    NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.host(), address.port())
-        .maxInboundMessageSize(MAX_MESSAGE_BYTES).keepAliveTime(10, TimeUnit.SECONDS)
-        .keepAliveTimeout(5, TimeUnit.SECONDS).disableRetry();
-    return (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
+    return channels.get(new HostPort(node.host(), node.profile().servicePort()), node);
   }
 
   /** An error that makes a task start again. */
@@ -100,6 +76,6 @@ public final class NodeChannels implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    channels.values().forEach(ManagedChannel::shutdownNow);
+    channels.close();
   }
 }

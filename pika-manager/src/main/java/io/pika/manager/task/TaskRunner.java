@@ -2,10 +2,10 @@ package io.pika.manager.task;
 
 import io.grpc.StatusRuntimeException;
 import io.pika.manager.control.Term;
-import io.pika.manager.state.JobKind;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobStep;
-import io.pika.manager.state.Request;
+import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobStep;
+import io.pika.manager.state.request.Request;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;

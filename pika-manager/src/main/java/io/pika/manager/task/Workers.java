@@ -1,6 +1,7 @@
 package io.pika.manager.task;
 
 import io.grpc.StatusRuntimeException;
+import io.pika.core.rate.Backoff;
 import io.pika.manager.control.Term;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,8 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class Workers<K> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
   private static final Duration STANDBY_POLL = Duration.ofMillis(200);
-  private static final long FIRST_RETRY_MS = 25;
-  private static final long MAX_RETRY_MS = 2000;
+  private static final Backoff RETRY_MS = new Backoff(25, 2000);
 
   /** Work that is derived from the durable state, so a new leader finds it again. */
   public interface Work<K> {
@@ -78,8 +78,8 @@ public final class Workers<K> implements AutoCloseable {
 
   private void repeat(Term term, K item) {
     try {
-      for (long pauseMs = FIRST_RETRY_MS; !term.controller().isStopped(); pauseMs = Math.min(2 * pauseMs,
-          MAX_RETRY_MS)) {
+      for (long pauseMs = RETRY_MS.first(); !term.controller().isStopped(); pauseMs = RETRY_MS
+          .next(pauseMs)) {
         try {
           work.attempt(term, item);
         } catch (StatusRuntimeException e) {

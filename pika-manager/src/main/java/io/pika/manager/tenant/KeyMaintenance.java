@@ -13,7 +13,7 @@ import io.pika.core.rpc.EncryptionProto.Keyring;
 import io.pika.manager.backup.BackupNodes;
 import io.pika.manager.control.Term;
 import io.pika.manager.encryption.Keyrings;
-import io.pika.manager.state.Request;
+import io.pika.manager.state.request.Request;
 import io.pika.manager.task.NodeChannels;
 import io.pika.manager.task.TaskContext;
 import io.pika.manager.task.TaskFailure;

@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * All entries of a metadata store as lines of JSON; docs/metadata.md has it for people.
+ * All entries of a metadata store as lines of JSON; docs/manager.md has it for people.
  *
  * <pre>
  * {"format":"pika-metadata","version":1}
@@ -45,7 +45,7 @@ public final class MetadataFile {
   /** Makes the file, for its owner only. One that is there stays as it is. */
   public static void write(Path file, List<Write.Put> entries) throws IOException, TransferRefused {
     if (Files.exists(file)) {
-      throw new TransferRefused(file + " exists already: choose another name");
+      throw new TransferRefused(file + " already exists: choose another name");
     }
     Path part = file.resolveSibling(file.getFileName() + ".part");
     Files.deleteIfExists(part);
@@ -105,17 +105,16 @@ public final class MetadataFile {
             return entries;
           }
           throw new TransferRefused(
-              file + " was changed, or damaged, since it was written; nothing was done");
+              file + " was modified or damaged after the export; nothing was imported");
         }
         digest.update((line + "\n").getBytes(StandardCharsets.UTF_8));
         entries.add(entry(json));
       }
     } catch (JacksonException | IllegalArgumentException | CharacterCodingException torn) {
       throw new TransferRefused(
-          file + " cannot be read behind entry " + entries.size() + ": it is torn or damaged");
+          file + " cannot be read after entry " + entries.size() + ": it is truncated or damaged");
     }
-    throw new TransferRefused(file + " ends after " + entries.size()
-        + " entries without its last line: it was cut off, copy it again");
+    throw new TransferRefused(file + " is truncated after entry " + entries.size() + "; copy it again");
   }
 
   private static void checkHead(Path file, @Nullable String first) throws TransferRefused {
@@ -123,11 +122,11 @@ public final class MetadataFile {
         ? JSON.createObjectNode()
         : JSON.readTree(first);
     if (!head.path("format").asString("").equals(FORMAT)) {
-      throw new TransferRefused(file + " is no file of ./pika meta export");
+      throw new TransferRefused(file + " was not written by ./pika meta export");
     }
     if (head.path("version").asInt() != VERSION) {
-      throw new TransferRefused(file + " has version " + head.path("version").asInt()
-          + " of the format, this program knows version " + VERSION
+      throw new TransferRefused(file + " has format version " + head.path("version").asInt()
+          + ", but this program supports version " + VERSION
           + ": use the pika that wrote it, or a newer one");
     }
   }

@@ -70,7 +70,7 @@ public final class MetadataTransfer {
       StateStore.check(entries);
     } catch (RuntimeException unknown) {
       throw new TransferRefused(
-          "there is something in it that this version does not understand; nothing was done: "
+          "the metadata has an entry that this version cannot read; nothing was changed: "
               + unknown.getMessage());
     }
   }
@@ -84,7 +84,7 @@ public final class MetadataTransfer {
     });
     boolean brokenOff = there.stream().anyMatch(entry -> entry.key().equals(Layout.UNFINISHED));
     if (!there.isEmpty() && !brokenOff) {
-      throw new TransferRefused(to.name() + " has metadata already: import into an empty store only"
+      throw new TransferRefused(to.name() + " already contains metadata: import into an empty store only"
           + " (an empty directory, or another etcd-prefix)");
     }
     List<Write> batch = new ArrayList<>();
@@ -104,8 +104,7 @@ public final class MetadataTransfer {
     stand.keep();
     if (!to.store().commit(new Transaction(List.of(stand.guard()), batch)).committed()) {
       throw new TransferRefused(
-          "somebody else works with " + to.name()
-              + "; what was written so far is replaced by the next attempt");
+          "another process is using " + to.name() + "; the next attempt replaces the partial import");
     }
     batch.clear();
   }
@@ -123,8 +122,8 @@ public final class MetadataTransfer {
           List.of(new Write.Put(Layout.MOVED, Bytes.of(to.name()))))).committed();
       if (!marked) {
         throw new TransferRefused(
-            "the metadata is in " + to.name() + ", but a manager has begun to work with "
-                + from.name() + " meanwhile: stop it, delete what is in " + to.name() + ", and try again");
+            "the metadata is in " + to.name() + ", but a manager has started using "
+                + from.name() + ": stop it, empty " + to.name() + ", and try again");
       }
       return entries.size();
     }

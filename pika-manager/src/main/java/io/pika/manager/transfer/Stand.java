@@ -38,10 +38,10 @@ final class Stand implements AutoCloseable {
       lease.revoke();
       String leads = String.valueOf(occupied.getMessage());
       throw new TransferRefused((leads.isEmpty() ? "another ./pika meta" : "the manager at " + leads)
-          + " works with " + name + ": stop all managers first, and wait for election-lease after a kill");
+          + " is using " + name + ": stop all managers first; if one was killed, wait for election-lease");
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      throw new TransferRefused("interrupted; nothing was done");
+      throw new TransferRefused("interrupted; nothing was changed");
     }
   }
 
@@ -54,7 +54,8 @@ final class Stand implements AutoCloseable {
   void keep() {
     if (System.nanoTime() - renewed > RENEWAL_NANOS) {
       if (!lease.keepAlive()) {
-        throw new MetadataException(MetadataException.Kind.LEASE_LOST, "the lease at the store ran out");
+        throw new MetadataException(MetadataException.Kind.LEASE_LOST,
+            "the lease at the metadata store expired");
       }
       renewed = System.nanoTime();
     }

@@ -2,8 +2,8 @@ package io.pika.manager.usage;
 
 import io.pika.core.rpc.Restrictions;
 import io.pika.manager.plan.Alert;
-import io.pika.manager.state.TableRecord;
-import io.pika.manager.state.TenantRecord;
+import io.pika.manager.state.access.TenantRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

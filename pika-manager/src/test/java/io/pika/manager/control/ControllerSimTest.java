@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pika.core.meta.MetadataException;
 import io.pika.manager.plan.Planner;
-import io.pika.manager.state.Decision;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobRecord.Origin;
-import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.JobStep;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.job.JobStep;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.TableRecord;
 import io.pika.testkit.disk.FakeDisk;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ final class ControllerSimTest {
     states.load();
     lease.revoke();
     assertThatThrownBy(() -> states.commit(List.of(
-        new io.pika.manager.state.Change.CountersPut(io.pika.manager.state.Counters.FIRST))))
+        new io.pika.manager.state.Change.CountersPut(io.pika.manager.state.cluster.Counters.FIRST))))
         .isInstanceOf(io.pika.manager.store.StateStore.Deposed.class);
     other.close();
   }
@@ -112,7 +112,8 @@ final class ControllerSimTest {
     for (int i = 0; i < 60; i++) {
       sim.step();
     }
-    assertThat(sim.term().controller().waiting(job)).startsWith("waiting for node 3 (dead, silent for ");
+    assertThat(sim.term().controller().waiting(job))
+        .startsWith("waiting for node 3 (dead, no heartbeat for ");
     sim.ask(new Request.RemoveNode(3, Request.Loss.ACCEPTED, Origin.MANAGER));
     sim.untilNoJobRuns();
     assertThat(sim.term().state().tables()).isEmpty();

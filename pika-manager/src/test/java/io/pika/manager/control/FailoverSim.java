@@ -13,17 +13,17 @@ import io.pika.manager.control.SimReplica.Entry;
 import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.state.ClusterState;
-import io.pika.manager.state.Decision;
-import io.pika.manager.state.Earlier;
-import io.pika.manager.state.JobKind;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobRecord.Origin;
-import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.Move;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Replication;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.job.Move;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.PreviousConfiguration;
+import io.pika.manager.state.table.Replication;
+import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.store.Layout;
 import io.pika.manager.store.StateStore;
 import io.pika.testkit.disk.FakeDisk;
@@ -515,7 +515,7 @@ final class FailoverSim {
     }
     List<Entry> log = leader.logs.get(slot);
     int needed = Objects.requireNonNull(leader.table).acks().needed(range.counting());
-    List<Integer> counting = Earlier.counting(range);
+    List<Integer> counting = PreviousConfiguration.counting(range);
     long[] have = nodes.stream().filter(node -> counting.contains(node.id))
         .mapToLong(node -> leader.acked[slot][node.number]).sorted().toArray();
     boolean mayTell = needed > 0 && have.length >= needed && !asked.acks().equals(Acks.NONE);
@@ -574,7 +574,7 @@ final class FailoverSim {
     for (int slot = 0; slot < SLOTS; slot++) {
       int at = slot;
       SlotRange range = table.table().range(slot);
-      List<Integer> counting = Earlier.counting(range);
+      List<Integer> counting = PreviousConfiguration.counting(range);
       int needed = asked.acks().equals(Acks.NONE)
           ? 1
           : counting.size() - asked.acks().needed(counting.size());

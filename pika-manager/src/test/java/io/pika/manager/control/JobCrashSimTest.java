@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.Planner;
-import io.pika.manager.state.Decision;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobRecord.Origin;
-import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.TableRecord;
 import io.pika.testkit.disk.FakeDisk;
 import io.pika.testkit.disk.SimulatedCrash;
 import java.util.ArrayList;

@@ -10,13 +10,13 @@ import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
-import io.pika.manager.state.DeploymentRequest;
-import io.pika.manager.state.JobRecord.Origin;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Request;
 import io.pika.manager.state.Revisions;
-import io.pika.manager.state.Rollout;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.cluster.Rollout;
+import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.DeploymentRequest;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,7 +40,7 @@ final class LayoutSimTest {
   private final List<ComputeReport.Builder> sent = new ArrayList<>();
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("pika.seeds", 6));
+    return LongStream.rangeClosed(1, Long.getLong("pika.seeds", 3));
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -2,11 +2,33 @@ package io.pika.manager.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.rpc.ComputeEvent;
 import io.pika.manager.plan.scaling.PoolDemand;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class PoolDemandSimTest {
+  @Test
+  void theRefillAlsoWaitsForTheWakeThatTookTheLastSpare() throws Exception {
+    try (ServerlessSim sim = new ServerlessSim()) {
+      sim.poolSize = PoolDemand.Bounds.fixed(1);
+      sim.restartManager();
+      sim.startServers();
+      sim.fillPool(1);
+      int shop = sim.create("shop");
+      sim.run(1000);
+
+      sim.wake(shop);
+      assertThat(sim.provisioner.target).isEqualTo(1);
+
+      sim.send(sim.report(shop, ComputeEvent.COMPUTE_SERVING));
+      assertThat(sim.provisioner.target).as("the first requests are still to come").isEqualTo(1);
+
+      sim.run(200);
+      assertThat(sim.provisioner.target).isEqualTo(2);
+    }
+  }
+
   @Test
   void thePoolGrowsWithABurstOfWakesAndShrinksAfterTheWindow() throws Exception {
     try (ServerlessSim sim = new ServerlessSim()) {

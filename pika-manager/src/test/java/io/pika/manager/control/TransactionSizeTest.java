@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.meta.MetadataStore;
 import io.pika.manager.plan.Planner;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.Role;
+import io.pika.manager.state.access.Role;
+import io.pika.manager.state.request.Request;
 import io.pika.testkit.disk.FakeDisk;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import io.pika.core.meta.Lease;
 import io.pika.core.meta.Write;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeRole;
-import io.pika.manager.state.Request;
+import io.pika.manager.state.request.Request;
 import io.pika.manager.store.Layout;
 import io.pika.manager.store.ManagerLevels;
 import java.time.Duration;
@@ -52,7 +52,7 @@ final class UpgradeTest {
     node.level = FeatureLevel.CLASSIC;
     sim.start(node);
     assertThat(sim.refused(sim.term().upgrade().request()).message())
-        .contains("node 1 (old:1) supports only level 1");
+        .contains("node 1 at old:1 supports only level 1");
     node.level = FeatureLevel.MAX;
     sim.start(node);
     sim.restartManager();

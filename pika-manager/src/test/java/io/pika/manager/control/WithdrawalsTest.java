@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.model.NodeInfo;
 import io.pika.core.rpc.HeartbeatRequest;
-import io.pika.manager.state.NodeRecord;
+import io.pika.manager.state.cluster.NodeRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

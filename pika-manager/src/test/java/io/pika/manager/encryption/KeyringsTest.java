@@ -23,7 +23,7 @@ import io.pika.core.rpc.EncryptionProto.Keyring;
 import io.pika.core.rpc.EncryptionProto.KeysReply;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
-import io.pika.manager.state.TenantRecord;
+import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.store.StateStore;
 import io.pika.testkit.disk.FakeDisk;
 import java.io.IOException;

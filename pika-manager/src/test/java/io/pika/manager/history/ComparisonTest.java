@@ -9,9 +9,9 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import io.pika.manager.history.Look.Seen;
 import io.pika.manager.plan.Health;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Replication;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.table.Replication;
+import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -54,7 +54,8 @@ final class ComparisonTest {
       assertThat(failover.kind()).isEqualTo(Occurrence.Kind.FAILOVER);
       assertThat(failover.node()).isEqualTo(1);
       assertThat(failover.table()).isEqualTo("shop");
-      assertThat(failover.text()).contains("64 slots", "node 2 (64)", "7.4 s");
+      assertThat(failover.text())
+          .isEqualTo("64 slots failed over from node 1 after at most 7.4 s without a leader: 64 to node 2");
     });
   }
 

@@ -10,12 +10,12 @@ import io.pika.core.model.TableState;
 import io.pika.manager.plan.Ballot.Answer;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
-import io.pika.manager.state.Decider;
-import io.pika.manager.state.Decision;
-import io.pika.manager.state.NodeRecord;
-import io.pika.manager.state.Replication;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.Decider;
+import io.pika.manager.state.table.Replication;
+import io.pika.manager.state.table.TableRecord;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -153,7 +153,7 @@ final class FailoverTest {
     answers(2, 20, false);
     answers(3, 30, true);
     assertThat(plan().stuck()).containsExactly(
-        new Failover.Stuck(7, 0, 3, "1 of 2 answers that it takes; missing: nodes 1, 3"));
+        new Failover.Stuck(7, 0, 3, "1 of 2 required replicas responded; missing: nodes 1, 3"));
     answers(3, 30, false);
     table(Acks.MAJORITY, List.of(3));
     assertThat(after(plan())).extracting(SlotRange::leader).containsExactly(2);
@@ -185,7 +185,7 @@ final class FailoverTest {
     silent.addAll(Set.of(1, 2));
     assertThat(plan().steps()).isEmpty();
     assertThat(Objects.requireNonNull(plan().brake()))
-        .startsWith("2 of 3 nodes with replicas are silent at once");
+        .startsWith("2 of 3 nodes with replicas are unreachable");
     brakeIsOff = true;
     assertThat(plan().steps()).containsExactly(new Request.Depose(1, 100));
   }
@@ -274,10 +274,10 @@ final class FailoverTest {
     removed(1);
     removed(2);
     assertThat(plan().stuck()).extracting(Failover.Stuck::why)
-        .containsExactly("waiting for node 3, which has all that is left of them");
+        .containsExactly("waiting for node 3, which has the only remaining replica");
     answers(3, 20, true);
     assertThat(plan().stuck()).extracting(Failover.Stuck::why)
-        .containsExactly("their nodes were removed; add one, on which they begin empty");
+        .containsExactly("their nodes were removed; add a node to recreate them empty");
     node(4, 5);
     sweptVersion = Objects.requireNonNull(state.table(7)).changedVersion() - 1;
     assertThat(plan().stuck()).extracting(Failover.Stuck::why)

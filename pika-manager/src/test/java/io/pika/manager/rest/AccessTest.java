@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.manager.history.Recorder;
 import io.pika.manager.rest.RestTestServer.Answer;
-import io.pika.manager.state.Role;
-import io.pika.manager.state.TokenRecord;
+import io.pika.manager.rest.access.Standby;
+import io.pika.manager.rest.http.Route;
+import io.pika.manager.rest.http.Tokens;
+import io.pika.manager.rest.view.Views;
+import io.pika.manager.state.access.Role;
+import io.pika.manager.state.access.TokenRecord;
 import io.pika.manager.task.NodeChannels;
 import io.pika.testkit.disk.FakeDisk;
 import java.io.InputStream;

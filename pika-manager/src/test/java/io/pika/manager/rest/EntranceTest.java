@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.pika.core.tls.PemFiles;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.manager.history.Recorder;
+import io.pika.manager.rest.access.Standby;
+import io.pika.manager.rest.http.Entrance;
 import io.pika.manager.task.NodeChannels;
 import io.pika.testkit.disk.FakeDisk;
 import io.pika.testkit.tls.TestCertificate;
@@ -87,7 +89,7 @@ final class EntranceTest {
     Files.writeString(key, other.key());
     assertThatExceptionOfType(IOException.class)
         .isThrownBy(() -> ServerIdentity.of(certificate, key, nanos::get))
-        .withMessageContaining("is not that of the first certificate");
+        .withMessageContaining("does not match the first certificate");
     Files.writeString(key, "-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n");
     assertThatExceptionOfType(IOException.class)
         .isThrownBy(() -> ServerIdentity.of(certificate, key, nanos::get))

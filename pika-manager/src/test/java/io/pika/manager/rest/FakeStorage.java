@@ -31,28 +31,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A storage server's history service on a loopback port. Every source has 42 keys at epoch 7, and a window of one hour. */
-final class FakeStorage extends TableHistoryGrpc.TableHistoryImplBase implements AutoCloseable {
+public final class FakeStorage extends TableHistoryGrpc.TableHistoryImplBase implements AutoCloseable {
   static final long NOW_MS = Instant.parse("2027-01-15T08:00:00Z").toEpochMilli();
   private static final StoredState DATA = StoredState.newBuilder().setEpoch(7).setKeys(42)
       .setTimeMs(NOW_MS - 5000).build();
 
-  final Map<Integer, TableDescriptor> descriptors = new ConcurrentHashMap<>();
-  final NavigableMap<String, BucketTable> bucket = new ConcurrentSkipListMap<>();
+  public final Map<Integer, TableDescriptor> descriptors = new ConcurrentHashMap<>();
+  public final NavigableMap<String, BucketTable> bucket = new ConcurrentSkipListMap<>();
   /** The outcome of calls that write. */
-  volatile Status writes = Status.OK;
+  public volatile Status writes = Status.OK;
   private final Server server;
 
-  FakeStorage() throws IOException {
+  public FakeStorage() throws IOException {
     server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
         .addService(this)
         .intercept(new SecretCheck(SecretCheck.ofNodes("", "cluster-of-the-test"))).build().start();
   }
 
-  HostPort address() {
+  public HostPort address() {
     return new HostPort(InetAddress.getLoopbackAddress().getHostAddress(), server.getPort());
   }
 
-  void store(String prefix, TableDescriptor.Builder descriptor) {
+  public void store(String prefix, TableDescriptor.Builder descriptor) {
     BucketTable.Builder table = BucketTable.newBuilder().setPrefix(prefix).setState(DATA);
     table.getTableDescriptorBuilder().setContent(descriptor.build().toByteString());
     bucket.put(prefix, table.build());

@@ -13,9 +13,14 @@ import io.pika.manager.plan.Planner;
 import io.pika.manager.plan.scaling.PoolDemand;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.Provisioner;
-import io.pika.manager.state.Decision;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.Role;
+import io.pika.manager.rest.access.Standby;
+import io.pika.manager.rest.cluster.ManagerProcess;
+import io.pika.manager.rest.http.Entrance;
+import io.pika.manager.rest.http.Tokens;
+import io.pika.manager.rest.view.Views;
+import io.pika.manager.state.access.Role;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Request;
 import io.pika.manager.store.StateStore;
 import io.pika.manager.task.NodeChannels;
 import io.pika.testkit.disk.FakeDisk;
@@ -42,23 +47,23 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A manager's REST server over a fake disk, with one token of each role, and a client for it. */
-final class RestTestServer implements AutoCloseable {
+public final class RestTestServer implements AutoCloseable {
   static final Entrance ANYWHERE = new Entrance("127.0.0.1", 0, null, Entrance.Way.DIRECT);
-  static final RestServer.Self SELF = new RestServer.Self("http://test", 0, () -> {});
-  static final JsonMapper JSON = JsonMapper.builder().build();
+  static final ManagerProcess SELF = new ManagerProcess("http://test", 0, () -> {});
+  public static final JsonMapper JSON = JsonMapper.builder().build();
 
-  final AtomicLong nowMs = new AtomicLong(1_800_000_000_000L);
+  public final AtomicLong nowMs = new AtomicLong(1_800_000_000_000L);
   private final EmbeddedMetadataStore store;
   private final Leader leader;
-  final Recorder recorder;
-  final NodeChannels channels = new NodeChannels("", null);
-  final RestServer rest;
+  public final Recorder recorder;
+  public final NodeChannels channels = new NodeChannels("", null);
+  public final RestServer rest;
   private final HttpClient http = HttpClient.newHttpClient();
   private final SecureRandom random = new SecureRandom();
 
-  record Answer(int status, JsonNode json, HttpResponse<String> response) {}
+  public record Answer(int status, JsonNode json, HttpResponse<String> response) {}
 
-  RestTestServer() throws Exception {
+  public RestTestServer() throws Exception {
     store = EmbeddedMetadataStore.open(new FakeDisk(), EmbeddedMetadataStore.Bounds.DEFAULT,
         System::nanoTime);
     leader = new Leader(store,
@@ -81,7 +86,7 @@ final class RestTestServer implements AutoCloseable {
         nowMs::get);
   }
 
-  Term term() {
+  public Term term() {
     Term term = leader.term();
     if (term == null) {
       throw new IllegalStateException("no term");
@@ -89,7 +94,7 @@ final class RestTestServer implements AutoCloseable {
     return term;
   }
 
-  String token(Role role) throws Exception {
+  public String token(Role role) throws Exception {
     String token = Tokens.random(random);
     term().submit(new Request.CreateToken("of_" + Views.word(role), role, Tokens.hash(token), 0)).get(5,
         TimeUnit.SECONDS);
@@ -97,31 +102,31 @@ final class RestTestServer implements AutoCloseable {
   }
 
   /** A node that is alive and knows every change up to now. */
-  void node(int number) throws Exception {
+  public void node(int number) throws Exception {
     Decision decision = term().submit(new Request.RegisterNode(new NodeInfo(0, "host", 1, 2, 3, ""), "",
         "store" + number, "1", 0)).get(5, TimeUnit.SECONDS);
     term().registered((int) ((Decision.Accepted) decision).answer(), NodeReports.Process.NEW);
     knowsAll(number);
   }
 
-  void knowsAll(int node, Integer... purged) {
+  public void knowsAll(int node, Integer... purged) {
     term().heard(node,
         HeartbeatRequest.newBuilder().setNodeId(node).setStartedAtMs(1).setAppliedVersion(Long.MAX_VALUE)
             .addAllPurgedTables(List.of(purged)).build());
   }
 
   /** A node that is alive, knows every change up to now, and says how its followers are. */
-  void reports(int node, TableReplicas... replicas) {
+  public void reports(int node, TableReplicas... replicas) {
     term().heard(node, HeartbeatRequest.newBuilder().setNodeId(node).setStartedAtMs(1)
         .setAppliedVersion(Long.MAX_VALUE).addAllReplicas(List.of(replicas)).build());
   }
 
-  Answer call(@Nullable String token, String method, String path, String body)
+  public Answer call(@Nullable String token, String method, String path, String body)
       throws IOException, InterruptedException {
     return call(token, method, path, body, "");
   }
 
-  Answer call(@Nullable String token, String method, String path, String body, String key)
+  public Answer call(@Nullable String token, String method, String path, String body, String key)
       throws IOException, InterruptedException {
     Map<String, String> headers = new TreeMap<>();
     if (token != null) {
@@ -133,7 +138,7 @@ final class RestTestServer implements AutoCloseable {
     return send(headers, method, path, body);
   }
 
-  Answer send(Map<String, String> headers, String method, String path, String body)
+  public Answer send(Map<String, String> headers, String method, String path, String body)
       throws IOException, InterruptedException {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + rest.port() + path))
         .timeout(Duration.ofSeconds(20)).method(method,

@@ -3,7 +3,10 @@ package io.pika.manager.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.manager.rest.RestTestServer.Answer;
-import io.pika.manager.state.Role;
+import io.pika.manager.rest.http.LoginCookie;
+import io.pika.manager.rest.http.Route;
+import io.pika.manager.rest.view.Views;
+import io.pika.manager.state.access.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

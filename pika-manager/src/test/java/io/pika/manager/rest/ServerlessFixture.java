@@ -15,10 +15,10 @@ import io.pika.core.rpc.WalGroupStatus;
 import io.pika.core.settings.HostPort;
 import io.pika.manager.control.NodeReports;
 import io.pika.manager.rest.RestTestServer.Answer;
-import io.pika.manager.state.Decision;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.Role;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.access.Role;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -30,20 +30,20 @@ import tools.jackson.databind.JsonNode;
  * A real manager with scripted nodes: 1 to 3 are data, WAL and storage, 4 is a gateway. It has the suspended table {@code shop} on storage
  * node 1, and an empty pool.
  */
-final class ServerlessFixture implements AutoCloseable {
+public final class ServerlessFixture implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  final RestTestServer server = new RestTestServer();
+  public final RestTestServer server = new RestTestServer();
   private final String token = server.token(Role.ADMIN);
   private final HostPort services;
   private int nextPort = 9221;
 
-  ServerlessFixture() throws Exception {
+  public ServerlessFixture() throws Exception {
     this(new HostPort("host", 29_221));
   }
 
   /** All nodes have their services at one address. */
-  ServerlessFixture(HostPort services) throws Exception {
+  public ServerlessFixture(HostPort services) throws Exception {
     this.services = services;
     for (int i = 1; i <= 3; i++) {
       serverReports(register("node-" + i, Set.of(NodeRole.DATA, NodeRole.WAL, NodeRole.STORAGE)),
@@ -58,31 +58,31 @@ final class ServerlessFixture implements AutoCloseable {
         .isEqualTo(200);
   }
 
-  /** @param body JSON with single quotes */
-  Answer call(String method, String path, String body) throws Exception {
+  /** The body is JSON with single quotes. */
+  public Answer call(String method, String path, String body) throws Exception {
     return server.call(token, method, "/api/v1" + path, body.replace('\'', '"'));
   }
 
-  JsonNode get(String path) throws Exception {
+  public JsonNode get(String path) throws Exception {
     Answer answer = call("GET", path, "");
     assertThat(answer.status()).as(path).isEqualTo(200);
     return answer.json();
   }
 
-  String metrics() throws Exception {
+  public String metrics() throws Exception {
     return server.call(token, "GET", "/metrics", "").response().body();
   }
 
-  TableRecord shop() {
+  public TableRecord shop() {
     return Objects.requireNonNull(server.term().state().table("shop"));
   }
 
-  int addCompute() {
+  public int addCompute() {
     return register("compute-1", Set.of(NodeRole.COMPUTE));
   }
 
   /** Wakes the table on a new compute node, as a client's request would; returns the node. */
-  int activate() {
+  public int activate() {
     int node = addCompute();
     submit(server.term().serverless().wakeRequest(shop().id()));
     computeReports(ComputeEvent.COMPUTE_SERVING, "");
@@ -90,7 +90,7 @@ final class ServerlessFixture implements AutoCloseable {
   }
 
   /** The table has 42 keys when it is released. */
-  void computeReports(ComputeEvent event, String error) {
+  public void computeReports(ComputeEvent event, String error) {
     TableRecord table = shop();
     submit(server.term().serverless().requestFor(ComputeReport.newBuilder().setNodeId(table.computeNode())
         .setTable(table.id()).setEpoch(table.epoch()).setEvent(event).setError(error).setKeys(42).build())
@@ -98,7 +98,7 @@ final class ServerlessFixture implements AutoCloseable {
   }
 
   /** Sends a WAL and storage server's heartbeat: a healthy one in which node 1 leads, after the given change. */
-  void serverReports(int node, Consumer<HeartbeatRequest.Builder> change) {
+  public void serverReports(int node, Consumer<HeartbeatRequest.Builder> change) {
     HeartbeatRequest.Builder heartbeat = heartbeat(node)
         .addWalGroups(WalGroupStatus.newBuilder().setGroup(1).setTerm(1).setLeader(node == 1)
             .addAllVoters(List.of(1, 2, 3)))
@@ -107,7 +107,7 @@ final class ServerlessFixture implements AutoCloseable {
     server.term().heard(node, heartbeat.build());
   }
 
-  void awaitPhase(Phase phase) throws InterruptedException {
+  public void awaitPhase(Phase phase) throws InterruptedException {
     assertThat(server.term().controller().await(() -> shop().asServerless().phase() == phase, TIMEOUT))
         .isTrue();
   }

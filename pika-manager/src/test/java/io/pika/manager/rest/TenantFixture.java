@@ -12,12 +12,13 @@ import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
 import io.pika.manager.control.Term;
 import io.pika.manager.rest.RestTestServer.Answer;
+import io.pika.manager.rest.http.Tokens;
 import io.pika.manager.state.ClusterState;
-import io.pika.manager.state.Decision;
-import io.pika.manager.state.JobKind;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.Role;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.access.Role;
+import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.Task;
 import io.pika.manager.task.TaskRunner;
 import io.pika.manager.task.Workers;
@@ -33,15 +34,15 @@ import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
 
 /** A {@link ServerlessFixture} whose jobs run to their end. Paths are below /api/v1, and bodies are JSON with single quotes. */
-final class TenantFixture implements AutoCloseable {
-  final FakeStorage storage = new FakeStorage();
-  final Map<String, Commit> backups = new ConcurrentHashMap<>();
+public final class TenantFixture implements AutoCloseable {
+  public final FakeStorage storage = new FakeStorage();
+  public final Map<String, Commit> backups = new ConcurrentHashMap<>();
   private final ServerlessFixture cluster = new ServerlessFixture(storage.address());
-  final RestTestServer server = cluster.server;
-  final Client operator = new Client(server.token(Role.ADMIN));
+  public final RestTestServer server = cluster.server;
+  public final Client operator = new Client(server.token(Role.ADMIN));
   private final List<Workers<?>> workers;
 
-  TenantFixture() throws Exception {
+  public TenantFixture() throws Exception {
     for (int node = 1; node <= 3; node++) {
       cluster.serverReports(node,
           heartbeat -> heartbeat.addAllPurgedTables(IntStream.range(1, 200).boxed().toList()));
@@ -58,32 +59,32 @@ final class TenantFixture implements AutoCloseable {
   }
 
   /** The holder of a token. */
-  final class Client {
-    final String token;
+  public final class Client {
+    public final String token;
 
     Client(String token) {
       this.token = token;
     }
 
     /** A tenant's call advances the clock by a second, which keeps it under the rate limit. */
-    Answer call(String method, String path, String body) throws Exception {
+    public Answer call(String method, String path, String body) throws Exception {
       server.nowMs.addAndGet(equals(operator) ? 0 : 1000);
       return server.call(token, method, "/api/v1" + path, body.replace('\'', '"'));
     }
 
     /** The call must succeed. Waits for the jobs that it starts. */
-    JsonNode ok(String method, String path, String body) throws Exception {
+    public JsonNode ok(String method, String path, String body) throws Exception {
       Answer answer = call(method, path, body);
       assertThat(answer.status()).as("%s %s: %s", method, path, answer.json()).isBetween(200, 202);
       settle();
       return answer.json();
     }
 
-    JsonNode get(String path) throws Exception {
+    public JsonNode get(String path) throws Exception {
       return ok("GET", path, "");
     }
 
-    void refused(String method, String path, String body, String code) throws Exception {
+    public void refused(String method, String path, String body, String code) throws Exception {
       JsonNode answer = call(method, path, body).json();
       assertThat(answer.path("code").asString()).as("%s %s %s: %s", method, path, body, answer)
           .isEqualTo(code);
@@ -91,7 +92,7 @@ final class TenantFixture implements AutoCloseable {
   }
 
   /** Returns the new tenant's administrator, whose token is the same in every fixture. */
-  Client createTenant(String name) throws Exception {
+  public Client createTenant(String name) throws Exception {
     operator.ok("POST", "/tenants", "{'name':'" + name + "'}");
     String token = "token-of-" + name;
     assertThat(
@@ -101,7 +102,7 @@ final class TenantFixture implements AutoCloseable {
   }
 
   /** Creates a table with a user, a branch and a backup, and an account and a token of the same qualified name. */
-  void populate(String name) throws Exception {
+  public void populate(String name) throws Exception {
     String encoded = name.replace("/", "%2F");
     operator.ok("POST", "/tables", "{'name':'" + name + "','serverless':true}");
     operator.ok("PUT", "/tables/" + encoded + "/users/app", "{'rules':['+get'],'anyPassword':true}");
@@ -128,7 +129,7 @@ final class TenantFixture implements AutoCloseable {
     cluster.addCompute();
   }
 
-  ClusterState state() {
+  public ClusterState state() {
     return server.term().state();
   }
 

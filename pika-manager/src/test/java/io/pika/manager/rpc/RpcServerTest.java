@@ -42,9 +42,9 @@ import io.pika.manager.control.NodeReports;
 import io.pika.manager.control.Term;
 import io.pika.manager.plan.Failover;
 import io.pika.manager.plan.Planner;
-import io.pika.manager.state.JobRecord.Origin;
-import io.pika.manager.state.Request;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.TableRecord;
 import io.pika.testkit.disk.FakeDisk;
 import io.pika.testkit.tls.TestCertificate;
 import java.net.InetSocketAddress;
@@ -176,12 +176,12 @@ final class RpcServerTest {
     connect(cluster("stranger", directory).rpcClient(directory.resolve("cluster.pem")));
     assertThatThrownBy(() -> stub(SECRET).register(node("s2", 1001).build()))
         .hasMessageContaining("UNAUTHENTICATED")
-        .hasMessageContaining("its certificate (CN=stranger) is not good");
+        .hasMessageContaining("its certificate (CN=stranger) is not trusted");
     connect(GrpcSslContexts.configure(
         SslContextBuilder.forClient().trustManager(directory.resolve("cluster.pem").toFile()),
         SslProvider.JDK).build());
     assertThatThrownBy(() -> stub(SECRET).register(node("s2", 1001).build()))
-        .hasMessageContaining("UNAUTHENTICATED").hasMessageContaining("it shows no certificate");
+        .hasMessageContaining("UNAUTHENTICATED").hasMessageContaining("it presented no certificate");
   }
 
   private void connect(SslContext tls) {
@@ -203,7 +203,8 @@ final class RpcServerTest {
         .hasMessageContaining("FAILED_PRECONDITION").hasMessageContaining("cluster other")
         .hasMessageContaining("cluster-1");
     assertThatThrownBy(() -> stub(SECRET).register(node("copy", 1004).setNodeId(1).build()))
-        .hasMessageContaining("FAILED_PRECONDITION").hasMessageContaining("another directory is node 1");
+        .hasMessageContaining("FAILED_PRECONDITION")
+        .hasMessageContaining("node 1 is registered with another directory");
     assertThatThrownBy(() -> stub(SECRET).register(node("s1", 1005).setNodeId(1).build()))
         .hasMessageContaining("ABORTED").hasMessageContaining("node 1 is alive at 127.0.0.1:1000");
     assertThatThrownBy(() -> stub(SECRET).register(node("s9", 1006).setNodeId(9).build()))
@@ -211,7 +212,8 @@ final class RpcServerTest {
     assertThatThrownBy(() -> stub(SECRET).register(node("s5", 0).build()))
         .hasMessageContaining("INVALID_ARGUMENT");
     assertThatThrownBy(() -> heartbeats(heartbeat(1, "s1"), heartbeat(7, "s7")))
-        .hasMessageContaining("FAILED_PRECONDITION").hasMessageContaining("node 7 is not in this cluster");
+        .hasMessageContaining("FAILED_PRECONDITION")
+        .hasMessageContaining("node 7 is not a member of this cluster");
   }
 
   @Test
@@ -256,7 +258,7 @@ final class RpcServerTest {
     assertThat(late.getConflict()).isTrue();
     assertThat(late.getVersion()).isEqualTo(version);
     assertThat(stub(SECRET).changeAttachments(user(1, 0).toBuilder().setKind("spell").build()).getRefusal())
-        .contains("does not know what a spell is");
+        .contains("does not support the attachment kind spell");
   }
 
   @Test

@@ -9,7 +9,7 @@ import io.pika.core.model.Handover;
 import io.pika.core.model.ReadConsistency;
 import io.pika.core.model.Scaling;
 import io.pika.core.model.SlotRange;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import io.pika.core.bytes.Bytes;
 import io.pika.core.model.RaftEpoch;
 import io.pika.core.model.RaftGroup;
 import io.pika.core.model.RaftPlacement;
-import io.pika.manager.state.Counters;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.Counters;
+import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,9 +7,9 @@ import io.pika.core.model.Acks;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
-import io.pika.manager.state.Earlier;
-import io.pika.manager.state.Replication;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.PreviousConfiguration;
+import io.pika.manager.state.table.Replication;
+import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,8 @@ final class RecordsTest {
     TableRecord table = new TableRecord(7, "shop", 4, TableState.READY, false, "", CrossSlot.REFUSE,
         new Replication(3, Acks.MAJORITY), List.of(new SlotRange(0, 3, 4, 2, List.of(2, 3, 5))), 5, 6,
         Map.of(),
-        List.of(new Earlier(0, 3, List.of(2, 3), Acks.of(1)), new Earlier(2, 3, List.of(2), Acks.MAJORITY)));
+        List.of(new PreviousConfiguration(0, 3, List.of(2, 3), Acks.of(1)),
+            new PreviousConfiguration(2, 3, List.of(2), Acks.MAJORITY)));
     assertThat(Records.table(Records.write(table))).isEqualTo(table);
   }
 

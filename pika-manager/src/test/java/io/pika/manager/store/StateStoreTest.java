@@ -17,7 +17,7 @@ import io.pika.core.meta.TransactionResult;
 import io.pika.core.meta.WatchListener;
 import io.pika.core.meta.Write;
 import io.pika.manager.state.Change;
-import io.pika.manager.state.Counters;
+import io.pika.manager.state.cluster.Counters;
 import io.pika.testkit.disk.FakeDisk;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -15,14 +15,14 @@ import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.TableState;
-import io.pika.manager.state.AttachmentKey;
 import io.pika.manager.state.Change;
-import io.pika.manager.state.ClusterRecord;
 import io.pika.manager.state.ClusterState;
-import io.pika.manager.state.Counters;
-import io.pika.manager.state.Eras;
-import io.pika.manager.state.Replication;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.ClusterRecord;
+import io.pika.manager.state.cluster.Counters;
+import io.pika.manager.state.cluster.Eras;
+import io.pika.manager.state.table.AttachmentKey;
+import io.pika.manager.state.table.Replication;
+import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.store.Layout;
 import io.pika.manager.store.StateStore;
 import io.pika.manager.transfer.MetadataTransfer.Place;
@@ -112,7 +112,7 @@ class MetadataTransferTest {
     MetadataFile.write(file, MetadataTransfer.read(old));
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
     assertThat(MetadataFile.isOpen(file)).isFalse();
-    assertRefused(() -> MetadataFile.write(file, List.of()), "exists already");
+    assertRefused(() -> MetadataFile.write(file, List.of()), "already exists");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
     assertThat(MetadataFile.isOpen(file)).isTrue();
   }
@@ -134,23 +134,23 @@ class MetadataTransferTest {
     MetadataFile.write(file, MetadataTransfer.read(old));
     String text = Files.readString(file);
     Files.writeString(file, text.replace("t-17\"", "t-18\""));
-    assertRefused(() -> MetadataFile.read(file), "was changed");
+    assertRefused(() -> MetadataFile.read(file), "was modified");
     Files.writeString(file, text.replaceFirst("\"version\":1", "\"version\":2"));
     assertRefused(() -> MetadataFile.read(file), "version 2");
     Files.writeString(file, "# Title\n");
-    assertRefused(() -> MetadataFile.read(file), "no file of ./pika meta export");
+    assertRefused(() -> MetadataFile.read(file), "not written by ./pika meta export");
   }
 
   @Test
   void onlyAnEmptyStoreIsFilled() {
-    assertRefused(() -> MetadataTransfer.fill(old, MetadataTransfer.read(old)), "has metadata already");
+    assertRefused(() -> MetadataTransfer.fill(old, MetadataTransfer.read(old)), "already contains metadata");
     assertRefused(() -> MetadataTransfer.read(fresh), "no metadata in new");
   }
 
   @Test
   void whatNoManagerOfThisVersionUnderstandsIsNotImported() {
     List<Write.Put> newer = List.of(new Write.Put(Bytes.of("pika/2/thing"), Bytes.of("{}")));
-    assertRefused(() -> MetadataTransfer.fill(fresh, newer), "does not understand");
+    assertRefused(() -> MetadataTransfer.fill(fresh, newer), "this version cannot read");
     assertRefused(() -> MetadataTransfer.read(fresh), "no metadata in new");
   }
 
@@ -159,8 +159,8 @@ class MetadataTransferTest {
     Lease lease = fresh.store().grant(Duration.ofMinutes(1));
     new Election(fresh.store(), Layout.ELECTION).campaign(lease, Bytes.of("http://manager-1"));
     List<Write.Put> all = MetadataTransfer.read(old);
-    assertRefused(() -> MetadataTransfer.fill(fresh, all), "http://manager-1 works with new");
-    assertRefused(() -> MetadataTransfer.migrate(fresh, old), "http://manager-1 works with new");
+    assertRefused(() -> MetadataTransfer.fill(fresh, all), "http://manager-1 is using new");
+    assertRefused(() -> MetadataTransfer.migrate(fresh, old), "http://manager-1 is using new");
     lease.revoke();
     MetadataTransfer.fill(fresh, all);
   }
@@ -171,7 +171,7 @@ class MetadataTransferTest {
     fresh.store().commit(new Transaction(List.of(), List.of(new Write.Put(Layout.UNFINISHED, Bytes.of("x")),
         new Write.Put(Bytes.of("pika/1/table/0000ffff"), Bytes.of("{}")))));
     assertThatExceptionOfType(StateStore.UnknownLayout.class).isThrownBy(() -> load(fresh))
-        .withMessageContaining("repeat it");
+        .withMessageContaining("run it again");
     MetadataTransfer.fill(fresh, MetadataTransfer.read(old));
     assertThat(load(fresh).tables()).isEqualTo(load(old).tables());
   }

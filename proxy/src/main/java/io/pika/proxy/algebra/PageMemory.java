@@ -8,8 +8,8 @@ public final class PageMemory {
   private static final long MAX_BYTES = 64L << 20;
   private static final int MEMBER_BYTES = 64;
   private static final RefusalException TOO_MUCH = new RefusalException(
-      "ERR reading the operands of this command side by side would take more than " + MAX_BYTES
-          + " bytes; give it fewer keys");
+      "ERR reading the keys of this command would need more than " + MAX_BYTES
+          + " bytes of memory; use fewer keys");
 
   private long bytes;
 

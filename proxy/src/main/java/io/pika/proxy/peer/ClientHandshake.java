@@ -39,7 +39,7 @@ final class ClientHandshake extends ByteToMessageDecoder {
       if (handshake.serverProved(known, Handshake.readProof(in))) {
         context.pipeline().replace(this, "frames", then);
       } else {
-        refuse(context, "it does not know this cluster's secret");
+        refuse(context, "it has a different cluster secret");
       }
     }
   }
@@ -47,9 +47,9 @@ final class ClientHandshake extends ByteToMessageDecoder {
   private void answerHello(ChannelHandlerContext context, ByteBuf in) {
     Handshake.Hello hello = Handshake.readHello(in);
     if (hello == null) {
-      refuse(context, "what listens there is not a peer of this version");
+      refuse(context, "it does not speak this version of the peer protocol");
     } else if (hello.node() != expectedNode) {
-      refuse(context, "it says it is node " + hello.node());
+      refuse(context, "it identifies itself as node " + hello.node());
     } else {
       server = hello;
       ByteBuf answer = context.alloc().buffer(Handshake.CLIENT_BYTES);
@@ -65,7 +65,7 @@ final class ClientHandshake extends ByteToMessageDecoder {
     }
     refused = true;
     stats.handshakesRefused().increment();
-    LOG.warn("Not using the peer port {} of node {}: {}", context.channel().remoteAddress(), expectedNode,
+    LOG.warn("Cannot use peer address {} of node {}: {}", context.channel().remoteAddress(), expectedNode,
         why);
     context.close();
   }

@@ -85,7 +85,7 @@ abstract class FrameReader extends ByteToMessageDecoder {
     } else if (cause instanceof IOException) {
       LOG.debug("The connection with {} broke: {}", peer(), cause.toString());
     } else {
-      LOG.error("Closing the connection with {} over a bug", peer(), cause);
+      LOG.error("Closing the connection with {} after an internal error", peer(), cause);
     }
     context.close();
   }

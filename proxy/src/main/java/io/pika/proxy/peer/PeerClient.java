@@ -273,7 +273,7 @@ final class PeerClient {
       return;
     }
     if (address.isUnresolved()) {
-      connectFailed("its host name " + node.host() + " has no address");
+      connectFailed("cannot resolve the host name " + node.host());
       return;
     }
     int timeoutMs = Math.toIntExact(shared.options().connectTimeout().toMillis());
@@ -313,10 +313,10 @@ final class PeerClient {
       state = State.IDLE;
     }
     if (state != State.CLOSED && node.equals(tried)) {
-      LOG.info("Node {} is not reached at {}:{}: {}; next attempt in {} ms", node.id(), node.host(),
+      LOG.info("Cannot reach node {} at {}:{}: {}; next attempt in {} ms", node.id(), node.host(),
           node.peerPort(), why, backOffMs);
       connectNotBeforeMs = shared.timer().nowMs() + backOffMs;
-      backOffMs = Math.min(2 * backOffMs, shared.options().maxBackOff().toMillis());
+      backOffMs = shared.options().backoffMs().next(backOffMs);
     }
     failAllUnsent();
   }
@@ -467,7 +467,7 @@ final class PeerClient {
     Channel open = channel;
     boolean probeFailed = probedAtMs >= 0 && nowMs - probedAtMs >= PROBE_MS;
     if (!late.isEmpty() && probeFailed && nowMs - lateSinceMs >= SILENCE_MS && open != null) {
-      LOG.warn("Node {} has answered nothing for {} ms: closing the connection", node.id(),
+      LOG.warn("Node {} has not replied for {} ms: closing the connection", node.id(),
           nowMs - lateSinceMs);
       open.close();
     }

@@ -87,7 +87,7 @@ final class PeerFrame {
         && (protocol == 2 || protocol == 3) && frame.isReadable();
     boolean ranged = order == PeerRequest.Order.NONE || slotFrom == slotTo;
     if (order == null || !sound || !ranged) {
-      throw new BadFrameException("a request's header makes no sense");
+      throw new BadFrameException("malformed request header");
     }
     return new PeerRequest(table, slotFrom, slotTo, epoch, order, protocol, timeoutMs,
         frame.readRetainedSlice(frame.readableBytes()), client, tag);
@@ -105,7 +105,7 @@ final class PeerFrame {
     }
     if (status == PeerStatus.CONTINUES) {
       if (frame.readableBytes() < NUMBER_BYTES) {
-        throw new BadFrameException("a reply that continues has no number");
+        throw new BadFrameException("a partial reply has no id");
       }
       return new PeerOutcome.Continues(frame.readLong(), frame.readRetainedSlice(frame.readableBytes()));
     }

@@ -1,5 +1,6 @@
 package io.pika.proxy.peer;
 
+import io.pika.core.rate.Backoff;
 import java.time.Duration;
 
 /**
@@ -23,5 +24,9 @@ public record PeerOptions(int connections, int maxFrameBytes, int maxInFlight, l
         || maxFrameBytes < PeerFrame.REQUEST_HEADER) {
       throw new IllegalArgumentException("peer limits must be positive");
     }
+  }
+
+  Backoff backoffMs() {
+    return new Backoff(firstBackOff.toMillis(), maxBackOff.toMillis());
   }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutMs how long the sender waits for the answer
  * @param command the request exactly as the client sent it; whoever holds the record owns one reference
  * @param client 1 to {@link #MAX_CLIENT}: the request need only stay in order with those of the same number; 0: none. Needs feature
- *     level 2 and a single slot
+ *     level 2, and replaces {@code slotTo} on the wire
  * @param tag null unless the sender repeats the request after an unknown outcome. Needs feature level 2
  */
 public record PeerRequest(int table, int slotFrom, int slotTo, long epoch, Order order, int protocol,

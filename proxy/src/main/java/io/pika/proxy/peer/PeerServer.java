@@ -102,14 +102,14 @@ public final class PeerServer implements AutoCloseable {
   private void admit(Channel channel) {
     channels.add(channel);
     if (strangers.size() >= MAX_STRANGERS) {
-      refused(channel, "too many connections have not proved yet who they are");
+      refused(channel, "too many unauthenticated connections");
       return;
     }
     strangers.add(channel);
     channel.pipeline().addLast(new ServerHandshake(new Handshake(secret, self, random), this));
     timer.after(options.connectTimeout().toMillis(), () -> {
       if (strangers.contains(channel)) {
-        refused(channel, "it did not prove in time that it belongs to this cluster");
+        refused(channel, "it did not authenticate in time");
       }
     });
   }

@@ -3,7 +3,7 @@ package io.pika.proxy.peer;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Identifies a request to a serverless table across attempts, so that a compute node executes it once. See docs/internals/replay.md.
+ * Identifies a request to a serverless table across attempts, so that a compute node executes it once. See docs/internals/protocols.md.
  *
  * <pre>| session 8 | cell 4 | part 2 | sequence 8 | acknowledged 8 | attempt 4 | pipelined 1 |</pre>
  *
@@ -37,7 +37,7 @@ public record RequestTag(long session, int cell, int part, long sequence, long a
 
   static RequestTag read(ByteBuf in) throws BadFrameException {
     if (in.readableBytes() < BYTES) {
-      throw new BadFrameException("a request's header makes no sense: its tag is truncated");
+      throw new BadFrameException("malformed request header: the tag is truncated");
     }
     return new RequestTag(in.readLong(), in.readInt(), in.readUnsignedShort(), in.readLong(), in.readLong(),
         in.readInt(), in.readBoolean());

@@ -33,7 +33,7 @@ final class ServerHandshake extends ByteToMessageDecoder {
     for (int i = 0; i < magic; i++) {
       if (in.getByte(
           in.readerIndex() + i) != (byte) (Handshake.MAGIC >>> 8 * (Handshake.MAGIC_BYTES - 1 - i))) {
-        refuse(context, in, "what it said first is not a peer's greeting");
+        refuse(context, in, "it did not send a peer handshake");
         return;
       }
     }
@@ -55,7 +55,7 @@ final class ServerHandshake extends ByteToMessageDecoder {
         ? server.provedCompute(context.channel(), client)
         : null;
     if (frames == null) {
-      refuse(context, in, "it does not know this cluster's secret");
+      refuse(context, in, "it has a different cluster secret");
     } else {
       accept(context, compute.serverProof(client), frames);
     }

@@ -30,7 +30,7 @@ public final class SystemTimer implements PeerTimer, AutoCloseable {
     try {
       task.run();
     } catch (RuntimeException bug) {
-      LOG.error("What was due at some time has failed: a bug", bug);
+      LOG.error("Internal error in a scheduled task", bug);
     }
   }
 

@@ -56,7 +56,7 @@ public final class CommandReplies {
 
   private static void checkCount(Args names) {
     if (names.remaining() > MAX_NAMES) {
-      throw new RefusalException("ERR more than " + MAX_NAMES + " names of commands");
+      throw new RefusalException("ERR more than " + MAX_NAMES + " command names");
     }
   }
 

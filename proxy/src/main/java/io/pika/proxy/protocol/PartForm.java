@@ -28,7 +28,7 @@ public enum PartForm {
 
   /** The staged collection is not what it was: it expired, or the table was emptied. */
   public static final Reply.Err LOST = Reply
-      .error("TRYAGAIN the result was lost while it was being made; nothing was changed");
+      .error("TRYAGAIN the partial result was lost; nothing was changed");
 
   public Request request(List<byte[]> arguments) {
     List<byte[]> all = new ArrayList<>(arguments.size() + 2);

@@ -62,7 +62,7 @@ public final class ListDump {
     } else if (container == PACKED) {
       readAll(new Listpack(in.takePack()), in, each);
     } else {
-      throw new DamagedException("no node of a list");
+      throw new DamagedException("invalid list node");
     }
   }
 

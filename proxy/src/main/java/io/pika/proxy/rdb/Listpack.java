@@ -12,7 +12,7 @@ final class Listpack implements Packed {
     head.takeLittleEndian(2);
     if (total != bytes.length || bytes.length <= ListpackWriter.HEAD_BYTES
         || (bytes[bytes.length - 1] & 0xff) != ListpackWriter.END) {
-      throw new DamagedException("no listpack");
+      throw new DamagedException("invalid listpack");
     }
     this.in = new PackedBytes(bytes, ListpackWriter.HEAD_BYTES, bytes.length - 1);
   }
@@ -36,7 +36,7 @@ final class Listpack implements Packed {
     int start = in.at();
     int first = in.take();
     if (isString(first)) {
-      throw new DamagedException("a text in place of a number");
+      throw new DamagedException("expected a number, found a string");
     }
     long number = number(first);
     skipLength(in.at() - start);
@@ -67,7 +67,7 @@ final class Listpack implements Packed {
       case 0xf2 -> in.takeSigned(3);
       case 0xf3 -> in.takeSigned(4);
       case 0xf4 -> in.takeSigned(8);
-      default -> throw new DamagedException("no item of a listpack");
+      default -> throw new DamagedException("invalid listpack entry");
     };
   }
 
@@ -77,12 +77,12 @@ final class Listpack implements Packed {
     for (int i = 0; i < groups; i++) {
       int group = in.take();
       if (group >> 7 != (i == 0 ? 0 : 1)) {
-        throw new DamagedException("no length of an item");
+        throw new DamagedException("invalid listpack entry length");
       }
       told = told << 7 | group & 0x7f;
     }
     if (told != length) {
-      throw new DamagedException("no length of an item");
+      throw new DamagedException("invalid listpack entry length");
     }
   }
 }

@@ -24,7 +24,7 @@ final class ModuleDump {
         case FLOAT -> in.takeInt();
         case DOUBLE -> in.takeLong();
         case STRING -> in.takePack();
-        default -> throw new DamagedException("unknown tag " + tag + " in the data of a module");
+        default -> throw new DamagedException("unknown tag " + tag + " in module data");
       }
     }
     StringBuilder name = new StringBuilder();

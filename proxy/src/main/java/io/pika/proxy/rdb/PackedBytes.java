@@ -11,7 +11,7 @@ final class PackedBytes {
   /** @param end behind the last byte that items may have */
   PackedBytes(byte[] bytes, int at, int end) {
     if (at > end || end > bytes.length) {
-      throw new DamagedException("too short");
+      throw new DamagedException("truncated data");
     }
     this.bytes = bytes;
     this.at = at;
@@ -29,7 +29,7 @@ final class PackedBytes {
   /** The next byte, which stays the next. */
   int peek() {
     if (at >= end) {
-      throw new DamagedException("an item ends too late");
+      throw new DamagedException("an entry extends past the end of its container");
     }
     return bytes[at] & 0xff;
   }
@@ -42,7 +42,7 @@ final class PackedBytes {
 
   byte[] take(long count) {
     if (count < 0 || count > end - at) {
-      throw new DamagedException("an item ends too late");
+      throw new DamagedException("an entry extends past the end of its container");
     }
     at += (int) count;
     return Arrays.copyOfRange(bytes, at - (int) count, at);

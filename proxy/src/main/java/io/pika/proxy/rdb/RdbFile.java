@@ -157,10 +157,12 @@ public final class RdbFile {
     try {
       return reading.run();
     } catch (DamagedException damaged) {
-      throw new RdbDamage(in.offset(), damaged.getMessage() + " (in what begins at byte " + start + ")");
+      throw new RdbDamage(in.offset(), damaged.getMessage() + " (in the entry that starts at byte " + start
+          + ")");
     } catch (TooLongException tooLong) {
-      throw new RdbDamage(in.offset(), "a string of " + tooLong.getMessage() + " (in what begins at byte "
-          + start + "): more memory is needed for it, unless the file is damaged");
+      throw new RdbDamage(in.offset(), "a string of " + tooLong.getMessage()
+          + " (in the entry that starts at byte " + start
+          + "): it needs more memory, or the file is damaged");
     } catch (UncheckedIOException trouble) {
       throw trouble.getCause();
     }
@@ -226,12 +228,13 @@ public final class RdbFile {
     String head = new String(reader.take(MAGIC.length() + VERSION_DIGITS), StandardCharsets.ISO_8859_1);
     String digits = head.substring((head.startsWith(MAGIC) ? MAGIC : VALKEY_MAGIC).length());
     if (!head.matches("(" + MAGIC + "|" + VALKEY_MAGIC + ")\\d+")) {
-      throw new RdbDamage(0, "no RDB file: it does not begin with " + MAGIC + " and a version");
+      throw new RdbDamage(0, "not an RDB file: it does not start with " + MAGIC + " and a version");
     }
     version = Integer.parseInt(digits);
     if (version < 1 || !RdbVersion.isKnown(version)) {
-      throw new RdbDamage(MAGIC.length(), "RDB version " + version + "; versions up to "
-          + RdbVersion.MAX_REDIS + " (Redis 8.8) and " + RdbVersion.VALKEY + " (Valkey 9) are read");
+      throw new RdbDamage(MAGIC.length(), "RDB version " + version
+          + " is not supported; the newest supported are " + RdbVersion.MAX_REDIS + " (Redis 8.8) and "
+          + RdbVersion.VALKEY + " (Valkey 9)");
     }
   }
 
@@ -258,11 +261,12 @@ public final class RdbFile {
   private RdbDamage unsupported(int code) {
     long at = in.offset() - 1;
     return switch (code) {
-      case MODULE_AUX -> new RdbDamage(at, "data of a module; there are no modules here");
-      case MODULE, MODULE_2 -> new RdbDamage(at, "a key of a module's type; there are no modules here");
-      case FUNCTION_EARLY -> new RdbDamage(at, "functions of a release candidate of Redis 7.0");
-      default -> new RdbDamage(at, (code >= FIRST_OPCODE ? "an entry" : "a value")
-          + " of a kind that is not known: " + code);
+      case MODULE_AUX -> new RdbDamage(at, "the file has module data, which is not supported");
+      case MODULE, MODULE_2 -> new RdbDamage(at, "a key has a module type, which is not supported");
+      case FUNCTION_EARLY -> new RdbDamage(at,
+          "functions from a Redis 7.0 release candidate are not supported");
+      default -> new RdbDamage(at, (code >= FIRST_OPCODE ? "an entry" : "a value") + " has the unknown type "
+          + code);
     };
   }
 
@@ -274,8 +278,8 @@ public final class RdbFile {
     long told = reader.takeLong();
     if (told != 0 && told != computed) {
       HexFormat hex = HexFormat.of();
-      throw new RdbDamage(in.offset(), "the checksum of all before is " + hex.toHexDigits(computed)
-          + ", and the file says " + hex.toHexDigits(told) + ": it is damaged somewhere");
+      throw new RdbDamage(in.offset(), "the computed checksum is " + hex.toHexDigits(computed)
+          + ", but the stored checksum is " + hex.toHexDigits(told) + ": the file is damaged");
     }
   }
 }

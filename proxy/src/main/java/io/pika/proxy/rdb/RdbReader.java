@@ -85,13 +85,13 @@ public final class RdbReader {
 
   int takeByte() {
     if (left < 1) {
-      throw new DamagedException("it ends too early");
+      throw new DamagedException("unexpected end of data");
     }
     left--;
     try {
       int value = in.read();
       if (value < 0) {
-        throw new DamagedException("it ends too early");
+        throw new DamagedException("unexpected end of data");
       }
       return value;
     } catch (IOException e) {
@@ -101,7 +101,7 @@ public final class RdbReader {
 
   byte[] take(long count) {
     if (count < 0 || count > left || count > Integer.MAX_VALUE) {
-      throw new DamagedException("it ends too early");
+      throw new DamagedException("unexpected end of data");
     }
     if (count > stringBytesMax) {
       throw new TooLongException(stringBytesMax);
@@ -110,7 +110,7 @@ public final class RdbReader {
     try {
       byte[] bytes = in.readNBytes((int) count);
       if (bytes.length < count) {
-        throw new DamagedException("it ends too early");
+        throw new DamagedException("unexpected end of data");
       }
       return bytes;
     } catch (IOException e) {
@@ -121,7 +121,7 @@ public final class RdbReader {
   public RdbType takeType() {
     RdbType type = RdbType.of(takeByte(), version);
     if (type == null) {
-      throw new DamagedException("a form that is not known");
+      throw new DamagedException("unknown value type");
     }
     return type;
   }
@@ -135,7 +135,7 @@ public final class RdbReader {
   long takeCount() {
     long count = takeLength();
     if (count < 0 || count > left) {
-      throw new DamagedException("more parts than bytes");
+      throw new DamagedException("an element count exceeds the remaining bytes");
     }
     return count;
   }
@@ -193,7 +193,7 @@ public final class RdbReader {
       default -> switch (first) {
         case 0x80 -> bigEndian(4);
         case 0x81 -> bigEndian(8);
-        default -> throw new DamagedException("no length");
+        default -> throw new DamagedException("invalid length encoding");
       };
     };
   }
@@ -202,7 +202,7 @@ public final class RdbReader {
     long small = takeLength();
     long length = takeLength();
     if (small < 0 || small > left || length < 0 || length > small * STRETCH_MAX) {
-      throw new DamagedException("no compressed string");
+      throw new DamagedException("invalid compressed string");
     }
     if (length > Math.min(stringBytesMax, Integer.MAX_VALUE - 64)) {
       throw new TooLongException(stringBytesMax);
@@ -210,7 +210,7 @@ public final class RdbReader {
     byte[] packed = take(small);
     byte[] value = Lzf.decompress(packed, 0, packed.length, (int) length);
     if (value == null) {
-      throw new DamagedException("no compressed string");
+      throw new DamagedException("invalid compressed string");
     }
     return value;
   }

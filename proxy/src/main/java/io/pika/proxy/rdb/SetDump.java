@@ -91,7 +91,7 @@ public final class SetDump {
     long count = set.takeLittleEndian(4);
     boolean known = width == 2 || width == 4 || width == 8;
     if (!known || count == 0 || bytes.length != INTSET_HEAD_BYTES + count * width) {
-      throw new DamagedException("no intset");
+      throw new DamagedException("invalid intset");
     }
     for (long left = count; left > 0; left--) {
       byte[] member = Numbers.format(set.takeSigned((int) width));

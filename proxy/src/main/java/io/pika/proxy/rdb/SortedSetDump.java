@@ -103,7 +103,7 @@ public final class SortedSetDump {
 
   private static double checked(double score) {
     if (Double.isNaN(score)) {
-      throw new DamagedException("a score that is no number");
+      throw new DamagedException("a score is not a number");
     }
     return score;
   }

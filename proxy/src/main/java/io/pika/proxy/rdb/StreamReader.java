@@ -44,7 +44,7 @@ public final class StreamReader {
     }
     Facts facts = takeFacts(second);
     if (facts.length() != length || last.compareTo(facts.last()) > 0) {
-      throw new DamagedException("not the stream's length, or last ID");
+      throw new DamagedException("wrong stream length or last ID");
     }
     sink.facts(facts);
     for (long left = in.takeCount(); left > 0; left--) {
@@ -80,7 +80,7 @@ public final class StreamReader {
     long deleted = items.nextLong();
     List<byte[]> fields = takeFields(items);
     if (items.nextLong() != 0) {
-      throw new DamagedException("no head of a stream's node");
+      throw new DamagedException("invalid stream node header");
     }
     while (items.hasNext()) {
       long flags = items.nextLong();
@@ -94,14 +94,14 @@ public final class StreamReader {
       }
     }
     if (live != 0 || deleted != 0) {
-      throw new DamagedException("not the count of a stream's node");
+      throw new DamagedException("wrong entry count in a stream node");
     }
   }
 
   private static long takeFieldCount(Listpack items) {
     long count = items.nextLong();
     if (count > MAX_FIELDS) {
-      throw new DamagedException("more than " + MAX_FIELDS + " fields in a stream's entry");
+      throw new DamagedException("more than " + MAX_FIELDS + " fields in a stream entry");
     }
     return count;
   }
@@ -123,7 +123,7 @@ public final class StreamReader {
       fieldsAndValues.add(items.next());
     }
     if (count < 1 || items.nextLong() != StreamWriter.itemsOf(count, sameFields)) {
-      throw new DamagedException("not the length of a stream's entry");
+      throw new DamagedException("wrong length of a stream entry");
     }
     return new Entry(id, fieldsAndValues);
   }
@@ -131,7 +131,7 @@ public final class StreamReader {
   private void give(Entry entry) {
     boolean ascends = last.compareTo(entry.id()) < 0;
     if (!ascends) {
-      throw new DamagedException("IDs that do not ascend");
+      throw new DamagedException("stream IDs are not in ascending order");
     }
     first = length == 0 ? entry.id() : first;
     last = entry.id();
@@ -184,7 +184,7 @@ public final class StreamReader {
       pending--;
     }
     if (pending != 0) {
-      throw new DamagedException("pending entries without consumer");
+      throw new DamagedException("pending entries have no consumer");
     }
   }
 
@@ -192,7 +192,7 @@ public final class StreamReader {
     long count = in.takeCount();
     for (long left = count; left > 0; left--) {
       if (!sink.owned(takeRawId(in.take(ID_BYTES)))) {
-        throw new DamagedException("a consumer's entry that is not pending");
+        throw new DamagedException("a consumer owns an entry that is not pending");
       }
     }
     return count;
@@ -220,7 +220,7 @@ public final class StreamReader {
 
   private static Id takeRawId(byte[] bytes) {
     if (bytes.length != ID_BYTES) {
-      throw new DamagedException("no ID");
+      throw new DamagedException("invalid stream ID");
     }
     return new Id(bigEndian(Arrays.copyOf(bytes, 8)), bigEndian(Arrays.copyOfRange(bytes, 8, ID_BYTES)));
   }

@@ -24,7 +24,7 @@ final class Ziplist implements Packed {
     PackedBytes head = new PackedBytes(bytes, 0, bytes.length);
     long total = head.takeLittleEndian(4);
     if (total != bytes.length || bytes.length <= HEAD_BYTES || (bytes[bytes.length - 1] & 0xff) != END) {
-      throw new DamagedException("no ziplist");
+      throw new DamagedException("invalid ziplist");
     }
     this.in = new PackedBytes(bytes, HEAD_BYTES, bytes.length - 1);
   }
@@ -39,7 +39,7 @@ final class Ziplist implements Packed {
     int start = in.at();
     int told = in.take();
     if ((told == LONG_LENGTH ? in.takeLittleEndian(4) : told) != before) {
-      throw new DamagedException("no length of the item before");
+      throw new DamagedException("invalid previous-entry length in a ziplist");
     }
     int first = in.take();
     byte[] item = switch (first >> 6) {
@@ -54,7 +54,7 @@ final class Ziplist implements Packed {
 
   private byte[] longString(int first) {
     if (first != 0x80) {
-      throw new DamagedException("no item of a ziplist");
+      throw new DamagedException("invalid ziplist entry");
     }
     return in.take(Integer.reverseBytes((int) in.takeLittleEndian(4)) & 0xffffffffL);
   }
@@ -68,7 +68,7 @@ final class Ziplist implements Packed {
       case 0xfe -> in.takeSigned(1);
       default -> {
         if (first < 0xf1 || first > 0xfd) {
-          throw new DamagedException("no item of a ziplist");
+          throw new DamagedException("invalid ziplist entry");
         }
         yield first - 0xf1;
       }

@@ -17,7 +17,7 @@ final class Zipmap implements Packed {
 
   Zipmap(byte[] bytes) {
     if (bytes.length < 2 || (bytes[bytes.length - 1] & 0xff) != END) {
-      throw new DamagedException("no zipmap");
+      throw new DamagedException("invalid zipmap");
     }
     this.in = new PackedBytes(bytes, 1, bytes.length - 1);
   }
@@ -31,7 +31,7 @@ final class Zipmap implements Packed {
   public byte[] next() {
     int told = in.take();
     if (told == END) {
-      throw new DamagedException("it ends too early");
+      throw new DamagedException("unexpected end of data");
     }
     long length = told == LONG_LENGTH ? in.takeLittleEndian(4) : told;
     int unused = atField ? 0 : in.take();

@@ -55,8 +55,8 @@ final class CarriedStrings {
       throw new RefusalException(error);
     }
     if (Answers.number(length) > atMost) {
-      throw new RefusalException("ERR the strings that this command reads in other slots are longer than "
-          + MAX_BYTES + " bytes together; put its keys together with a hash tag");
+      throw new RefusalException("ERR this command reads more than " + MAX_BYTES
+          + " bytes of strings from other slots; give its keys the same hash tag");
     }
     byte[] value = Answers.bytesOrNull(calls.call(key, Request.of(PartForm.bytes("GET"), key)));
     if (value == null) {

@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
  * <p>RENAME, RENAMENX, MSETNX, LMOVE and RPOPLPUSH are not among them: cut in two, they would lose or double what a client
  * was told is safe, or break a condition that is all their meaning.
  *
- * <p>See docs/internals/commands.md.
+ * <p>From feature level 2, {@link Router} runs SMOVE as a transaction instead.
+ *
+ * <p>See docs/internals/engine.md.
  */
 public final class CrossSlotCommands {
   private static final Logger LOG = LoggerFactory.getLogger(CrossSlotCommands.class);
@@ -34,9 +36,9 @@ public final class CrossSlotCommands {
       Command.GEORADIUS, Command.GEORADIUSBYMEMBER, Command.PFCOUNT, Command.PFMERGE, Command.BITOP,
       Command.LCS, Command.SMOVE, Command.COPY);
   private static final Reply.Err FAILED = Reply
-      .error("ERR this command failed inside the server; the log says why");
+      .error("ERR internal error, see the node's log");
   private static final Reply.Err TOO_MANY = Reply
-      .error("TRYAGAIN too many commands over several slots are under way at this node");
+      .error("TRYAGAIN too many cross-slot commands are running on this node");
 
   private final SlotCaller caller;
   private final Executor executor;
@@ -91,7 +93,7 @@ public final class CrossSlotCommands {
     } catch (RefusalException refused) {
       return refused.reply();
     } catch (RuntimeException bug) {
-      LOG.error("{} over several slots failed", request, bug);
+      LOG.error("Cross-slot command {} failed", request, bug);
       return FAILED;
     }
   }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Sends the fast-path frames of serverless tables. If the reply to a frame with writes is lost, its commands are replayed one by one,
+ * Sends the frames of serverless tables. If the reply to a frame with writes is lost, its commands are replayed one by one,
  * because the new writer may lead only some of their slots, and may have to fetch data. Thread-safe.
  */
 final class FrameReplays {
@@ -37,14 +37,16 @@ final class FrameReplays {
 
   /** Takes over the part's frame. After a replay, the callback finds the replies in {@link SplitStreak.Part#replayed}. */
   void send(Table table, SplitStreak.Part part, int protocol, Upstream.Callback done) {
+    int timeoutMs = options.attemptMs(table, activator.timeoutMs());
+    part.longReplies = number -> new RemotePieces(upstream, new RemotePieces.Origin(table.id(), part.slotFrom,
+        table.range(part.slotFrom), protocol, Math.toIntExact(options.broadcastTimeout().toMillis())),
+        number);
     if (!part.writes) {
-      upstream.send(part.node,
-          part.request(table.id(), protocol, options.attemptMs(table, 0), RequestTag.REPEATABLE), done);
+      upstream.send(part.node, part.request(table.id(), protocol, timeoutMs, RequestTag.REPEATABLE), done);
       return;
     }
     RequestId id = ids.open(table.id(), 0);
-    ByteBuf requests = StreakFrame.requests(part.frame).retain();
-    int timeoutMs = options.attemptMs(table, activator.timeoutMs());
+    ByteBuf frame = part.frame.slice().retain();
     long deadlineMs = timer.nowMs() + timeoutMs;
     upstream.send(part.node, part.request(table.id(), protocol, timeoutMs, id.tag()), outcome -> {
       Runnable finish = () -> {
@@ -53,24 +55,25 @@ final class FrameReplays {
       };
       try {
         if (id.attempted(outcome)) {
-          replay(table, part, Unpooled.wrappedBuffer(ByteBufUtil.getBytes(requests)), protocol, id,
+          replay(table, part, Unpooled.wrappedBuffer(ByteBufUtil.getBytes(frame)), protocol, id,
               deadlineMs, finish);
         } else {
           finish.run();
         }
       } finally {
-        requests.release();
+        frame.release();
       }
     });
   }
 
-  private void replay(Table table, SplitStreak.Part part, ByteBuf requests, int protocol, RequestId frame,
+  private void replay(Table table, SplitStreak.Part part, ByteBuf frame, int protocol, RequestId id,
       long deadlineMs, Runnable finish) {
+    List<StreakFrame.Routed> commands = StreakFrame.commands(frame);
     Reply[] replies = new Reply[part.commands];
     AtomicInteger missing = new AtomicInteger(replies.length);
     for (int i = 0; i < replies.length; i++) {
       int position = i;
-      slots.replay(table, Waits.parse(requests), protocol, frame.part(position + 1), deadlineMs, reply -> {
+      slots.replay(table, commands.get(i), protocol, id.part(position + 1), deadlineMs, reply -> {
         replies[position] = reply;
         if (missing.decrementAndGet() == 0) {
           part.replayed = List.of(replies);

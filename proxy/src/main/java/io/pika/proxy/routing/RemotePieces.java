@@ -2,25 +2,19 @@ package io.pika.proxy.routing;
 
 import io.netty.buffer.ByteBuf;
 import io.pika.core.model.SlotRange;
+import io.pika.proxy.peer.PeerOperation;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.Upstream;
-import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.PieceSource;
 import io.pika.proxy.protocol.Request;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A long reply that another node makes. Each piece is a small request of its own, over the connection that the first one
  * came on, so that others' requests pass between the pieces. The node that makes it knows the reply by its number, on that
- * connection alone. Like {@link Waits}, these are requests that no client can send:
- *
- * <pre>
- * WAIT PIECE number 8 |
- * WAIT GIVEUP number 8 |
- * </pre>
+ * connection alone. See {@link PeerOperation.NextPiece}.
  */
 public final class RemotePieces implements PieceSource {
   public static final String PIECE = "PIECE";
@@ -43,10 +37,15 @@ public final class RemotePieces implements PieceSource {
   record Origin(int table, int slot, SlotRange range, int protocol, int timeoutMs) {}
 
   RemotePieces(Upstream upstream, Origin origin, PeerOutcome.Continues begun) {
+    this(upstream, origin, begun.reply());
+    this.first = begun.bytes();
+  }
+
+  /** For a reply of which no piece has come yet. */
+  RemotePieces(Upstream upstream, Origin origin, long number) {
     this.upstream = upstream;
     this.origin = origin;
-    this.number = begun.reply();
-    this.first = begun.bytes();
+    this.number = number;
   }
 
   /** What a piece's request is about; {@code request} must be one. */
@@ -60,7 +59,7 @@ public final class RemotePieces implements PieceSource {
     if (there != null) {
       receiver.take(new Piece.Next(there));
     } else {
-      send(PIECE, outcome -> receiver.take(piece(outcome)));
+      send(new PeerOperation.NextPiece(number), outcome -> receiver.take(piece(outcome)));
     }
   }
 
@@ -79,18 +78,16 @@ public final class RemotePieces implements PieceSource {
       }
       case PeerOutcome.Refused _,PeerOutcome.NotSent _,PeerOutcome.Unknown _ -> {
         close();
-        yield new Piece.Broken("node " + origin.range.leader() + " did not go on with it: " + outcome);
+        yield new Piece.Broken(
+            "node " + origin.range.leader() + " did not send the rest of the reply: " + outcome);
       }
     };
   }
 
-  private void send(String what, Upstream.Callback callback) {
-    byte[] name = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-    Request request = Request.of(Command.WAIT.redisName().getBytes(StandardCharsets.US_ASCII),
-        what.getBytes(StandardCharsets.US_ASCII), name, new byte[0]);
+  private void send(PeerOperation operation, Upstream.Callback callback) {
     upstream.send(origin.range.leader(),
         new PeerRequest(origin.table, origin.slot, origin.slot, origin.range.epoch(), PeerRequest.Order.NONE,
-            origin.protocol, origin.timeoutMs, request.raw()),
+            origin.protocol, origin.timeoutMs, operation.encode().raw()),
         callback);
   }
 
@@ -108,7 +105,7 @@ public final class RemotePieces implements PieceSource {
       there.release();
     }
     if (end()) {
-      send(GIVE_UP, outcome -> {
+      send(new PeerOperation.DiscardReply(number), outcome -> {
         switch (outcome) {
           case PeerOutcome.Answered(ByteBuf bytes) -> bytes.release();
           case PeerOutcome.Continues(long _, ByteBuf bytes) -> bytes.release();

@@ -14,7 +14,7 @@ import java.util.List;
  */
 public final class ReplyReader {
   public static final Reply.Err NONSENSE = Reply
-      .error("IOERR the slot's leader sent a reply that makes no sense");
+      .error("IOERR the slot's leader sent a malformed reply");
 
   private static final int MAX_LINE = 64 << 10;
   /** The shortest element, a null of RESP3. */

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers the requests to serverless tables, in one session per active table. Thread-safe. See docs/internals/replay.md. */
+/** Numbers the requests to serverless tables, in one session per active table. Thread-safe. See docs/internals/protocols.md. */
 final class RequestIds {
   private final Topology topology;
   private final RandomGenerator random;

@@ -13,7 +13,7 @@ public final class RouteErrors {
           + " use a hash tag, or run 'pika table cross-slot TABLE atomic'");
   static final Reply.Err NOT_SERVED = Reply.error("CLUSTERDOWN Hash slot not served");
   static final Reply.Err OVERFLOW = Reply.error("TRYAGAIN too many requests are waiting for this slot");
-  static final Reply.Err OVERLOADED = Reply.error("TRYAGAIN the slot's leader has too much to do");
+  static final Reply.Err OVERLOADED = Reply.error("TRYAGAIN the slot's leader is overloaded");
   public static final Reply.Err DROPPED = Reply.error("ERR this table was dropped; select another one");
   static final Reply.Err BLOCKED = Reply.error("ERR this table is blocked by its operator");
 

@@ -1,6 +1,7 @@
 package io.pika.proxy.routing;
 
 import io.pika.core.model.CrossSlot;
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Table;
 import io.pika.core.topology.Topology;
 import io.pika.proxy.activation.Activator;
@@ -62,7 +63,8 @@ public final class Router {
   private final Broadcast broadcast;
   private final CrossSlotCommands crossSlot;
   private final Supplier<StreakRouter> streaks;
-  private volatile Coordinator coordinator = (_, request, _, sink) -> refuse(request, sink);
+  private final Topology topology;
+  private volatile @Nullable Coordinator coordinator;
 
   /** Runs a request atomically over all slots of a table. Takes over the request, and never blocks. */
   public interface Coordinator {
@@ -91,6 +93,7 @@ public final class Router {
   public Router(int self, Topology topology, LocalExecutor local, Executor blocking, Executor crossing,
       Upstream upstream, PeerTimer timer, RandomGenerator random, RouterOptions options,
       Activator activator) {
+    this.topology = topology;
     this.activator = activator;
     RequestIds ids = new RequestIds(topology, random, stats);
     slots = new SlotRouter(self, topology, local, blocking, upstream, timer, options, stats,
@@ -113,8 +116,9 @@ public final class Router {
 
   /** Runs a request as a cross-slot transaction, if its table allows that. The session must run it alone. Takes over the request. */
   public void coordinate(Table table, Request request, int protocol, ReplySink sink) {
-    if (table.crossSlot() == CrossSlot.ATOMIC) {
-      coordinator.submit(table, request, protocol, sink);
+    Coordinator transactions = coordinator;
+    if (table.crossSlot() == CrossSlot.ATOMIC && transactions != null) {
+      transactions.submit(table, request, protocol, sink);
     } else {
       refuse(request, sink);
     }
@@ -215,11 +219,18 @@ public final class Router {
 
   /** Several keys in one slot. Arguments that hold no keys make no sense in any slot: the first one says so. */
   private void routeToOneSlot(Table table, Request request, int protocol, LocalBatch batch, ReplySink sink) {
-    if (CrossSlotCommands.takes(table, request)) {
-      routeOverSlots(table, request, protocol, sink);
+    if (!CrossSlotCommands.takes(table, request)) {
+      routeByKeys(table, request, request, protocol, batch, sink);
       return;
     }
-    routeByKeys(table, request, request, protocol, batch, sink);
+    Coordinator transactions = coordinator;
+    // In steps, two opposite moves of one member can remove it from both sets.
+    if (request.command() == Command.SMOVE && transactions != null
+        && topology.config().featureLevel() >= FeatureLevel.SERVERLESS) {
+      transactions.submit(table, request, protocol, sink);
+    } else {
+      routeOverSlots(table, request, protocol, sink);
+    }
   }
 
   /** Waits for a wake first, so that the command does not occupy a thread that other tables need. */

@@ -1,6 +1,7 @@
 package io.pika.proxy.routing;
 
 import io.pika.core.model.Table;
+import io.pika.core.rate.Backoff;
 import io.pika.proxy.protocol.Reply;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -41,6 +42,10 @@ public record RouterOptions(Duration timeout, Duration broadcastTimeout, int max
   int attemptMs(@Nullable Table table, long remainingMs) {
     long ms = table != null && table.isServerless() ? Math.max(timeout.toMillis(), remainingMs) : remainingMs;
     return Math.clamp(ms, 1, Integer.MAX_VALUE);
+  }
+
+  Backoff backoffMs() {
+    return new Backoff(firstBackOff.toMillis(), maxBackOff.toMillis());
   }
 
   /** What MGET answers when there is more than {@code maxValuesBytes}, at a leader or merged. */

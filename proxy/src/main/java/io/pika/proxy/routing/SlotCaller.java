@@ -30,7 +30,7 @@ final class SlotCaller {
   private static final Duration LONGEST = Duration.ofMinutes(10);
   /** How much longer than its deadline an answer is waited for: peers tell of the deadline themselves. */
   private static final long SLACK_MS = 1_000;
-  private static final Reply.Err STOPPING = Reply.error("ERR this node is being stopped");
+  private static final Reply.Err STOPPING = Reply.error("ERR this node is shutting down");
 
   private final int self;
   private final Topology topology;
@@ -147,7 +147,7 @@ final class SlotCaller {
         }
         stats.retried().increment();
         pause(range, backOffMs);
-        backOffMs = Math.min(2 * backOffMs, options.maxBackOff().toMillis());
+        backOffMs = options.backoffMs().next(backOffMs);
       }
     }
 

@@ -12,6 +12,7 @@ import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.StreakFrame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -114,9 +115,10 @@ final class SlotRouter {
     enter(table, routed, before, nowMs);
   }
 
-  /** Replays one command of a fast-path frame. The commands of a frame share a client number, which keeps them in order. */
-  void replay(Table table, Request request, int protocol, RequestId id, long deadlineMs, ReplySink sink) {
-    Routed routed = new Routed(this, table.id(), table.slotOf(request.arg(1)), request, protocol, sink,
+  /** Replays one command of a frame. The commands of a frame share a client number, which keeps them in order. */
+  void replay(Table table, StreakFrame.Routed command, int protocol, RequestId id, long deadlineMs,
+      ReplySink sink) {
+    Routed routed = new Routed(this, table.id(), command.slot(), command.request(), protocol, sink,
         deadlineMs, table.partitionVersion());
     routed.client = 1 + Math.floorMod(id.tag().sequence(), PeerRequest.MAX_CLIENT);
     routed.id = id;
@@ -244,7 +246,7 @@ final class SlotRouter {
       lane.backOffMs = Lane.QUICK_RETRY_MS;
     } else {
       lane.retryAtMs = nowMs + lane.backOffMs;
-      lane.backOffMs = Math.min(2 * lane.backOffMs, options.maxBackOff().toMillis());
+      lane.backOffMs = options.backoffMs().next(lane.backOffMs);
     }
   }
 
@@ -470,7 +472,7 @@ final class SlotRouter {
     synchronized (stripe) {
       lane.executing = false;
       lane.retryAtMs = timer.nowMs() + lane.backOffMs;
-      lane.backOffMs = Math.min(2 * lane.backOffMs, options.maxBackOff().toMillis());
+      lane.backOffMs = options.backoffMs().next(lane.backOffMs);
       if (!lane.waiting.isEmpty()) {
         Routed first = unpark(lane);
         after.add(() -> first.finish(RouteErrors.OVERLOADED));

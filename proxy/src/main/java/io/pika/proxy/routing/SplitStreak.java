@@ -11,12 +11,15 @@ import io.pika.proxy.peer.RequestTag;
 import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Access;
 import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.PieceSource;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.RequestUnits;
 import io.pika.proxy.protocol.StreakFrame;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A streak that the {@link StreakRouter} has cut, and what came of its parts. */
@@ -25,6 +28,9 @@ public final class SplitStreak {
   private static final PeerOutcome FAILED = new PeerOutcome.Refused(PeerStatus.TROUBLE, 0);
   /** What a leader has left undone, it has refused. */
   private static final PeerOutcome LEFT = new PeerOutcome.Refused(PeerStatus.NOT_LEADER, 0);
+  /** A longer reply is handed on as it is, instead of being copied next to others. */
+  private static final int MAX_COPIED_BYTES = 1 << 20;
+  private static final int MAX_NIL_BYTES = "$-1\r\n".length();
 
   private final Table table;
   private final List<Part> parts;
@@ -49,6 +55,10 @@ public final class SplitStreak {
     int rows;
     int requestBytes;
     boolean writes;
+    /** Not 0 if the leader may also use its general path. */
+    int client;
+    /** Opens a long reply by its number. Null on a classic table, whose frames have none. */
+    @Nullable LongFunction<PieceSource> longReplies;
     /** The replies of all its commands if the frame was replayed; otherwise empty. */
     List<Reply> replayed = List.of();
     ByteBuf frame = Unpooled.EMPTY_BUFFER;
@@ -65,6 +75,12 @@ public final class SplitStreak {
       this.way = way;
     }
 
+    void count(int commandRows, int bytes) {
+      commands++;
+      rows += commandRows;
+      requestBytes += bytes;
+    }
+
     void route(int slot, long slotsEpoch) {
       StreakFrame.route(frame, rows++, slot, slotsEpoch);
       epoch = slot < slotFrom ? slotsEpoch : epoch;
@@ -74,7 +90,7 @@ public final class SplitStreak {
 
     PeerRequest request(int table, int protocol, int timeoutMs, @Nullable RequestTag tag) {
       return new PeerRequest(table, slotFrom, slotTo, epoch, PeerRequest.Order.NONE, protocol, timeoutMs,
-          frame, 0, tag);
+          frame, client, tag);
     }
 
     private void take(PeerOutcome outcome) {
@@ -97,16 +113,49 @@ public final class SplitStreak {
     }
 
     private int length() {
-      return replies.readerIndex() + replyEnds[next] - from();
+      return replyEnds[next] - (next == 0 ? 0 : replyEnds[next - 1]);
     }
 
     private boolean hasReply() {
       return next < replyEnds.length;
     }
 
-    /** A leader that has lost its log or its lease answers all with an error. */
-    private boolean hasSucceeded() {
-      return hasReply() && replies.getByte(from()) != '-';
+    /** Whether the next reply can be sent and billed together with others. Errors are counted, and an empty poll is free. */
+    private boolean hasPlainReply(Command command) {
+      if (!hasReply()) {
+        return false;
+      }
+      byte first = replies.getByte(from());
+      int length = length();
+      return first != '-' && !StreakFrame.isMarker(first) && length <= MAX_COPIED_BYTES
+          && (length > MAX_NIL_BYTES || !RequestUnits.isPoll(command));
+    }
+
+    /** The next reply by itself. Null if its command has not run. */
+    private @Nullable Reply reply() {
+      return StreakFrame.isMarker(replies.getByte(from()))
+          ? longReply()
+          : new Reply.Raw(replies.retainedSlice(from(), length()));
+    }
+
+    private @Nullable Reply longReply() {
+      OptionalLong number = StreakFrame.longReply(replies, from(), length());
+      return number.isEmpty() || longReplies == null
+          ? null
+          : new Reply.InPieces(longReplies.apply(number.getAsLong()));
+    }
+
+    private void release() {
+      for (int i = next; i < replayed.size(); i++) {
+        replayed.get(i).release();
+      }
+      for (; hasReply(); next++) {
+        Reply unread = longReply();
+        if (unread != null) {
+          unread.release();
+        }
+      }
+      replies.release();
     }
   }
 
@@ -115,7 +164,7 @@ public final class SplitStreak {
     /** Some have run. Takes over their replies. */
     void ran(int from, int to, Command[] commands, ByteBuf replies);
 
-    /** One has failed, may have failed, or was replayed. Takes over the reply. */
+    /** One has failed, may have failed, was replayed, or has a reply that needs its own place. Takes over the reply. */
     void failed(int from, int to, Reply reply);
 
     /** One has done nothing, and is to be routed as any request. */
@@ -150,6 +199,17 @@ public final class SplitStreak {
     };
   }
 
+  /** Whether a leader has left commands to be sent again because they need its general path. */
+  public boolean isDeclined() {
+    return parts.stream().anyMatch(part -> part.client == 0
+        || (part.others.equals(LEFT) && part.replyEnds.length < part.commands));
+  }
+
+  /** In place of sending it. */
+  public void discard() {
+    parts.forEach(part -> part.frame.release());
+  }
+
   /** Of all its requests. */
   public int requestBytes() {
     return from(commands.length);
@@ -173,13 +233,11 @@ public final class SplitStreak {
   public void gather(ByteBufAllocator allocator, Gathering gathering) {
     for (int i = 0; i < commands.length;) {
       Part part = partOf.get(i);
-      if (part.hasSucceeded()) {
+      if (part.hasPlainReply(commands[i])) {
         i = gatherReplies(i, allocator, gathering);
         continue;
       }
-      Reply reply = part.hasReply()
-          ? new Reply.Raw(part.replies.retainedSlice(part.from(), part.length()))
-          : unanswered(commands[i], part);
+      Reply reply = part.hasReply() ? part.reply() : unanswered(commands[i], part);
       part.next++;
       if (reply == null) {
         gathering.left(from(i), from(++i));
@@ -189,16 +247,12 @@ public final class SplitStreak {
     }
   }
 
-  /** Null: the command is routed again. That includes a read that timed out at a compute node, which is about to be replaced. */
+  /** Null: the command is routed again. */
   private @Nullable Reply unanswered(Command command, Part part) {
     if (!part.replayed.isEmpty()) {
       return part.replayed.get(part.next);
     }
-    PeerOutcome outcome = part.others;
-    boolean reads = command.access() == Access.READ;
-    return table.isServerless() && !part.writes && outcome instanceof PeerOutcome.Unknown
-        ? null
-        : Outcomes.lastWord(outcome, reads, stats);
+    return Outcomes.lastWord(part.others, !part.writes || command.access() == Access.READ, stats);
   }
 
   /** Returns the first command that has none. */
@@ -207,16 +261,20 @@ public final class SplitStreak {
     for (Part part : parts) {
       bytes += part.hasReply() ? part.replies.writerIndex() - part.from() : 0;
     }
-    ByteBuf out = allocator.directBuffer(first == 0 ? bytes : 0);
+    ByteBuf out = allocator.directBuffer(first == 0 ? Math.min(bytes, MAX_COPIED_BYTES) : 0);
     int end = first;
     requestUnits = 0;
     try {
-      for (; end < commands.length && partOf.get(end).hasSucceeded(); end++) {
+      while (end < commands.length && partOf.get(end).hasPlainReply(commands[end])) {
         Part part = partOf.get(end);
-        out.writeBytes(part.replies, part.from(), part.length());
-        lastRequestUnits = RequestUnits.of(commands[end], (long) from(end + 1) - from(end) + part.length());
-        requestUnits += lastRequestUnits;
-        part.next++;
+        int start = part.from();
+        do {
+          lastRequestUnits = RequestUnits.of(commands[end], (long) from(end + 1) - from(end) + part.length());
+          requestUnits += lastRequestUnits;
+          part.next++;
+          end++;
+        } while (end < commands.length && partOf.get(end) == part && part.hasPlainReply(commands[end]));
+        out.writeBytes(part.replies, start, part.from() - start);
       }
     } catch (OutOfMemoryError full) {
       out.release();
@@ -228,11 +286,6 @@ public final class SplitStreak {
 
   /** In any case, when all parts have their outcomes. */
   public void release() {
-    for (Part part : parts) {
-      part.replies.release();
-      for (int i = part.next; i < part.replayed.size(); i++) {
-        part.replayed.get(i).release();
-      }
-    }
+    parts.forEach(Part::release);
   }
 }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreakRouter {
   /** Fewer are forwarded one by one as cheaply. */
   private static final int LEAST_COMMANDS = 4;
+  private static final int WAITING_COMMANDS = 32;
   /** With the request that reaches so many it ends: a leader has room for about as many at a time. */
   private static final int MOST_ROWS = StreakRequests.MOST / 2;
 
@@ -56,9 +57,41 @@ public final class StreakRouter {
   /** The same, up to the first request that the filter does not admit. */
   public @Nullable SplitStreak cut(Table table, ByteBuf in, StreakRequests.Filter filter,
       ByteBufAllocator allocator) {
-    if (Activator.isInactive(table)) {
-      return null;
+    return Activator.isInactive(table) ? null : cut(table, in, filter, null, allocator);
+  }
+
+  /** The same for a serverless table, whose frames take any command of one slot. */
+  public @Nullable SplitStreak cutFrames(Table table, ByteBuf in, FrameSender sender,
+      ByteBufAllocator allocator) {
+    return Activator.isInactive(table) || !mayBeginFrame(in, sender)
+        ? null
+        : cut(table, in, sender.filter(), sender, allocator);
+  }
+
+  /** Reads are short, so trying to cut them is cheaper than parsing some of them first. */
+  private static boolean mayBeginFrame(ByteBuf in, FrameSender sender) {
+    return StreakRequests.beginsWithRead(in)
+        ? sender.mayBeginWith(Command.GET)
+        : ParsedCommands.startsWith(LEAST_COMMANDS, in, sender);
+  }
+
+  /**
+   * Whether the input should wait for the session's unanswered requests, so that {@link #cutFrames} can take it. It should if it starts with
+   * many commands for a frame, or holds nothing else and many requests are unanswered.
+   */
+  public boolean isWorthWaiting(Table table, ByteBuf in, FrameSender sender, int unanswered) {
+    int least = unanswered < WAITING_COMMANDS ? WAITING_COMMANDS : LEAST_COMMANDS;
+    if (Activator.isInactive(table) || !ParsedCommands.startsWith(least, in, sender)) {
+      return false;
     }
+    List<ParsedCommands.Parsed> commands = ParsedCommands.read(table, in, 0, WAITING_COMMANDS, sender);
+    ParsedCommands.release(commands);
+    return commands.size() == WAITING_COMMANDS
+        || (commands.size() >= least && ParsedCommands.endsAt(commands.getLast().end(), in, sender));
+  }
+
+  private @Nullable SplitStreak cut(Table table, ByteBuf in, StreakRequests.Filter filter,
+      @Nullable FrameSender sender, ByteBufAllocator allocator) {
     requests.keep(0);
     requests.open(in);
     List<SplitStreak.Part> parts = new ArrayList<>();
@@ -69,19 +102,36 @@ public final class StreakRouter {
       if (part == null) {
         break;
       }
-      part.commands++;
+      part.count(requests.size() - rows, requests.from(requests.size()) - requests.from(rows));
       part.writes |= requests.command(rows).spec().mayWrite();
-      part.rows += requests.size() - rows;
-      part.requestBytes += requests.from(requests.size()) - requests.from(rows);
       partOf.add(part);
       rows = requests.size();
     }
-    boolean isAll = requests.from(rows) == in.readableBytes();
-    if (partOf.size() < (isAll ? LEAST_COMMANDS : 2 * LEAST_COMMANDS)
-        || parts.size() == 1 && parts.getFirst().node == self) {
-      return null;
+    List<ParsedCommands.Parsed> parsed = sender == null
+        ? List.of()
+        : ParsedCommands.read(table, in, requests.from(rows), MOST_ROWS - rows, sender);
+    try {
+      for (ParsedCommands.Parsed command : parsed) {
+        int node = table.range(command.slot()).leader();
+        SplitStreak.Part part = part(parts, node,
+            node == self ? 0 : upstream.way(table.id(), command.slot()));
+        part.count(StreakFrame.rowsOf(command.forwarded()), command.forwarded().rawLength());
+        part.writes |= command.writes();
+        partOf.add(part);
+      }
+      int end = parsed.isEmpty() ? requests.from(rows) : parsed.getLast().end();
+      boolean isAll = end == in.readableBytes() || (sender != null && ParsedCommands.endsAt(end, in, sender));
+      if (partOf.size() < (isAll ? LEAST_COMMANDS : 2 * LEAST_COMMANDS)
+          || parts.size() == 1 && parts.getFirst().node == self) {
+        return null;
+      }
+      if (sender != null) {
+        parts.forEach(part -> part.client = sender.client());
+      }
+      return encode(table, parts, partOf, parsed, allocator);
+    } finally {
+      ParsedCommands.release(parsed);
     }
-    return encode(table, parts, partOf, allocator);
   }
 
   /** The part of the newest request, which is added if it is new; null: its keys go different ways. */
@@ -89,7 +139,9 @@ public final class StreakRouter {
     int node = self;
     int way = 0;
     for (int row = request; row < requests.size(); row++) {
-      slots[row] = table.slotOf(requests.bytes(), requests.keyFrom(row), requests.keyTo(row));
+      slots[row] = table.slots() == 1
+          ? 0
+          : table.slotOf(requests.bytes(), requests.keyFrom(row), requests.keyTo(row));
       SlotRange range = table.range(slots[row]);
       epochs[row] = range.epoch();
       int its = range.leader() == self ? 0 : upstream.way(table.id(), slots[row]);
@@ -115,7 +167,7 @@ public final class StreakRouter {
   }
 
   private SplitStreak encode(Table table, List<SplitStreak.Part> parts, List<SplitStreak.Part> partOf,
-      ByteBufAllocator allocator) {
+      List<ParsedCommands.Parsed> parsed, ByteBufAllocator allocator) {
     int count = partOf.size();
     try {
       for (SplitStreak.Part part : parts) {
@@ -129,15 +181,34 @@ public final class StreakRouter {
     }
     Command[] commands = new Command[count];
     int[] ends = new int[count];
-    for (int i = 0, row = 0; i < count; i++) {
+    int unparsed = count - parsed.size();
+    for (int i = 0, row = 0, copied = 0; i < unparsed; i++) {
       SplitStreak.Part part = partOf.get(i);
-      int from = requests.from(row);
       commands[i] = requests.command(row);
       for (int end = row + requests.rows(row); row < end; row++) {
         part.route(slots[row], epochs[row]);
       }
       ends[i] = requests.from(row);
-      part.frame.writeBytes(requests.bytes(), from, ends[i] - from);
+      // Neighbors of one part are copied together.
+      if (i + 1 == unparsed || partOf.get(i + 1) != part) {
+        part.frame.writeBytes(requests.bytes(), copied, ends[i] - copied);
+        copied = ends[i];
+      }
+    }
+    for (int i = unparsed; i < count; i++) {
+      SplitStreak.Part part = partOf.get(i);
+      ParsedCommands.Parsed command = parsed.get(i - unparsed);
+      commands[i] = command.command();
+      ends[i] = command.end();
+      for (int row = StreakFrame.rowsOf(command.forwarded()); row > 0; row--) {
+        part.route(command.slot(), table.range(command.slot()).epoch());
+      }
+      if (command.isRewritten()) {
+        part.frame.writeBytes(command.forwarded().raw());
+      } else {
+        int length = command.forwarded().rawLength();
+        part.frame.writeBytes(requests.bytes(), ends[i] - length, length);
+      }
     }
     return new SplitStreak(table, parts, partOf, commands, ends, stats);
   }

@@ -14,6 +14,7 @@ import io.pika.proxy.activation.Activator;
 import io.pika.proxy.activation.IdleWaits;
 import io.pika.proxy.activation.TableWatches;
 import io.pika.proxy.activation.Waker;
+import io.pika.proxy.peer.PeerOperation;
 import io.pika.proxy.peer.PeerOutcome;
 import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerTimer;
@@ -42,13 +43,7 @@ import org.jspecify.annotations.Nullable;
  * answered, and nothing else until it is answered itself. When the leader changes they go to the new one. A time-out, a
  * client that goes and CLIENT UNBLOCK are the same here: {@link Wait#cancel}.
  *
- * <p>Between nodes the request travels as arguments of a command that no client can send in this form, since it takes two:
- *
- * <pre>
- * WAIT PARK ticket 16 | the client's own bytes [PROBE]
- * WAIT UNPARK ticket 16 |
- * WAIT RESOLVE ticket 16 | the client's own bytes [PROBE]
- * </pre>
+ * <p>The request travels to the leader in a {@link PeerOperation.Blocking}.
  *
  * <p>A request that means the moment in which it comes (XREAD with {@code $}) is resolved first: the leader answers with
  * the same request that says what it means. So it means the same to a later leader, and misses nothing in between.
@@ -234,11 +229,14 @@ public final class Waits {
       return parse(Unpooled.wrappedBuffer(request));
     }
 
-    private Request wrapped(String what, byte[] content) {
-      byte[] name = Bytes.of(Command.WAIT.redisName()).array();
-      return mode == Mode.SERVE
-          ? Request.of(name, Bytes.of(what).array(), ticket, content)
-          : Request.of(name, Bytes.of(what).array(), ticket, content, Bytes.of(PROBE).array());
+    private PeerOperation nextOperation() {
+      boolean parks = resolved;
+      var park = new PeerOperation.Park(Bytes.of(ticket), Bytes.of(request), mode != Mode.SERVE);
+      return parks ? park : new PeerOperation.Resolve(park);
+    }
+
+    private PeerOperation cancellation() {
+      return new PeerOperation.Unpark(Bytes.of(ticket), mode != Mode.SERVE);
     }
 
     private void start() {
@@ -263,10 +261,10 @@ public final class Waits {
       }
       SlotRange range = known.range(slot);
       At there = new At(slot, range);
-      String what = resolved ? PARK : RESOLVE;
+      PeerOperation what = nextOperation();
       if (range.leader() == self) {
         sent(there);
-        local.run(table, slot, range.epoch(), wrapped(what, request), new LocalWaits.Answer() {
+        local.run(table, slot, range.epoch(), what.encode(), new LocalWaits.Answer() {
           @Override
           public void reply(Reply reply) {
             answered(what, reply);
@@ -282,10 +280,10 @@ public final class Waits {
         sent(there);
         RequestTag tag = serverless && !reads ? tag() : RequestId.repeatable(known);
         int timeoutMs = isReplay() ? options.attemptMs(known, activator.timeoutMs()) : PeerRequest.FOR_EVER;
-        upstream.send(range.leader(), peerRequest(there, what, request, timeoutMs, tag),
+        upstream.send(range.leader(), peerRequest(there, what, timeoutMs, tag),
             outcome -> done(what, outcome));
       }
-      if (isCancelled() && what.equals(PARK)) {
+      if (isCancelled() && what instanceof PeerOperation.Park) {
         unpark(there);
       }
     }
@@ -357,10 +355,10 @@ public final class Waits {
 
     private synchronized boolean isAbandoned() { return abandoned; }
 
-    private PeerRequest peerRequest(At there, String what, byte[] content, int timeoutMs,
+    private PeerRequest peerRequest(At there, PeerOperation what, int timeoutMs,
         @Nullable RequestTag tag) {
       return new PeerRequest(table, there.slot, there.slot, there.range.epoch(), PeerRequest.Order.NONE,
-          protocol, timeoutMs, wrapped(what, content).raw(), 0, tag);
+          protocol, timeoutMs, what.encode().raw(), 0, tag);
     }
 
     private synchronized void sent(At there) {
@@ -374,7 +372,7 @@ public final class Waits {
 
     private synchronized boolean isCancelled() { return cancelled; }
 
-    private void done(String what, PeerOutcome outcome) {
+    private void done(PeerOperation what, PeerOutcome outcome) {
       boolean replayed = isReplay();
       Reply reply = settle(outcome);
       if (reads && Outcomes.isLost(outcome)) {
@@ -392,9 +390,10 @@ public final class Waits {
     }
 
     /** Even if its time is over, it is looked whether there is something. */
-    private void answered(String what, Reply reply) {
-      Reply opened = what.equals(RESOLVE) ? ReplyReader.open(reply) : reply;
-      if (what.equals(RESOLVE) && mode != Mode.CHECK && opened instanceof Reply.Bulk bulk) {
+    private void answered(PeerOperation what, Reply reply) {
+      boolean resolves = what instanceof PeerOperation.Resolve;
+      Reply opened = resolves ? ReplyReader.open(reply) : reply;
+      if (resolves && mode != Mode.CHECK && opened instanceof Reply.Bulk bulk) {
         request = bulk.bytes();
         resolved = true;
         startLate();
@@ -413,7 +412,7 @@ public final class Waits {
         at = null;
         over = abandoned;
         delayMs = backOffMs;
-        backOffMs = Math.min(2 * backOffMs, options.maxBackOff().toMillis());
+        backOffMs = options.backoffMs().next(backOffMs);
       }
       if (over) {
         finish(Reply.NULL_ARRAY);
@@ -502,7 +501,7 @@ public final class Waits {
     private void unpark(At there) {
       SlotRange range = there.range;
       if (range.leader() != self) {
-        upstream.send(range.leader(), peerRequest(there, UNPARK, new byte[0], UNPARK_TIMEOUT_MS, null),
+        upstream.send(range.leader(), peerRequest(there, cancellation(), UNPARK_TIMEOUT_MS, null),
             outcome -> {
               switch (outcome) {
                 case PeerOutcome.Answered answered -> answered.reply().release();
@@ -514,7 +513,7 @@ public final class Waits {
       }
       try {
         blocking
-            .execute(() -> local.run(table, there.slot, range.epoch(), wrapped(UNPARK, new byte[0]),
+            .execute(() -> local.run(table, there.slot, range.epoch(), cancellation().encode(),
                 new LocalWaits.Answer() {
                   @Override
                   public void reply(Reply reply) {

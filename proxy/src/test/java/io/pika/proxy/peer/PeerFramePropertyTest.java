@@ -44,7 +44,7 @@ final class PeerFramePropertyTest {
       assertThat(request.epoch()).isNotNegative();
       request.command().release();
     } catch (BadFrameException e) {
-      assertThat(e).hasMessageContaining("makes no sense");
+      assertThat(e).hasMessageContaining("malformed request header");
     }
     assertThat(frame.refCnt()).isEqualTo(1);
   }

@@ -221,7 +221,7 @@ final class RouterTest {
     table.router.refusedHere(7, slot, Request.of("GET", key), 2, replies::add);
     table.router.refusedHere(7, slot, Request.of("GET", key), 2, replies::add);
     table.timer.runAll();
-    assertThat(replies).containsExactly(Reply.error("TRYAGAIN the slot's leader has too much to do"),
+    assertThat(replies).containsExactly(Reply.error("TRYAGAIN the slot's leader is overloaded"),
         Reply.bulk("x"));
     assertThat(table.ask("GET", key)).isEqualTo(Reply.bulk("x"));
   }

@@ -1,7 +1,10 @@
 package io.pika.proxy.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Acks;
@@ -21,8 +24,11 @@ import io.pika.proxy.peer.PeerRequest;
 import io.pika.proxy.peer.PeerStatus;
 import io.pika.proxy.peer.RequestTag;
 import io.pika.proxy.peer.Upstream;
+import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.RequestLimits;
+import io.pika.proxy.protocol.StreakRequests;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -253,6 +259,89 @@ class ServerlessRoutingTest implements Upstream {
     assertThat(sent).extracting(Sent::tag).allMatch(tag -> tag.session() == session)
         .extracting(RequestTag::sequence).containsExactly(0L, 1L, 2L);
     assertThat(sent).extracting(each -> each.tag().attempt()).containsExactly(1, 1, 0);
+  }
+
+  /** Admits everything but SPOP, and rewrites EVALSHA as a gateway does. */
+  private static final class Session implements FrameSender {
+    @Override
+    public int client() {
+      return 1;
+    }
+
+    @Override
+    public RequestLimits limits() {
+      return RequestLimits.DEFAULT;
+    }
+
+    @Override
+    public boolean mayBeginWith(Command command) {
+      return true;
+    }
+
+    @Override
+    public StreakRequests.Filter filter() {
+      return StreakRequests.Filter.ALL;
+    }
+
+    @Override
+    public @Nullable Request admit(Request request) {
+      if (request.command() == Command.EVALSHA) {
+        return request("EVAL text 1 a");
+      }
+      return request.command() == Command.SPOP ? null : request.retain();
+    }
+  }
+
+  /** The keys a and b are in different slots. */
+  private @Nullable SplitStreak sendFrame(String... lines) {
+    ByteBuf in = Unpooled.buffer();
+    Stream.of(lines).forEach(line -> in.writeBytes(request(line).raw()));
+    StreakRouter frames = router.streakRouter();
+    SplitStreak frame = frames.cutFrames(table(), in, new Session(), ByteBufAllocator.DEFAULT);
+    if (frame != null) {
+      frames.send(frame, TABLE, 2, (_, _) -> fail("the gateway leads no slot"), () -> {});
+    }
+    return frame;
+  }
+
+  @Test
+  void lostFrameIsReplayedCommandByCommandUnderItsTag() {
+    publish(Phase.WAKING, Phase.ACTIVE);
+    assertThat(sendFrame("SET a 1", "HSET b f 1", "MGET b b", "EVALSHA hash 1 a")).isNotNull();
+    assertThat(sent).hasSize(1);
+    Sent frame = sent.removeFirst();
+    assertThat(frame.words).endsWith("SET a 1 HSET b f 1 MGET b b EVAL text 1 a");
+    frame.callback.done(LOST);
+
+    assertThat(sent).extracting(Sent::words).containsExactly("SET a 1", "HSET b f 1", "MGET b b",
+        "EVAL text 1 a");
+    assertThat(sent).extracting(Sent::tag)
+        .allMatch(tag -> tag.isReplay() && tag.sequence() == frame.tag().sequence())
+        .extracting(RequestTag::part).containsExactly(1, 2, 3, 4);
+  }
+
+  @Test
+  void frameEndsBeforeACommandThatMustGoAlone() {
+    String push = "LPUSH a x";
+    assertThat(sendFrame(push, push, push, push)).as("the table is suspended").isNull();
+    publish(Phase.WAKING, Phase.ACTIVE);
+    for (String alone : List.of("SPOP a", "RENAME a b", "MSET a 1 b 2")) {
+      sendFrame(push, push, push, push, push, push, push, push, alone, push);
+      assertThat(sent.removeFirst().words).endsWith((push + " ").repeat(8).strip()).doesNotContain(alone);
+    }
+  }
+
+  @Test
+  void onlyAWriterThatAnswersTooFewCommandsDeclinesFrames() {
+    publish(Phase.WAKING, Phase.ACTIVE);
+    String[] lines = {"INCR a", "LPOP a", "LPOP a", "LPOP a"};
+    SplitStreak ofEarlierRelease = Objects.requireNonNull(sendFrame(lines));
+    sent.getLast().answer(":1\r\n" + "\0\0\0\4" + "\0\1");
+    SplitStreak withSkipped = Objects.requireNonNull(sendFrame(lines));
+    sent.getLast().answer(":2\r\n\0\0\0" + "\0\0\0\4\0\0\0\5\0\0\0\6\0\0\0\7" + "\0\4");
+
+    assertThat(ofEarlierRelease.isDeclined()).isTrue();
+    assertThat(withSkipped.isDeclined()).isFalse();
   }
 
   @Test

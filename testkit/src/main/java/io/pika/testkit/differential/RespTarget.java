@@ -14,8 +14,8 @@ import java.util.List;
  * program. A program goes out as one pipeline.
  */
 public final class RespTarget implements Target {
-  /** What goes before each program: it may have been left in the middle of a transaction. */
-  private static final int PREPARATIONS = 3;
+  /** The commands that reset a connection: the last program may have left an open transaction or a client name. */
+  private static final int PREPARATIONS = 4;
   private static final Duration REPLY = Duration.ofSeconds(20);
 
   private final RespConnection resp2;
@@ -38,6 +38,7 @@ public final class RespTarget implements Target {
     try {
       connection.send("DISCARD");
       connection.send("UNWATCH");
+      connection.send("CLIENT", "SETNAME", "");
       connection.send("FLUSHDB");
       for (Call call : calls) {
         connection.send(call.array());

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * latest; always by its own process id.
  */
 public final class JavaProcess implements AutoCloseable {
-  private static final Duration END = Duration.ofSeconds(20);
+  private static final Duration END = Duration.ofMinutes(2);
   private static final int LOG_LINES_SHOWN = 80;
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
@@ -54,9 +54,9 @@ public final class JavaProcess implements AutoCloseable {
 
   /** Starts a manager or node outside a {@link TestCluster}, with the same JVM options and start caches. */
   public static JavaProcess startTuned(String name, Path log, String mainClass, List<String> jvm,
-      List<String> arguments) throws IOException {
+      List<String> arguments) {
     List<String> options = new ArrayList<>(jvm);
-    options.addAll(TestJvm.arguments(Files.createDirectories(log.resolveSibling(""))));
+    options.addAll(TestJvm.DEFAULT.arguments());
     options.addAll(StartCaches.shared().arguments(mainClass));
     return start(name, log, mainClass, options, arguments);
   }

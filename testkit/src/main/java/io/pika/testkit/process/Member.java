@@ -130,13 +130,18 @@ public final class Member implements AutoCloseable {
     }
     List<String> arguments = new ArrayList<>(List.of(switches));
     launchSettings().forEach((setting, value) -> arguments.addAll(List.of("--set", setting + "=" + value)));
+    List<String> options = classPath.equals(JavaProcess.classPath()) ? jvm : StartCaches.removeFrom(jvm);
     process = JavaProcess.start(name, dir.resolveSibling(name + ".log"),
-        new JavaProcess.Program(classPath, mainClass, environment), jvm, arguments);
+        new JavaProcess.Program(classPath, mainClass, environment), options, arguments);
   }
 
   /** A compute node gets a new ticket instead of the cluster secret, as from a service manager. */
   private Map<String, String> launchSettings() {
     Map<String, String> given = new TreeMap<>(settings);
+    // Tests start many short-lived compute processes. A released build may not know the setting.
+    if (has(NodeRole.COMPUTE) && classPath.equals(JavaProcess.classPath())) {
+      given.putIfAbsent("compute-rehearsal", "0s");
+    }
     String secretFile = has(NodeRole.COMPUTE) ? given.remove("cluster-secret-file") : null;
     if (secretFile != null) {
       try {

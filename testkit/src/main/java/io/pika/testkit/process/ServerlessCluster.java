@@ -3,7 +3,9 @@ package io.pika.testkit.process;
 import io.pika.core.model.NodeRole;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,6 +23,7 @@ import tools.jackson.databind.JsonNode;
 public final class ServerlessCluster implements AutoCloseable {
   /** For anything that must happen eventually, on a loaded machine too. */
   public static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String MASTER_KEY = "A".repeat(43) + "=";
 
   private final TestCluster processes;
   private final ComputePool pool;
@@ -32,17 +35,32 @@ public final class ServerlessCluster implements AutoCloseable {
 
   /** The processes of {@code ./pika up --serverless}. */
   public static TestCluster.Builder layout() {
-    return TestCluster.of(0).node("node-1", "data,wal,storage").node("node-2", "data,wal,storage")
-        .node("node-3", "data,wal,storage").node("gateway-1", "gateway").node("compute-1", "compute")
-        .node("compute-2", "compute").nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "60s")
+    return withNodes(3);
+  }
+
+  /** One WAL and storage server instead of three, for tests in which none of them has to fail over. */
+  public static TestCluster.Builder smallLayout() {
+    return withNodes(1);
+  }
+
+  private static TestCluster.Builder withNodes(int count) {
+    TestCluster.Builder layout = TestCluster.of(0);
+    for (int node = 1; node <= count; node++) {
+      layout.node("node-" + node, "data,wal,storage");
+    }
+    return layout.node("gateway-1", "gateway").node("compute-1", "compute").node("compute-2", "compute")
+        .nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "60s")
         .nodeSetting("request-timeout", "15s");
   }
 
-  /** Starts nothing, so settings can still be changed. */
+  /** Starts nothing, so settings can still be changed. A single WAL server runs in block mode. */
   public static ServerlessCluster prepare(TestCluster.Builder layout) {
     TestCluster processes = layout.prepare();
     for (Member manager : processes.managers()) {
       manager.set("wal-groups", "1");
+      if (processes.nodes().stream().filter(node -> node.has(NodeRole.WAL)).count() == 1) {
+        manager.set("wal-mode", "block");
+      }
       // A process that gets no CPU for some seconds must not be failed over.
       manager.set("compute-timeout", "10s");
       // Runs any suite with encryption.
@@ -54,9 +72,21 @@ public final class ServerlessCluster implements AutoCloseable {
     return new ServerlessCluster(processes);
   }
 
-  /** Starts the default {@link #layout}. */
-  public static ServerlessCluster start() {
-    return prepare(layout()).startAll();
+  /** Gives the managers a master key. Call it before they start. */
+  public ServerlessCluster withEncryption() {
+    try {
+      Path key = Files.writeString(processes.manager().dir().resolveSibling("master.key"), MASTER_KEY);
+      processes.managers().forEach(manager -> manager.set("master-key-file", key.toString()));
+      return this;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  /** Whether new data is encrypted, and some tenant has been given a key for it. */
+  public boolean isEncrypting() {
+    JsonNode encryption = api().get("/encryption").good();
+    return encryption.get("enabled").asBoolean() && encryption.get("keyrings").asInt() > 0;
   }
 
   /** Starts every process that is not running and waits until all are ready. Closes the cluster if that fails. */

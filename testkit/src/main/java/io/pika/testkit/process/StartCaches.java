@@ -8,10 +8,13 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The JVM's AOT caches of a manager and of a node as tests run them: a start without one takes seconds of processor time, and tests start
@@ -25,6 +28,8 @@ record StartCaches(Path directory, Use use) {
   /** Names the directory of those that all share; without it there are none. */
   private static final String SETTING = "pika.test.start.caches";
   private static final String MADE_FROM = "made-from";
+  private static final String CACHE = "-XX:AOTCache=";
+  private static final String LIBRARIES = "-Djava.library.path=";
   private static final Duration WRITING = Duration.ofMinutes(2);
 
   /** What a start does with a cache. */
@@ -52,8 +57,13 @@ record StartCaches(Path directory, Use use) {
     Path cache = directory.resolve(mainClass + ".aot");
     return switch (use) {
       case MAKE -> List.of("-XX:AOTCacheOutput=" + cache);
-      case READ -> Files.exists(cache) ? List.of("-XX:AOTCache=" + cache) : List.of();
+      case READ -> Files.exists(cache) ? List.of(CACHE + cache, LIBRARIES + directory) : List.of();
     };
+  }
+
+  /** For a process of another build, which the caches do not fit. */
+  static List<String> removeFrom(List<String> arguments) {
+    return arguments.stream().filter(each -> !each.startsWith(CACHE) && !each.startsWith(LIBRARIES)).toList();
   }
 
   private static StartCaches prepare(Path directory) {
@@ -93,10 +103,14 @@ record StartCaches(Path directory, Use use) {
   /** A first run, after which each process writes down what it has loaded. */
   private static void make(StartCaches caches) throws IOException {
     TestCluster.Builder layout = TestCluster.of(0).node("node-1", "data,gateway,wal,storage")
-        .node("wal-2", "wal")
-        .node("wal-3", "wal").node("compute-1", "compute").startCaches(caches);
-    try (ServerlessCluster serverless = ServerlessCluster.prepare(layout).startAll()) {
+        .node("compute-1", "compute").nodeSetting("wake-timeout", "25s").nodeSetting("shutdown-timeout", "1s")
+        .startCaches(caches);
+    try (ServerlessCluster serverless = ServerlessCluster.prepare(layout).withEncryption()) {
       TestCluster cluster = serverless.processes();
+      Path unpacked = Files.createDirectory(cluster.node(1).dir().resolveSibling("native"));
+      cluster.node(1).setEnvironment(Map.of("ROCKSDB_SHAREDLIB_DIR", unpacked.toString()));
+      serverless.startAll();
+      caches.keepRocksDb(unpacked);
       serverless.pool().stopRefilling();
       serverless.createTable("training");
       try (RespConnection client = cluster.node(1).connect()) {
@@ -105,8 +119,18 @@ record StartCaches(Path directory, Use use) {
           client.call(request.split(" "));
         }
       }
-      cluster.node(1).process().terminate(WRITING);
-      cluster.manager().process().terminate(WRITING);
+      cluster.api().post("/tables/training/suspend", Map.of()).good();
+      serverless.awaitState("training", "suspended");
+      Stream.of(cluster.node(1), cluster.manager()).parallel()
+          .forEach(each -> each.process().terminate(WRITING));
+    }
+  }
+
+  /** Otherwise each start unpacks the library, and each kill leaves a copy behind. */
+  private void keepRocksDb(Path unpacked) throws IOException {
+    try (Stream<Path> files = Files.list(unpacked)) {
+      Files.copy(files.findFirst().orElseThrow(), directory.resolve(System.mapLibraryName("rocksdbjni")),
+          StandardCopyOption.REPLACE_EXISTING);
     }
   }
 }

@@ -65,6 +65,7 @@ public final class TestCluster implements AutoCloseable {
     private int managerHeapMb = 128;
     private String etcd = "";
     private boolean breakable;
+    private TestJvm options = TestJvm.DEFAULT;
     private @Nullable StartCaches caches;
 
     private Builder(int nodes) {
@@ -77,9 +78,10 @@ public final class TestCluster implements AutoCloseable {
       return this;
     }
 
-    /** For clusters that run another build: a start cache fits one class path only. */
-    public Builder withoutStartCaches() {
-      return startCaches(StartCaches.NONE);
+    /** With the optimizing compiler and the real cost of password hashes, also at the default size. */
+    public Builder optimized() {
+      options = TestJvm.OPTIMIZED;
+      return this;
     }
 
     public Builder nodeSetting(String name, String value) {
@@ -149,10 +151,10 @@ public final class TestCluster implements AutoCloseable {
         }
         List<Member> made = new ArrayList<>();
         for (int i = 1; i <= nodes; i++) {
-          made.add(node(dir, "node-" + i, i, "data", secret, leaders));
+          made.add(node(dir, "node-" + i, i, secret, leaders));
         }
         for (Map.Entry<String, String> roles : rolesByName.entrySet()) {
-          Member node = node(dir, roles.getKey(), made.size() + 1, roles.getValue(), secret, leaders);
+          Member node = node(dir, roles.getKey(), made.size() + 1, secret, leaders);
           node.setRoles(roles.getValue());
           made.add(node);
         }
@@ -190,7 +192,7 @@ public final class TestCluster implements AutoCloseable {
         settings.put("store", "etcd");
         settings.put("etcd-endpoints", etcd);
       }
-      List<String> jvm = new ArrayList<>(TestJvm.arguments(dir));
+      List<String> jvm = new ArrayList<>(options.arguments());
       jvm.add("-Xmx" + managerHeapMb + "m");
       jvm.addAll(startCaches().arguments(MANAGER));
       if (breakable) {
@@ -200,8 +202,7 @@ public final class TestCluster implements AutoCloseable {
           URI.create("http://127.0.0.1:" + rest + "/ready"));
     }
 
-    private Member node(Path dir, String name, int number, String roles, Path secret, List<Member> leaders)
-        throws IOException {
+    private Member node(Path dir, String name, int number, Path secret, List<Member> leaders) {
       int admin = FreePort.any();
       Map<String, String> settings = new HashMap<>();
       settings.put("dir", dir.resolve(name).toString());
@@ -213,7 +214,7 @@ public final class TestCluster implements AutoCloseable {
       settings.put("cluster-secret-file", secret.toString());
       settings.put("memory", nodeMemory().budgetBytes() / MIB + "mb");
       settings.putAll(nodeSettings);
-      List<String> jvm = nodeJvmArguments(dir, number, roles);
+      List<String> jvm = nodeJvmArguments(number);
       if (breakable) {
         jvm.add(ClusterNetwork.hostsArgument(dir, number));
       }
@@ -233,15 +234,12 @@ public final class TestCluster implements AutoCloseable {
       return caches == null ? StartCaches.shared() : caches;
     }
 
-    private List<String> nodeJvmArguments(Path dir, int number, String roles) throws IOException {
+    private List<String> nodeJvmArguments(int number) {
       List<String> jvm = new ArrayList<>();
       if (nodeOptions != null) {
         jvm.add("@" + nodeOptions.toAbsolutePath());
       } else {
-        jvm.addAll(TestJvm.arguments(dir));
-        if (!roles.contains("data") && !roles.contains("gateway")) {
-          jvm.addAll(TestJvm.WITHOUT_HASHING);
-        }
+        jvm.addAll(options.arguments());
         jvm.addAll(startCaches().ofNode(number).arguments(NODE));
       }
       jvm.addAll(nodeMemory().jvmArguments());

@@ -4,15 +4,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Redis 8.8 and Valkey 9.1, which {@code ./pika test} installs from conda-forge into {@code target/tools}. */
 public enum CurrentServer {
   REDIS, VALKEY;
 
-  /** Tests that need the program are skipped where it is missing. They run in their module's directory. */
+  /** Tests that need the program are skipped where it is missing. They run in a directory below the checkout. */
   public Optional<Path> program() {
-    return program(Path.of(".."));
+    Path checkout = Path.of("").toAbsolutePath();
+    while (!Files.exists(checkout.resolve("mvnw"))) {
+      checkout = Objects.requireNonNull(checkout.getParent(), "the tests must run inside the checkout");
+    }
+    return program(checkout);
   }
 
   public Optional<Path> program(Path checkout) {

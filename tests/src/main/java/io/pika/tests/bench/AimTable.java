@@ -3,8 +3,10 @@ package io.pika.tests.bench;
 import com.google.errorprone.annotations.FormatMethod;
 import io.pika.tests.bench.run.Case;
 import io.pika.tests.bench.run.Comparison;
+import io.pika.tests.bench.run.Latencies;
 import io.pika.tests.bench.run.Measurement;
 import io.pika.tests.bench.run.Median;
+import io.pika.tests.bench.serverless.Verdict;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -25,6 +27,10 @@ final class AimTable {
 
   void row(String measurement, String result, String aim) {
     out.printf("| %s | %s | %s |%n", measurement, result, aim);
+  }
+
+  void verdict(Verdict verdict) {
+    row(verdict.measurement(), verdict.result(), verdict.goal() + (verdict.met() ? ": met" : ": MISSED"));
   }
 
   void compare(Comparison comparison, String conditions, String aim)
@@ -56,10 +62,7 @@ final class AimTable {
   }
 
   static String percentiles(List<Double> millis) {
-    List<Double> sorted = millis.stream().sorted().toList();
-    int count = sorted.size();
-    String p99 = count < 100 ? "" : format(", p99 %,.0f ms", sorted.get(Math.ceilDiv(99 * count, 100) - 1));
-    return format("p50 %,.0f ms%s, max %,.0f ms (n = %d)", median(sorted), p99, sorted.getLast(), count);
+    return new Latencies(millis).toString();
   }
 
   @FormatMethod

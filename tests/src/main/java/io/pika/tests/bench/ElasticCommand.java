@@ -37,7 +37,7 @@ final class ElasticCommand extends MeasuringCommand {
   @Option(names = "--parts", paramLabel = "PART", split = ",", defaultValue = "readers,move,step", description = "What to measure. Default: ${DEFAULT-VALUE}.") private List<Part> parts = List
       .of();
 
-  @Option(names = "--moves", paramLabel = "N", defaultValue = "10", description = "Relocations to time; p99 is shown from 100 on. Default: ${DEFAULT-VALUE}.") private int moves;
+  @Option(names = "--moves", paramLabel = "N", defaultValue = "10", description = "Relocations to time; below 100, p99 is the maximum. Default: ${DEFAULT-VALUE}.") private int moves;
 
   @Option(names = "--readers", paramLabel = "N", defaultValue = "1", description = "Readers of the table. Default: ${DEFAULT-VALUE}.") private int readers;
 
@@ -112,7 +112,7 @@ final class ElasticCommand extends MeasuringCommand {
 
   private void move(ElasticTable table) throws IOException, InterruptedException {
     table.stay(Duration.ofSeconds(warmUp));
-    results.row("longest INCR in 2 s without a move", format("%,.0f ms", table.stay(TURN)), "");
+    results.row("INCR from one client, 2 s without a move", percentiles(table.stay(TURN)), "");
     List<Double> pauses = new ArrayList<>();
     for (int i = 0; i < moves; i++) {
       pauses.add(table.relocate());

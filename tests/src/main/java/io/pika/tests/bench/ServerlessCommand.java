@@ -3,55 +3,70 @@ package io.pika.tests.bench;
 import static io.pika.tests.bench.AimTable.format;
 import static io.pika.tests.bench.AimTable.percentiles;
 
-import io.pika.tests.bench.load.Distribution;
+import io.pika.testkit.redis.CurrentServer;
+import io.pika.tests.bench.apps.BullMqJobs;
+import io.pika.tests.bench.apps.Side;
+import io.pika.tests.bench.apps.TableKind;
 import io.pika.tests.bench.run.Activations;
-import io.pika.tests.bench.run.Comparison;
-import io.pika.tests.bench.run.RunPlan;
-import io.pika.tests.bench.run.Workload;
-import io.pika.tests.bench.server.PikaServers;
+import io.pika.tests.bench.run.Latencies;
+import io.pika.tests.bench.server.Builds;
 import io.pika.tests.bench.server.ProcessFigures;
-import io.pika.tests.bench.server.Rival;
 import io.pika.tests.bench.server.Target;
 import io.pika.tests.bench.server.Workplace;
+import io.pika.tests.bench.serverless.DataPath;
+import io.pika.tests.bench.serverless.Part;
+import io.pika.tests.bench.serverless.TenantCluster;
+import io.pika.tests.bench.serverless.Verdict;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "serverless", mixinStandardHelpOptions = true, sortOptions = false, description = {
-    "Measure the stack of ./pika up --serverless: idle cost, create, wake, failover and throughput.",
-    "GET through the gateway is compared with a direct classic node, SET with redis-server and appendfsync always."}, footer = {
-        "",
-        "Examples:", "  ./pika bench serverless", "  ./pika bench serverless --parts wake --wakes 100",
-        "  ./pika bench serverless --parts get,set --rounds 5 --duration 5"})
+    "Measure the cluster of ./pika up --serverless: idle cost, create, wake, failover, reads and writes.",
+    "The load goes to a tenant's encrypted database that was suspended and woken, beside a baseline build and Valkey 9.1 with appendfsync always.",
+    "The parts set, get and hset use 50 clients with pipelines of 16, set-p1 and get-p1 no pipelining, and set-single one client."}, footer = {
+        "", "Examples:", "  ./pika bench serverless",
+        "  ./pika bench serverless --parts wake --wakes 100 --no-baseline",
+        "  ./pika bench serverless --parts set-single,set --warm-up 40 --no-baseline --threads"})
 final class ServerlessCommand extends MeasuringCommand {
   private static final int CREATIONS = 5;
   private static final int FAILOVERS = 3;
-  private static final int PIPELINE = 16;
-  private static final int CONNECTIONS = 50;
-  private static final int KEYS = 100_000;
+  /** Enough for a median. Each wake waits some seconds for a new pool process. */
+  private static final int MAX_BASELINE_WAKES = 5;
 
-  /** In the order in which they run. */
-  enum Part {
-    IDLE, CREATE, WAKE, FAILOVER, GET, SET
-  }
-
-  @Option(names = "--parts", paramLabel = "PART", split = ",", defaultValue = "idle,create,wake,failover,get,set", description = "What to measure. Default: ${DEFAULT-VALUE}.") private List<Part> parts = List
+  @Option(names = "--parts", paramLabel = "PART", split = ",", defaultValue = "idle,create,failover,wake,set-single,set-p1,set,get-p1,get,hset,bullmq,bulk,uncached,after-wake", description = "What to measure. Default: ${DEFAULT-VALUE}.") private List<Part> parts = List
       .of();
 
   @Option(names = "--idle", paramLabel = "SECONDS", defaultValue = "10", description = "How long the idle stack is watched. Default: ${DEFAULT-VALUE}.") private int idleSeconds;
 
-  @Option(names = "--wakes", paramLabel = "N", defaultValue = "10", description = "Wakes to time; p99 is shown from 100 on. Default: ${DEFAULT-VALUE}.") private int wakes;
+  @Option(names = "--wakes", paramLabel = "N", defaultValue = "10", description = "Wakes to time; below 100, p99 is the maximum. Default: ${DEFAULT-VALUE}.") private int wakes;
 
-  @Option(names = "--rounds", paramLabel = "N", defaultValue = "3", description = "Turns of each side in get and set. Default: ${DEFAULT-VALUE}.") private int rounds;
+  @Option(names = "--rounds", paramLabel = "N", defaultValue = "7", description = "Turns of each side in each case; pipelined GETs take twice as many. Default: ${DEFAULT-VALUE}.") private int rounds;
 
   @Option(names = "--duration", paramLabel = "SECONDS", defaultValue = "1", description = "Length of a turn. Default: ${DEFAULT-VALUE}.") private int seconds;
 
-  @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "10", description = "Longest warm-up of each side. Default: ${DEFAULT-VALUE}.") private int warmUp;
+  @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "120", description = "Unmeasured load on each Pika side: the fill, then the selected cases in turn. Default: ${DEFAULT-VALUE}.") private int warmUp;
+
+  @Option(names = "--bulk", paramLabel = "MB", defaultValue = "500", description = "Size of the bulk load, which uncached then reads. A wake prewarms tables up to 64 MB. Default: ${DEFAULT-VALUE}.") private int bulkMegabytes;
+
+  @Option(names = "--after-wake", paramLabel = "SECONDS", defaultValue = "30", description = "Length of the load in after-wake. Default: ${DEFAULT-VALUE}.") private int afterWakeSeconds;
+
+  @Option(names = "--baseline", paramLabel = "BUILD", defaultValue = "be67144a", description = "A git revision or a built checkout. Default: ${DEFAULT-VALUE}.") private String baseline = "";
+
+  @Option(names = "--no-baseline", description = "Leave the baseline out.") private boolean withoutBaseline;
+
+  @Option(names = "--raft", description = "Also measure a raft table, on a cluster of its own.") private boolean raft;
+
+  @Option(names = "--threads", description = "List the busiest threads of each case.") private boolean threads;
 
   private final AimTable results;
+  private final long startedNanos = System.nanoTime();
 
   ServerlessCommand(Surroundings surroundings) {
     super(surroundings);
@@ -60,27 +75,58 @@ final class ServerlessCommand extends MeasuringCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    checkOptions();
+    Optional<Path> baselineBuild = Optional.empty();
+    if (!withoutBaseline && parts.stream().anyMatch(part -> part.isLoad() || part == Part.WAKE)) {
+      progress("finding or building " + baseline);
+      baselineBuild = Optional.of(new Builds(surroundings.root()).obtain(baseline));
+    }
+    Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
+    try (Workplace workplace = Workplace.in(surroundings.root())) {
+      progress("starting a serverless cluster");
+      List<TenantCluster> clusters = new ArrayList<>();
+      clusters.add(TenantCluster.start("pika", surroundings.root(), workplace));
+      if (!parts.stream().allMatch(Part::isLoad)) {
+        lifeCycle(clusters.getFirst());
+      }
+      if (baselineBuild.isPresent()) {
+        TenantCluster old = TenantCluster.start(DataPath.BASELINE, baselineBuild.get(), workplace);
+        clusters.add(old);
+        if (parts.contains(Part.WAKE)) {
+          results.row("the same wake on the baseline",
+              percentiles(old.activations().wakes(Math.min(wakes, MAX_BASELINE_WAKES))), "");
+        }
+      }
+      if (parts.stream().anyMatch(Part::isLoad)) {
+        dataPath(clusters, workplace);
+      }
+      progress("stopping the servers");
+    }
+    return results.exitCode();
+  }
+
+  private void checkOptions() {
     check(idleSeconds >= 1 && idleSeconds <= 3600, "--idle must be from 1 to 3600");
     check(wakes >= 1 && wakes <= 10_000, "--wakes must be from 1 to 10000");
     check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
     check(seconds >= 1 && seconds <= 3600, "--duration must be from 1 to 3600");
     check(warmUp >= 0 && warmUp <= 3600, "--warm-up must be from 0 to 3600");
-    Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
-    try (Workplace workplace = Workplace.in(surroundings.root())) {
-      surroundings.err().println("starting a serverless cluster");
-      PikaServers pika = PikaServers.start(surroundings.root(), workplace, Map.of());
-      pika.upServerless(workplace, Map.of());
-      results.header();
-      measure(pika, workplace);
-    }
-    return results.exitCode();
+    check(bulkMegabytes >= 1 && bulkMegabytes <= 10_000, "--bulk must be from 1 to 10000");
+    check(afterWakeSeconds >= 1 && afterWakeSeconds <= 3600, "--after-wake must be from 1 to 3600");
+    check(
+        parts.stream().noneMatch(Part::isLoad)
+            || CurrentServer.VALKEY.program(surroundings.root()).isPresent(),
+        "valkey is not in target/tools; ./pika test installs it");
+    check(!parts.contains(Part.BULLMQ) || BullMqJobs.isInstalled(surroundings.root()),
+        "BullMQ is not installed; run bash tests/apps/prepare.sh, or leave it out with --parts");
   }
 
-  private void measure(PikaServers pika, Workplace workplace) throws IOException, InterruptedException {
-    Activations activations = new Activations(pika, workplace.keep(pika.api()));
-    activations.settle();
+  private void lifeCycle(TenantCluster cluster) throws IOException, InterruptedException {
+    Activations activations = cluster.activations();
+    cluster.settle();
+    results.header();
     if (parts.contains(Part.IDLE)) {
-      idle(pika.gateway(""));
+      idle(cluster.processes());
     }
     if (parts.contains(Part.CREATE)) {
       Activations.Creations times = activations.creations(CREATIONS);
@@ -88,21 +134,13 @@ final class ServerlessCommand extends MeasuringCommand {
       results.row("connect and AUTH, first for the table", percentiles(times.firstAuth()), "");
       results.row("connect and AUTH, later", percentiles(times.laterAuth()), "");
     }
-    if (parts.contains(Part.WAKE)) {
-      results.row("wake a 1 MB table, to the first reply", percentiles(activations.wakes(wakes)),
-          "p50 50 ms, p99 100 ms");
-    }
     if (parts.contains(Part.FAILOVER)) {
       results.row("compute failover", percentiles(activations.failovers(FAILOVERS)), "3,000 ms");
     }
-    if (parts.contains(Part.GET) || parts.contains(Part.SET)) {
-      Target gateway = activations.activeTable("load");
-      if (parts.contains(Part.GET)) {
-        compare(Workload.GET, gateway, pika.target("classic node", 1), "0.6 of a direct classic node");
-      }
-      if (parts.contains(Part.SET)) {
-        compare(Workload.SET, gateway, Rival.ALWAYS.start(workplace, 0), "0.5 of " + Rival.ALWAYS.title());
-      }
+    if (parts.contains(Part.WAKE)) {
+      Latencies times = new Latencies(activations.wakes(wakes));
+      results.verdict(new Verdict("wake a 1 MB table, to the first reply", times.toString(),
+          "p50 50 ms, p99 100 ms", times.p50() <= 50 && times.p99() <= 100));
     }
   }
 
@@ -117,14 +155,34 @@ final class ServerlessCommand extends MeasuringCommand {
         format("%.1f %% of a core", 100 * (after.cpuSeconds() - before.cpuSeconds()) / idleSeconds), "15 %");
   }
 
-  private void compare(Workload workload, Target ours, Target theirs, String aim)
+  private void dataPath(List<TenantCluster> clusters, Workplace workplace)
       throws IOException, InterruptedException {
-    RunPlan plan = new RunPlan(List.of(workload), List.of(PIPELINE), List.of(RunPlan.USUAL_VALUE_BYTES),
-        CONNECTIONS,
-        KEYS, Distribution.UNIFORM, rounds, Duration.ofSeconds(seconds), warmUp, Rival.ALWAYS,
-        RunPlan.Pacing.FULL);
-    try (Comparison comparison = new Comparison(plan, ours, theirs)) {
-      results.compare(comparison, "through the gateway, " + CONNECTIONS + " connections", aim);
+    Path root = surroundings.root();
+    List<Side> others = new ArrayList<>();
+    others.add(TableKind.SERVERLESS.startPeer(CurrentServer.VALKEY, root, workplace));
+    if (raft) {
+      others.add(TableKind.RAFT.startPika(DataPath.RAFT, root, workplace));
     }
+    List<Verdict> verdicts = new ArrayList<>();
+    DataPath path = new DataPath(
+        new DataPath.Plan(root, Set.copyOf(parts), rounds, Duration.ofSeconds(seconds),
+            Duration.ofSeconds(warmUp), bulkMegabytes, Duration.ofSeconds(afterWakeSeconds), threads),
+        clusters, others, surroundings.out(), verdicts::add);
+    progress("filling, suspending and waking the databases");
+    path.prepare();
+    progress("warming up each Pika side for " + warmUp + " s");
+    path.warmUp();
+    progress("measuring; in parentheses, the rate of the first column relative to this one");
+    try {
+      path.measure();
+    } finally {
+      results.header();
+      verdicts.forEach(results::verdict);
+    }
+  }
+
+  private void progress(String step) {
+    surroundings.err()
+        .println(Duration.ofNanos(System.nanoTime() - startedNanos).toSeconds() + " s: " + step);
   }
 }

@@ -29,13 +29,16 @@ import picocli.CommandLine.Option;
 final class TieringCommand extends MeasuringCommand {
   private static final int SMALL_MB = 5;
   private static final int COLD_READS = 200;
-  private static final int HOT_KEYS = 100_000;
+  private static final int HOT_KEYS = 10_000;
+  private static final Duration WRITE_TIME = Duration.ofSeconds(3);
 
   @Option(names = "--size", paramLabel = "MB", defaultValue = "5120", description = "Of the large table. Default: ${DEFAULT-VALUE}.") private int megabytes;
   @Option(names = "--cache", paramLabel = "MB", defaultValue = "500", description = "Of each storage server. Default: ${DEFAULT-VALUE}.") private int cacheMegabytes;
   @Option(names = "--delays", paramLabel = "MS", split = ",", defaultValue = "0,20", description = "Added to each S3 call, in turn. Default: ${DEFAULT-VALUE}.") private List<Integer> delays = List
       .of();
   @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Of each comparison. Default: ${DEFAULT-VALUE}.") private int rounds;
+  @Option(names = "--wakes", paramLabel = "N", defaultValue = "10", description = "Of each table at each delay; below 100, p99 is the maximum. Default: ${DEFAULT-VALUE}.") private int wakes;
+  @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "20", description = "Longest unmeasured load before hot reads and single writes. Default: ${DEFAULT-VALUE}.") private int warmUp;
   @Option(names = "--overwrite", paramLabel = "MB", defaultValue = "256", description = "Size of the table that is overwritten four times; 0 skips it. Default: ${DEFAULT-VALUE}.") private int overwriteMegabytes;
 
   private final AimTable results;
@@ -55,6 +58,9 @@ final class TieringCommand extends MeasuringCommand {
     check(overwriteMegabytes >= 0 && overwriteMegabytes <= 1_000_000,
         "--overwrite must be from 0 to 1000000");
     check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
+    check(cacheMegabytes >= 1 && cacheMegabytes <= 1_000_000, "--cache must be from 1 to 1000000");
+    check(wakes >= 1 && wakes <= 10_000, "--wakes must be from 1 to 10000");
+    check(warmUp >= 0 && warmUp <= 3600, "--warm-up must be from 0 to 3600");
     check(delays.stream().allMatch(delay -> delay >= 0 && delay <= 1000), "--delays must be from 0 to 1000");
     check(MinioServer.program().isPresent(), "minio is not installed; ./pika test installs it");
     Machine.facts().forEach(fact -> surroundings.out().println("- " + fact));
@@ -78,11 +84,14 @@ final class TieringCommand extends MeasuringCommand {
     for (int delay : delays) {
       network.delay(Duration.ofMillis(delay).dividedBy(2));
       String suffix = ", +" + delay + " ms per S3 call";
-      compareSizes("wake" + suffix, tables::wake);
-      compareSizes("branch" + suffix, tables::branch);
+      compareSizes("wake" + suffix, wakes, tables::wake);
+      compareSizes("branch" + suffix, rounds, tables::branch);
       coldReads("cold GET" + suffix, tables.coldReads("large", megabytes, COLD_READS));
     }
     hotReads(pika, tables);
+    tables.writes("large", Duration.ofSeconds(warmUp));
+    results.row("SET of a hot key from one client, +" + delays.getLast() + " ms per S3 call",
+        percentiles(tables.writes("large", WRITE_TIME)), "");
     network.delay(Duration.ZERO);
     if (overwriteMegabytes > 0) {
       writes(format("overwrite %,d MB of strings at random", overwriteMegabytes),
@@ -95,10 +104,10 @@ final class TieringCommand extends MeasuringCommand {
         writes.amplification()), aim);
   }
 
-  private void compareSizes(String title, Timing timing) throws IOException, InterruptedException {
+  private void compareSizes(String title, int count, Timing timing) throws IOException, InterruptedException {
     List<Double> large = new ArrayList<>();
     List<Double> small = new ArrayList<>();
-    for (int round = 0; round < rounds; round++) {
+    for (int round = 0; round < count; round++) {
       large.add(timing.millis("large"));
       small.add(timing.millis("small"));
     }
@@ -114,17 +123,22 @@ final class TieringCommand extends MeasuringCommand {
         : format("%.2f requests, at most %d; %s", requests.getAverage(), requests.getMax(),
             percentiles(reads.millis())),
         "2 requests");
+    if (!reads.cachedMillis().isEmpty()) {
+      results.row("the GETs among them that needed no S3 call", percentiles(reads.cachedMillis()), "");
+    }
   }
 
-  /** The large table is suspended after the keys are written, so it must fetch them again. The small one keeps them. */
+  /** Both tables are woken after the keys are written. The small one is prewarmed whole, and the large one fetches each key. */
   private void hotReads(PikaServers pika, TieredTables tables) throws IOException, InterruptedException {
     RunPlan plan = new RunPlan(List.of(Workload.GET), List.of(16), List.of(RunPlan.USUAL_VALUE_BYTES), 50,
         HOT_KEYS,
-        Distribution.UNIFORM, rounds, Duration.ofSeconds(1), 20, Rival.ALWAYS, RunPlan.Pacing.FULL);
+        Distribution.UNIFORM, rounds, Duration.ofSeconds(1), warmUp, Rival.ALWAYS, RunPlan.Pacing.FULL);
     try (Comparison comparison = new Comparison(plan, pika.gatewayAlone("large"),
         pika.gatewayAlone("small"))) {
       comparison.fill();
       tables.wake("large");
+      tables.wake("small");
+      comparison.visitEveryKey();
       results.compare(comparison, "of hot keys, +" + delays.getLast() + " ms per S3 call",
           "0.9 of a resident table");
     }

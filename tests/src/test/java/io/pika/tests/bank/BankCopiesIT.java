@@ -30,6 +30,7 @@ final class BankCopiesIT {
   }
 
   @Test
+  @Soak
   void backupAndArchiveOfAClassicTable() throws IOException {
     post("/tables", Map.of("name", "classic", "slots", 8));
     cluster.api().put("/tables/classic/backup-policy", Map.of("archive", true)).good();

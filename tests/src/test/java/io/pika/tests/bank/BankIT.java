@@ -78,6 +78,7 @@ final class BankIT {
   }
 
   @Test
+  @Soak
   void serverlessTableWithTwoWritersKeepsItsTotal() throws IOException {
     try (ServerlessCluster cluster = ServerlessFaults.prepareCluster().startAll()) {
       cluster.createTable("sharded", Map.of("slots", SLOTS));

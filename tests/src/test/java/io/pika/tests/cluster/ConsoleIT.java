@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The console as people use it, in a real browser. */
 @ExtendWith(SharedCluster.class)
+@SharedCluster.Exclusive
 class ConsoleIT {
   private static final String SCRIPT = "<img src=x onerror=\"alert('of a name')\">";
   private static final Pattern NAMES = Pattern
@@ -131,9 +132,9 @@ class ConsoleIT {
 
   @Test
   void aRangeIsSplitAndMerged(TestCluster cluster) {
-    RangeTable.create(cluster, "ordered", Map.of("splitAt", List.of("m")));
+    RangeTable.create(cluster, "console-ranges", Map.of("splitAt", List.of("m")));
     Page opened = openAs(cluster, cluster.adminToken());
-    opened.navigate("/tables/ordered/slots");
+    opened.navigate("/tables/console-ranges/slots");
     opened.getByLabel("Boundary").fill("<b>x");
     button(opened, "Split range").click();
     assertThat(opened.locator(".heat-strip > div")).hasCount(3);

@@ -17,6 +17,7 @@ import io.pika.testkit.differential.Vocabulary;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
+import io.pika.tests.Soak;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dpika.differential.programs=20000}.
  */
 class DifferentialIT {
-  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs", 150);
+  private static final int NODES = 3;
+  private static final int PROGRAMS = Integer.getInteger("pika.differential.programs",
+      Boolean.getBoolean("pika.soak") ? 150 : 50);
   private static final long SEED = Long.getLong("pika.differential.seed", System.nanoTime());
   /** What is answered CROSSSLOT where keys do not lie together. */
   private static final String[] NOT_CUT = {"RENAME", "RENAMENX", "COPY", "MSETNX", "LCS",
@@ -50,14 +53,25 @@ class DifferentialIT {
   private static final String LONGEST_VALUE = Integer.toString(64 << 20);
 
   @Test
+  void everyKindOfTableAnswersAsRedis(@TempDir Path directory) {
+    compare(directory, 1);
+  }
+
+  @Test
+  @Soak
   void everyNodeAnswersAsRedisWhereverTheKeysAre(@TempDir Path directory) {
+    compare(directory, NODES);
+  }
+
+  /** @param entryNodes the number of nodes through which each hash table is compared */
+  private static void compare(Path directory, int entryNodes) {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     try (RedisServer redis = RedisServer.start(directory, "proto-max-bulk-len", LONGEST_VALUE);
-        TestCluster cluster = TestCluster.of(3).nodeHeapMb(512).start()) {
+        TestCluster cluster = TestCluster.of(NODES).nodeHeapMb(512).start()) {
       cluster.createTable("one", 1, "");
       cluster.createTable("many", 64, "");
       cluster.createCrossSlotTable("wide", 64);
-      for (Member node : cluster.nodes()) {
+      for (Member node : cluster.nodes().subList(0, entryNodes)) {
         assertAlike(redis, node, "one", Vocabulary.scattered());
         assertTransactionsAlike(redis, node);
         assertAlike(redis, node, "many", Vocabulary.together(), "SORT", "SORT_RO");

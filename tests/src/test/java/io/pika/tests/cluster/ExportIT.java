@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.pika.cli.command.PikaCommand;
+import io.pika.cli.PikaCommand;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.export.RdbDownload;
 import io.pika.cli.redis.RedisConnection;
@@ -186,7 +186,7 @@ final class ExportIT {
 
     assertThatThrownBy(() -> download("failing",
         () -> cluster.awaitJob(cluster.api().post("/tables/failing/double", Map.of()))))
-        .hasMessageContaining("slots are being doubled");
+        .hasMessageContaining("slots are being split");
     assertThatThrownBy(() -> download("failing", () -> cluster.dropTable("failing")))
         .hasMessageContaining("dropped");
 

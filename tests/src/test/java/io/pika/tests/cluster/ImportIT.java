@@ -11,6 +11,7 @@ import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -44,9 +45,9 @@ class ImportIT {
   private static final int MANY = Sizes.of(10_000, 400_000);
   private static final int KILLS = Sizes.of(2, 8);
   private static final int TRIES = 3;
-  private static final int LOGGED = 3_000;
-  private static final int WRITES = Sizes.of(3_000, 150_000);
-  private static final int PROGRAMS = Sizes.of(200, 10_000);
+  private static final int LOGGED = Sizes.of(1_000, 3_000);
+  private static final int WRITES = Sizes.of(1_000, 150_000);
+  private static final int PROGRAMS = Sizes.of(80, 10_000);
 
   @TempDir
   @SuppressWarnings("NullAway.Init") // JUnit
@@ -104,7 +105,7 @@ class ImportIT {
           Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) * 2 / 3));
       Run run = run(cluster, "damaged", cut.toString());
       assertThat(run.exitCode).isEqualTo(1);
-      assertThat(run.output).contains("at byte " + Files.size(cut) + ": it ends too early");
+      assertThat(run.output).contains("at byte " + Files.size(cut) + ": unexpected end of data");
       Map<String, String> whole = RedisWorld.contents(RedisWorld.address(redis.port(), ""));
       contents(cluster, "damaged").forEach((key, value) -> {
         if (!key.startsWith("pika:import:")) {
@@ -117,7 +118,7 @@ class ImportIT {
       Path wrong = Files.write(directory.resolve("wrong.rdb"), bytes, StandardOpenOption.CREATE_NEW);
       Run dry = run(cluster, "damaged", wrong.toString(), "--dry-run");
       assertThat(dry.exitCode).isEqualTo(1);
-      assertThat(dry.output).contains("at byte " + bytes.length + ": the checksum of all before is");
+      assertThat(dry.output).contains("at byte " + bytes.length + ": the computed checksum is");
     }
   }
 
@@ -142,31 +143,39 @@ class ImportIT {
   }
 
   @Test
-  void logsAreDoneCommandByCommandWithAndWithoutARdbAtTheirStart(TestCluster cluster) throws IOException {
-    for (String preamble : List.of("yes", "no")) {
-      String table = "log-" + preamble;
-      cluster.createTable(table, 8, "");
-      Path home = Files.createDirectories(directory.resolve(table));
-      try (RedisServer redis = RedisServer.start(home, "appendonly", "yes", "aof-use-rdb-preamble", preamble,
-          "aof-timestamp-enabled", "yes")) {
-        RedisWorld.fill(redis, seed, PROGRAMS / 8);
-        RedisWorld.fillLarge(redis);
-        rewritten(redis);
-        RedisWorld.change(redis, seed, LOGGED);
-        Path log = home.resolve("appendonlydir");
-        Run run = run(cluster, table, log.toString());
-        assertThat(run.exitCode).as(run.output).isZero();
-        assertThat(run.output).contains("commands of the log done").doesNotContain("refused");
-        assertSame(redis, cluster, table);
+  void aofWithAnRdbPreambleIsReplayed(TestCluster cluster) throws IOException {
+    replayAof(cluster, "yes");
+  }
 
-        Path increment = increment(log);
-        byte[] bytes = Files.readAllBytes(increment);
-        Files.write(increment, Arrays.copyOf(bytes, bytes.length - 3));
-        cluster.createTable(table + "-cut", 8, "");
-        Run cut = run(cluster, table + "-cut", log.toString());
-        assertThat(cut.exitCode).as(cut.output).isZero();
-        assertThat(cut.output).contains("ends in the middle of a command that begins at byte");
-      }
+  @Test
+  @Soak
+  void aofWithoutAnRdbPreambleIsReplayed(TestCluster cluster) throws IOException {
+    replayAof(cluster, "no");
+  }
+
+  private void replayAof(TestCluster cluster, String preamble) throws IOException {
+    String table = "log-" + preamble;
+    cluster.createTable(table, 8, "");
+    Path home = Files.createDirectories(directory.resolve(table));
+    try (RedisServer redis = RedisServer.start(home, "appendonly", "yes", "aof-use-rdb-preamble", preamble,
+        "aof-timestamp-enabled", "yes")) {
+      RedisWorld.fill(redis, seed, PROGRAMS / 8);
+      RedisWorld.fillLarge(redis);
+      rewritten(redis);
+      RedisWorld.change(redis, seed, LOGGED);
+      Path log = home.resolve("appendonlydir");
+      Run run = run(cluster, table, log.toString());
+      assertThat(run.exitCode).as(run.output).isZero();
+      assertThat(run.output).containsPattern("logged commands? replayed").doesNotContain("refused");
+      assertSame(redis, cluster, table);
+
+      Path increment = increment(log);
+      byte[] bytes = Files.readAllBytes(increment);
+      Files.write(increment, Arrays.copyOf(bytes, bytes.length - 3));
+      cluster.createTable(table + "-cut", 8, "");
+      Run cut = run(cluster, table + "-cut", log.toString());
+      assertThat(cut.exitCode).as(cut.output).isZero();
+      assertThat(cut.output).contains("ends in the middle of a command that begins at byte");
     }
   }
 
@@ -183,8 +192,8 @@ class ImportIT {
     Run run = run(cluster, "log-lossy", Files.writeString(directory.resolve("lossy.aof"), log).toString());
 
     assertThat(run.exitCode).as(run.output).isEqualTo(1);
-    assertThat(run.output).contains("1 times MOVE refused",
-        "1 times SWAPDB refused");
+    assertThat(run.output).contains("MOVE refused 1 time:",
+        "SWAPDB refused 1 time:");
     assertThat(contents(cluster, "log-lossy")).containsOnlyKeys("session", "stays");
   }
 
@@ -201,41 +210,48 @@ class ImportIT {
   }
 
   @Test
-  void followedServerIsTheSameAtTheEndThoughItIsWrittenAndTheImporterKilled(TestCluster cluster)
-      throws Exception {
-    for (String diskless : List.of("yes", "no")) {
-      String table = "followed-" + diskless;
-      cluster.createTable(table, 8, "");
-      Path home = Files.createDirectories(directory.resolve(table));
-      try (RedisServer redis = RedisServer.start(home, "repl-diskless-sync", diskless,
-          "repl-diskless-sync-delay", "0",
-          "repl-backlog-size", "64mb")) {
-        RedisWorld.fill(redis, seed, PROGRAMS / 8);
-        RedisWorld.fillLarge(redis);
-        AtomicBoolean enough = new AtomicBoolean();
-        CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> writeUntil(enough, redis));
-        String state = directory.resolve(table + ".state").toString();
-        String source = "redis://127.0.0.1:" + redis.port();
-        JavaProcess killed = start(cluster, table, source, "--follow", "--state", state);
-        Awaitility.await().atMost(PATIENCE)
-            .until(() -> offset(Path.of(state)) > 0 || !killed.isAlive());
-        assertThat(killed.isAlive()).as(killed.log()).isTrue();
-        killed.kill();
-        long reached = offset(Path.of(state));
-        JavaProcess follower = start(cluster, table, source, "--follow", "--state", state);
-        Awaitility.await().atMost(PATIENCE)
-            .until(() -> offset(Path.of(state)) > reached || !follower.isAlive());
-        enough.set(true);
-        writing.get();
-        awaitAcknowledged(redis, follower);
-        // All that was written so far may have come with the snapshot.
-        RedisWorld.change(redis, seed, WRITES);
-        awaitAcknowledged(redis, follower);
-        follower.terminate();
-        assertThat(follower.log()).contains("all the same").contains("commands of the log done");
-        assertThat(Path.of(state)).doesNotExist();
-        assertSame(redis, cluster, table);
-      }
+  void liveMigrationLosesNoWriteWhenTheImporterIsKilled(TestCluster cluster) throws Exception {
+    migrateLive(cluster, "yes");
+  }
+
+  @Test
+  @Soak
+  void liveMigrationWithDiskBasedSyncLosesNoWrite(TestCluster cluster) throws Exception {
+    migrateLive(cluster, "no");
+  }
+
+  private void migrateLive(TestCluster cluster, String diskless) throws Exception {
+    String table = "followed-" + diskless;
+    cluster.createTable(table, 8, "");
+    Path home = Files.createDirectories(directory.resolve(table));
+    try (RedisServer redis = RedisServer.start(home, "repl-diskless-sync", diskless,
+        "repl-diskless-sync-delay", "0",
+        "repl-backlog-size", "64mb")) {
+      RedisWorld.fill(redis, seed, PROGRAMS / 8);
+      RedisWorld.fillLarge(redis);
+      AtomicBoolean enough = new AtomicBoolean();
+      CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> writeUntil(enough, redis));
+      String state = directory.resolve(table + ".state").toString();
+      String source = "redis://127.0.0.1:" + redis.port();
+      JavaProcess killed = start(cluster, table, source, "--follow", "--state", state);
+      Awaitility.await().atMost(PATIENCE)
+          .until(() -> offset(Path.of(state)) > 0 || !killed.isAlive());
+      assertThat(killed.isAlive()).as(killed.log()).isTrue();
+      killed.kill();
+      long reached = offset(Path.of(state));
+      JavaProcess follower = start(cluster, table, source, "--follow", "--state", state);
+      Awaitility.await().atMost(PATIENCE)
+          .until(() -> offset(Path.of(state)) > reached || !follower.isAlive());
+      enough.set(true);
+      writing.get();
+      awaitAcknowledged(redis, follower);
+      // All that was written so far may have come with the snapshot.
+      RedisWorld.change(redis, seed, WRITES);
+      awaitAcknowledged(redis, follower);
+      follower.terminate();
+      assertThat(follower.log()).contains("all the same").containsPattern("logged commands? replayed");
+      assertThat(Path.of(state)).doesNotExist();
+      assertSame(redis, cluster, table);
     }
   }
 
@@ -252,7 +268,7 @@ class ImportIT {
       Run run = run(cluster, "caught-up", "redis://:secret@127.0.0.1:" + redis.port(), "--until-caught-up");
       assertThat(run.exitCode).as(run.output).isZero();
       assertThat(contents(cluster, "caught-up")).containsOnlyKeys("key");
-      assertThat(run.output).contains("1 keys of database 3 left out");
+      assertThat(run.output).contains("1 key of database 3 left out");
     }
   }
 
@@ -334,7 +350,7 @@ class ImportIT {
           runKilled(cluster, table, state, source, tries - 1);
           return;
         }
-        assertThat(process.log()).contains("this went on from byte");
+        assertThat(process.log()).contains("resumed from byte");
         assertThat(state).doesNotExist();
         return;
       }

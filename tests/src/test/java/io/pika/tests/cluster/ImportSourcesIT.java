@@ -119,8 +119,8 @@ class ImportSourcesIT {
 
       send(redis, "ACL SETUSER default -dump -function");
       assertThat(table.run(1, url(redis), "--scan", "--replace", "--verify", "0"))
-          .contains("left out 1 function libraries",
-              "left out 1 pending entries of deleted stream messages: s");
+          .contains("left out 1 function library",
+              "left out 1 pending entry of deleted stream messages: s");
     }
   }
 
@@ -140,7 +140,7 @@ class ImportSourcesIT {
       }
       assertThat(table.run(4, url(redis))).contains("resume it with --follow");
       assertThat(table.run(1, url(redis), "--until-caught-up", "--verify", "0"))
-          .contains("an earlier run left out 1 times MOVE");
+          .contains("an earlier run left out 1 MOVE command");
       assertThat(table.call("PEXPIRETIME first").number()).isEqualTo(4_000_000_000_000L);
     }
   }
@@ -177,7 +177,7 @@ class ImportSourcesIT {
       } finally {
         follower.terminate();
       }
-      assertThat(follower.log()).contains("1 times FLUSHALL refused");
+      assertThat(follower.log()).contains("FLUSHALL refused 1 time:");
       assertThat(table.contents()).hasSize(101).containsAllEntriesOf(contents(c));
     }
   }
@@ -215,12 +215,12 @@ class ImportSourcesIT {
     ImportTarget table = ImportTarget.create(cluster, "import-verified", directory);
     // Both inputs are long enough for the importer to write before it sees their end.
     assertThat(table.runAndChange(1, rdb("0001616710" + "78".repeat(10_000)), "DEL a"))
-        .contains("differs from the source by 1 missing keys");
+        .contains("differs from the source by 1 missing key");
     String sets = log(IntStream.range(0, 1000).mapToObj(i -> "SET k" + i % 10 + " v").toArray(String[]::new));
     assertThat(table.runAndChange(1, Path.of(sets), "DEL k7"))
         .contains("k7: it is a string in the source and not in");
     String mixed = log("SET a 1", "SET b 1", "INCR b");
-    assertThat(table.run(0, mixed, "--replace")).contains("1 keys compared",
+    assertThat(table.run(0, mixed, "--replace")).contains("1 key compared",
         "not the results of other commands");
     assertThat(table.run(0, mixed, "--replace", "--verify", "0")).contains("was not compared");
   }
@@ -235,10 +235,10 @@ class ImportSourcesIT {
       Files.copy(plain, out);
     }
     assertThat(table.run(0, packed.toString(), "--skip-modules"))
-        .contains("skipped 1 keys of type ReJSON-RL: j");
+        .contains("skipped 1 key of type ReJSON-RL: j");
     assertThat(table.call("GET a").text()).isEqualTo("5");
     assertThat(table.call("TTL a").number()).isEqualTo(-1);
-    assertThat(table.run(1, plain.toString(), "--replace")).contains("left out 1 keys of type ReJSON-RL");
+    assertThat(table.run(1, plain.toString(), "--replace")).contains("left out 1 key of type ReJSON-RL");
     assertThat(table.run(1, log())).contains("made.aof is empty");
     assertThat(table.run(1, "-")).contains("the standard input is empty");
     assertThat(table.run(1, Files.writeString(plain, "BZh9").toString())).contains("bzip2 archive");
@@ -272,12 +272,12 @@ class ImportSourcesIT {
     for (String mode : List.of("--dry-run", "--replace")) {
       assertThat(refusing.contents()).isEmpty();
       assertThat(refusing.run(1, log, mode))
-          .contains("1 times RENAME refused: CROSSSLOT", "1 times BITOP refused").doesNotContain("MSET");
+          .contains("RENAME refused 1 time: CROSSSLOT", "BITOP refused 1 time:").doesNotContain("MSET");
       assertThat(new ImportTarget(cluster, "import-dry-cross", directory).run(1, log, mode))
           .contains("RENAME").doesNotContain("BITOP");
       new ImportTarget(cluster, "import-dry-one", directory).run(0, log, mode);
     }
-    assertThat(refusing.run(1, log("NOSUCH a"), "--dry-run")).contains("1 times NOSUCH refused");
+    assertThat(refusing.run(1, log("NOSUCH a"), "--dry-run")).contains("NOSUCH refused 1 time:");
   }
 
   @Test
@@ -297,7 +297,7 @@ class ImportSourcesIT {
       table.call("RPUSH a " + "v".repeat(1 << 20));
     }
     assertThat(table.run(1, log("RENAME a b", "SET after 1"), "--replace"))
-        .contains("1 times RENAME refused: ERR");
+        .contains("RENAME refused 1 time: ERR");
     assertThat(table.call("DEL a after").number()).isEqualTo(2);
   }
 
@@ -358,11 +358,12 @@ class ImportSourcesIT {
         follower.terminate();
       }
       assertThat(follower.awaitExit(Duration.ofMinutes(1))).isEqualTo(1);
-      assertThat(follower.log()).contains("1 keys that the source does not have: extra",
+      assertThat(follower.log()).contains("1 key that the source does not have: extra",
           "another expiry time than at the source: a").doesNotContain("all the same");
       assertThat(table.run(0, url(redis), "--replace"))
-          .contains("--replace kept 1 keys that the source does not have: extra");
-      assertThat(table.run(0, rdb("0001610131").toString(), "--replace")).contains("--replace kept 1 keys");
+          .contains("--replace kept 1 key that the source does not have: extra");
+      assertThat(table.run(0, rdb("0001610131").toString(), "--replace"))
+          .contains("--replace kept 1 key that");
     }
   }
 

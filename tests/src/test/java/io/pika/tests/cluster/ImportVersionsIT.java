@@ -100,7 +100,7 @@ class ImportVersionsIT {
       }
       assertThat(follower.awaitExit(Duration.ofMinutes(1))).isEqualTo(1);
       assertThat(follower.log()).contains("small: the expiry times of its fields differ",
-          "1 sampled keys that are missing or different: small");
+          "1 sampled key that is missing or different: small");
     }
   }
 
@@ -123,8 +123,8 @@ class ImportVersionsIT {
           "XREADGROUP GROUP g c STREAMS s >", "XNACK s g FAIL IDS 1 1-1");
       for (String rule : List.of("+@all", "-psync", "-dump")) {
         send(source, "ACL SETUSER default " + rule);
-        assertThat(table.run(1, url(source))).contains("1 pending stream entries released by XNACK: s",
-            "1 idempotency IDs of stream producers: s");
+        assertThat(table.run(1, url(source))).contains("1 pending stream entry released by XNACK: s",
+            "1 idempotency ID of stream producers: s");
         assertThat(table.call("XLEN s").number()).isEqualTo(2);
         table.call("FLUSHDB");
       }

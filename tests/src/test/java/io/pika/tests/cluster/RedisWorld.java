@@ -21,6 +21,7 @@ import io.pika.testkit.differential.Vocabulary;
 import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -114,7 +115,7 @@ final class RedisWorld {
     try (RespConnection client = redis.connect()) {
       int sent = 0;
       for (int i = 0; i < commands; i++) {
-        String key = "changed:" + random.nextInt(500);
+        String key = "changed:" + random.nextInt(Sizes.of(50, 500));
         boolean together = random.nextInt(20) == 0;
         if (together) {
           client.send("MULTI");

@@ -24,7 +24,8 @@ final class ServerlessConsoleIT {
 
   @Test
   void aTableIsCreatedWokenAndSuspended() throws IOException {
-    try (Chromium chromium = Chromium.start(); ServerlessCluster cluster = ServerlessCluster.start()) {
+    try (Chromium chromium = Chromium.start();
+        ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout()).startAll()) {
       Page page = chromium.visitor(new Browser.NewContextOptions().setViewportSize(1280, 860)
           .setPermissions(List.of("clipboard-read", "clipboard-write"))
           .setBaseURL("http://127.0.0.1:" + cluster.processes().manager().setting("port")));

@@ -8,7 +8,7 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.RequestOptions;
-import io.pika.cli.command.PikaCommand;
+import io.pika.cli.PikaCommand;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.show.Screen;
 import io.pika.testkit.process.ServerlessCluster;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TenantToolsIT {
   private static final String PASSWORD = "a-long-tenant-secret";
 
-  private final ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout());
+  private final ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.smallLayout());
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {

@@ -31,7 +31,6 @@ class AutoscalingIT {
             .node("compute-2", "compute").node("compute-3", "compute").node("compute-4", "compute")
             .nodeSetting("wake-timeout", "60s")
             .nodeSetting("request-timeout", "15s").nodeSetting("unit-millicores", "10"));
-    cluster.processes().manager().set("wal-mode", "block");
     cluster.processes().manager().set("autoscale-window", "8s");
     return cluster;
   }
@@ -66,7 +65,7 @@ class AutoscalingIT {
       await("the timeline has the suspend", () -> timeline().contains("table shop is suspended"));
       assertThat(timeline())
           .anyMatch(text -> text.matches("table shop scales from 0.5 to .* units.*: CPU demand .*"))
-          .anyMatch(text -> text.contains("from 0 to 1 readers"))
+          .anyMatch(text -> text.contains("from 0 to 1 reader"))
           .anyMatch(text -> text.contains("from 1 to 0 readers"))
           .anyMatch(text -> text.contains("from 1 to 2 writers"))
           .anyMatch(text -> text.startsWith("table shop moved"));

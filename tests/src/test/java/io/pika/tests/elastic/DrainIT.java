@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.testkit.process.AdminApi;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
-import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.serverless.ClusterPerClass;
@@ -21,9 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DrainIT {
   @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(() -> {
     ServerlessCluster cluster = ServerlessCluster
-        .prepare(TestCluster.of(0).node("node-1", "data,wal,storage").node("node-2", "wal")
-            .node("node-3", "wal").node("gateway-1", "gateway").node("compute-1", "compute")
-            .node("compute-2", "compute")
+        .prepare(ServerlessCluster.smallLayout()
             .nodeSetting("wake-timeout", "100s").nodeSetting("request-timeout", "30s"));
     // A frozen target must stall its handover, not fail it.
     cluster.processes().manager().set("compute-timeout", "60s");

@@ -41,6 +41,8 @@ final class ExactLoad implements AutoCloseable {
         client.call("EVAL", "return redis.call('hincrby', KEYS[1], 'n', 1)", "1", "script"), round));
     start(ExactLoad::transaction);
     start(ExactLoad::fastPathFrame);
+    start((client, round) -> mixedFrame(client, round, "{m}", "{m}"));
+    start((client, round) -> mixedFrame(client, round, "{x}", "{y}"));
     start(ExactLoad::splitCommands);
     start((client, round) -> {
       assertThat(client.call("LPUSH", "{q}ping", Long.toString(round))).isEqualTo(new RespValue.Int(1));
@@ -79,6 +81,28 @@ final class ExactLoad implements AutoCloseable {
       expect(client.read(), value);
       assertThat(client.read()).isEqualTo(RespValue.bulk(Long.toString(value)));
     }
+  }
+
+  /** Starts on the fast path and continues on the general one, with a read and an empty pop before the writes that would change them. */
+  private static void mixedFrame(RespConnection client, long round, String tag, String otherTag)
+      throws IOException {
+    client.send("INCR", tag + "string");
+    client.send("HINCRBY", otherTag + "hash", "n", "1");
+    client.send("LLEN", tag + "queue");
+    client.send("LPOP", tag + "queue");
+    client.send("LPUSH", tag + "queue", Long.toString(round));
+    client.send("ZADD", otherTag + "set", "1", Long.toString(round));
+    client.send("LPOP", tag + "queue");
+    client.send("HINCRBY", otherTag + "hash", "n", "1");
+    client.flush();
+    expect(client.read(), round);
+    expect(client.read(), 2 * round - 1);
+    expect(client.read(), 0);
+    assertThat(client.read().isNull()).isTrue();
+    expect(client.read(), 1);
+    expect(client.read(), 1);
+    assertThat(client.read()).isEqualTo(RespValue.bulk(Long.toString(round)));
+    expect(client.read(), 2 * round);
   }
 
   private static void splitCommands(RespConnection client, long round) throws IOException {

@@ -27,7 +27,7 @@ class ExactlyOnceIT {
           .node("node-2", "wal").node("node-3", "wal").node("gateway-1", "gateway")
           .node("compute-1", "compute").node("compute-2", "compute")
           .nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "100s")
-          .nodeSetting("request-timeout", "30s").breakableNetwork()));
+          .nodeSetting("request-timeout", "30s").breakableNetwork()).withEncryption());
 
   private enum Fault {
     RELOCATE, KILL, PAUSE, DISCONNECT
@@ -46,6 +46,7 @@ class ExactlyOnceIT {
     cluster.createTable("load", Map.of("slots", 4));
     try (ExactLoad load = new ExactLoad(cluster, "load")) {
       load.awaitProgress();
+      assertThat(cluster.isEncrypting()).isTrue();
       for (Fault fault : faults) {
         inject(fault, load);
         load.awaitProgress();

@@ -2,6 +2,7 @@ package io.pika.tests.elastic;
 
 import io.pika.testkit.process.TestCluster;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import io.pika.tests.faults.HistoryLoad;
 import java.time.Duration;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Strong reads on the followers of a classic table, with slow links and failing leaders. {@code -Dpika.full=true} runs 30 failovers. */
+@Soak
 class FollowerHistoryIT {
   private static final String TABLE = "shop";
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

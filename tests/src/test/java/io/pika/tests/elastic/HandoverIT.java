@@ -39,14 +39,12 @@ class HandoverIT {
 
   /** A WAL with one member holds no elections on a starved machine, during which it would refuse writes. */
   private static ServerlessCluster prepare() {
-    ServerlessCluster cluster = ServerlessCluster.prepare(TestCluster.of(0).node("node-1", "data,wal,storage")
+    return ServerlessCluster.prepare(TestCluster.of(0).node("node-1", "data,wal,storage")
         .node("gateway-1", "gateway").node("compute-1", "compute").node("compute-2", "compute")
         .node("compute-3", "compute")
         .nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "60s")
         .nodeSetting("request-timeout", "30s")
         .nodeSetting("compute-cache", "24mb").nodeSetting("long-reply-timeout", "5m"));
-    cluster.processes().manager().set("wal-mode", "block");
-    return cluster;
   }
 
   @AfterEach

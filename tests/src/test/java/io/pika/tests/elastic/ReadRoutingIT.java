@@ -41,7 +41,8 @@ class ReadRoutingIT {
 
   @BeforeAll
   void start() throws IOException {
-    cluster = ServerlessCluster.prepare(ServerlessCluster.layout().node("compute-3", "compute")).startAll();
+    cluster = ServerlessCluster.prepare(ServerlessCluster.smallLayout().node("compute-3", "compute"))
+        .startAll();
     cluster.createTable(TABLE, Map.of("slots", 2));
     client = cluster.connect(TABLE);
     assertThat(pipeline(client, KEYS, i -> "SET key" + i + " " + i)).containsOnly(RespValue.OK);

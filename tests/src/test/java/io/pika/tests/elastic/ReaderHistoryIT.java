@@ -22,6 +22,7 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import io.pika.tests.faults.HistoryLoad;
 import io.pika.tests.serverless.ClusterPerClass;
 import java.io.IOException;
@@ -80,7 +81,6 @@ class ReaderHistoryIT {
     IntStream.rangeClosed(1, 4).forEach(i -> layout.node("compute-" + i, "compute"));
     ServerlessCluster cluster = ServerlessCluster.prepare(layout);
     Member manager = cluster.processes().manager();
-    manager.set("wal-mode", WAL_SERVERS == 1 ? "block" : "raft");
     manager.set("heartbeat-interval", "500ms");
     manager.set("compute-timeout", "5s");
     try {
@@ -195,6 +195,7 @@ class ReaderHistoryIT {
   }
 
   @Test
+  @Soak
   void readerOfATenantsTableAnswersLikeItsWritersForEveryType() throws Exception {
     cluster.api().post("/tenants", Map.of("name", "acme", "password", PASSWORD)).good();
     cluster

@@ -3,6 +3,7 @@ package io.pika.tests.elastic;
 import static io.pika.testkit.process.ServerlessCluster.await;
 
 import io.pika.testkit.wire.RespConnection;
+import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ final class RepeatingClient implements AutoCloseable {
         while (!stopped) {
           step.run(client, rounds.get() + 1);
           rounds.incrementAndGet();
+          Sizes.thinkTime();
         }
       } catch (IOException error) {
         throw new UncheckedIOException(error);

@@ -4,6 +4,7 @@ import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,6 +57,7 @@ final class CheckedWriter implements CrashLoad {
       try (RespConnection client = anyNode()) {
         while (!stopped) {
           write(client);
+          Sizes.thinkTime();
           if (random.nextInt(10) == 0) {
             check(client, ledgers.get(random.nextInt(LEDGERS)));
           }

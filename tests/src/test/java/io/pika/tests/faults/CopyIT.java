@@ -66,7 +66,7 @@ class CopyIT {
     write(first, "after");
     second.start();
     awaitInStep();
-    assertThat(log(second)).contains("the log of node").contains("it is copied anew");
+    assertThat(log(second)).contains("has trimmed from its log").contains("starting a full sync");
 
     first.kill();
     for (String prefix : List.of("before", "missed", "after")) {
@@ -87,7 +87,7 @@ class CopyIT {
     first.start();
     awaitInStep();
     long rejoinedMs = Duration.ofNanos(System.nanoTime() - startedAt).toMillis();
-    assertThat(log(first)).contains("records that its leader").contains("of them are kept in");
+    assertThat(log(first)).contains("has diverged (extra records: ").contains(" of them in ");
     Path diverged = first.dir().resolve("diverged");
     assertThat(records(diverged, ".records")).hasSize(SLOTS);
     long kept = 0;

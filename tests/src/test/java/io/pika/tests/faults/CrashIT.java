@@ -7,6 +7,7 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,6 +92,7 @@ class CrashIT {
 
   /** With so little memory that somebody who writes much has everything go to RocksDB at once, and come from there. */
   @Test
+  @Soak
   void acknowledgedWritesSurviveTheKillOfAllProcessesAtOnce() throws Exception {
     start(TestCluster.of(3).nodeHeapMb(SMALL_HEAP_MB).nodeDataMb(LEAST_DATA_MB));
     CrashLoad filling = new FillingWriter(cluster.nodes(), TABLE, PASSWORD, "f",

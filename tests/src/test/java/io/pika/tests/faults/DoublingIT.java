@@ -6,6 +6,7 @@ import io.pika.core.model.Table;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,7 @@ class DoublingIT {
 
   /** Its nodes lead it without a lease, and by a decision from before they started. */
   @Test
+  @Soak
   void aTableWithoutFollowersGetsMoreSlots() {
     cluster.api().post("/tables", Map.of("name", "single", "slots", SLOTS, "replicas", 1)).good();
     cluster.awaitTable("single", "");
@@ -130,7 +132,7 @@ class DoublingIT {
 
   /** Waits for the moment in which nobody is served in some slots, of a few hundredths of a second. */
   private Member leaderOfClosedSlots() {
-    while (!job().get("waiting").asString().contains("nobody is served")) {
+    while (!job().get("waiting").asString().contains("are paused until then")) {
       if (isDone()) {
         order();
       }

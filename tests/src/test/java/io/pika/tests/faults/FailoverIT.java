@@ -7,6 +7,7 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -116,6 +117,7 @@ class FailoverIT {
   }
 
   @Test
+  @Soak
   void aLeaderThatIsCutOffTellsNothingOldToClientsThatStillReachIt() throws Exception {
     Member victim = leader();
     Member other = cluster.nodes().stream().filter(node -> node != victim).findFirst().orElseThrow();
@@ -150,6 +152,7 @@ class FailoverIT {
   }
 
   @Test
+  @Soak
   void aManagerThatDiesDuringAFailoverGoesOnWithItWhenItIsBack() throws Exception {
     Member victim = leader();
     int id = cluster.id(victim);
@@ -181,6 +184,7 @@ class FailoverIT {
         }
         longestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
         calls.incrementAndGet();
+        Sizes.thinkTime();
       }
     }
 

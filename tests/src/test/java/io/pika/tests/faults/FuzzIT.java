@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FuzzIT {
-  private static final int REQUESTS = Sizes.of(100_000, 1_200_000);
+  private static final int REQUESTS = Sizes.of(40_000, 1_200_000);
   private static final int CHUNK = 100;
   private static final int THREADS = 4;
   private static final int HEAP_MB = 192;

@@ -8,6 +8,7 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import tools.jackson.databind.JsonNode;
  * {@code kill -9} of the manager while it creates and drops tables: every job that was accepted ends, and no
  * half of a table is left anywhere. Everyday 6 kills, full 50.
  */
+@Soak
 class JobsIT {
   private static final int KILLS = Sizes.of(4, 50);
   private static final Duration ENOUGH = Duration.ofSeconds(60);

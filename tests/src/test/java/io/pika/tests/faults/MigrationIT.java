@@ -36,13 +36,13 @@ class MigrationIT {
       Member manager = cluster.manager();
       String old = "dir=" + manager.dir();
       assertThat(run("export", directory.resolve("copy").toString(), "--set", old))
-          .as("while the manager works").contains("entries of " + manager.dir());
+          .as("while the manager works").contains("entries were exported from " + manager.dir());
       // What a leader may wait is not what a person does: the first answer comes later than this.
       List<String> migrate = List.of("migrate", "--set", old, "--to", "--set", "store=etcd", "--set",
           "etcd-endpoints=" + etcd.endpoints(), "--set", "etcd-timeout=100ms");
       assertThat(run(migrate.toArray(String[]::new))).contains("is in use by another process");
       manager.terminate();
-      assertThat(run(migrate.toArray(String[]::new))).contains("entries went from " + manager.dir());
+      assertThat(run(migrate.toArray(String[]::new))).contains("entries were migrated from " + manager.dir());
       manager.launch();
       assertThat(manager.process().awaitExit(TOOL)).isEqualTo(1);
       assertThat(manager.process().log()).contains("this metadata was moved to etcd " + etcd.endpoints());
@@ -57,7 +57,7 @@ class MigrationIT {
       }
       assertThat(
           run("import", directory.resolve("copy").toString(), "--set", "dir=" + directory.resolve("anew")))
-          .contains("managers may start with it");
+          .contains("you can start the managers");
       assertThat(directory.resolve("anew/journal")).exists();
       assertThat(Files.readString(directory.resolve("copy"))).contains("\"n\":\"shop\"");
     }

@@ -1,12 +1,14 @@
 package io.pika.tests.faults;
 
-import io.pika.testkit.process.FaultProxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.testkit.process.FaultProxy;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 class MoveIT {
   private static final String TABLE = "shop";
   private static final int SLOTS = 32;
-  private static final int KEYS = 2_000;
+  private static final int KEYS = Sizes.of(400, 2_000);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private TestCluster cluster;
@@ -75,6 +77,7 @@ class MoveIT {
   }
 
   @Test
+  @Soak
   void aMoveIsPausedAndTakenBack() throws Exception {
     int from = cluster.id(cluster.node(1));
     int to = cluster.id(cluster.node(2));

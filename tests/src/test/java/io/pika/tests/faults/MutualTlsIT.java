@@ -49,7 +49,7 @@ class MutualTlsIT {
       lost.launch();
       assertThat(lost.process().awaitExit(PATIENCE)).isEqualTo(REFUSED);
       assertThat(lost.process().log())
-          .contains("does not let this node in", "its certificate (CN=stranger) is not good");
+          .contains("rejected this node's credentials", "its certificate (CN=stranger) is not trusted");
       assertThat(cluster.manager().process().log()).contains("Refused a call from").contains("CN=stranger");
     }
   }

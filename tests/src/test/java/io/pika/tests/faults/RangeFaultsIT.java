@@ -7,6 +7,7 @@ import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import io.pika.tests.cluster.RangeTable;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,6 +58,7 @@ final class RangeFaultsIT {
   }
 
   @Test
+  @Soak
   void clientsGetNoErrorAndReadsOfTheWholeTableMissNothing() throws Exception {
     RangeTable table = RangeTable.create(cluster, "calm", Map.of("replicas", 3, "acks", "majority"));
     List<String> fixed = fill(table);
@@ -100,6 +102,7 @@ final class RangeFaultsIT {
   }
 
   @Test
+  @Soak
   void theOnlyReplicaFinishesAfterItsRestart() throws IOException {
     RangeTable table = RangeTable.create(cluster, "single", Map.of());
     List<String> fixed = fill(table);

@@ -6,6 +6,7 @@ import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 class ReshapeIT {
   private static final String TABLE = "shop";
   private static final int SLOTS = 16;
-  private static final int KEYS = 2_000;
+  private static final int KEYS = Sizes.of(400, 2_000);
   private static final Duration PATIENCE = Duration.ofSeconds(40);
 
   private TestCluster cluster;
@@ -69,7 +70,7 @@ class ReshapeIT {
     assertAllThere(cluster.node(3), TABLE);
     for (Member node : cluster.nodes()) {
       TestCluster.await(node.name() + " has deleted what others have", PATIENCE,
-          () -> log(node).contains("other nodes have them now"));
+          () -> log(node).contains("deleted the data of slots that moved to other nodes"));
     }
     assertAllThere(cluster.node(1), TABLE);
   }

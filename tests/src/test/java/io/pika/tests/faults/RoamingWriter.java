@@ -7,6 +7,7 @@ import io.pika.testkit.process.Pause;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +52,7 @@ final class RoamingWriter implements AutoCloseable {
         while (!stopped && trouble.get() == null) {
           counter = (counter + 1) % COUNTERS;
           count(client, counter);
+          Sizes.thinkTime();
         }
       } catch (IOException | IllegalStateException closed) {
         reconnected++;

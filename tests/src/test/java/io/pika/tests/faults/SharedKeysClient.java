@@ -3,6 +3,7 @@ package io.pika.tests.faults;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;
@@ -42,6 +43,7 @@ final class SharedKeysClient implements Runnable {
         while (!stopped) {
           keys.use(client, random);
           LockSupport.parkNanos(BETWEEN_NANOS);
+          Sizes.thinkTime();
         }
       } catch (IOException gone) {
         LockSupport.parkNanos(RETRY_NANOS);

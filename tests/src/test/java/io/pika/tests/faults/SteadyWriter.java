@@ -6,12 +6,13 @@ import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Sizes;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client on one connection that counts in many slots without a pause. Each answer must be one more than the last: nothing fails, is
+ * One client on one connection that counts in many slots. Each answer must be one more than the last: nothing fails, is
  * lost or is done twice.
  */
 final class SteadyWriter implements AutoCloseable {
@@ -38,6 +39,7 @@ final class SteadyWriter implements AutoCloseable {
           long before = System.nanoTime();
           RespValue answer = client.call("INCR", node.name() + ":" + counter);
           longestNanos = Math.max(longestNanos, System.nanoTime() - before);
+          Sizes.thinkTime();
           if (answer.isError() || answer.number() != round) {
             trouble.set("counter " + counter + " in round " + round + ": " + answer);
             return;

@@ -8,6 +8,7 @@ import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Sizes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,7 @@ final class StrictLoad implements AutoCloseable {
 
   private int write() throws IOException {
     while (!stopped) {
+      Sizes.thinkTime();
       for (int i = 0; i < KEYS; i++) {
         client.send("INCR", key("counter", i));
         client.send("GET", key("counter", i));

@@ -84,7 +84,8 @@ class TroubleIT {
   void aNodeThatIsToldToStopClosesAllThatItHasOpened() {
     Member node = cluster.node(2);
     node.terminate();
-    assertThat(node.process().log()).contains("told to stop", "stopped").doesNotContain("while stopping");
+    assertThat(node.process().log()).contains("shutdown requested", "stopped")
+        .doesNotContain("error during shutdown");
   }
 
   @Test
@@ -110,7 +111,7 @@ class TroubleIT {
       node.set("manager", "127.0.0.1:" + other.manager().setting("rpc-port"));
       node.launch();
       assertThat(node.process().awaitExit(SOON)).isNotZero();
-      assertThat(node.process().log()).contains("belongs to cluster", "this manager is of cluster");
+      assertThat(node.process().log()).contains("belongs to cluster", "this manager belongs to cluster");
     } finally {
       node.set("manager", manager);
     }
@@ -158,7 +159,15 @@ class TroubleIT {
 
   @Test
   void manyWrongPasswordsDoNotTroubleOthers() throws Exception {
-    Member node = cluster.node(1);
+    try (TestCluster realCost = TestCluster.of(1).optimized().start()) {
+      realCost.createTable("trouble", 16, "right");
+      guessBesideAnotherClient(realCost.node(1));
+      TestCluster.await("the right password still works", SOON,
+          () -> TestCluster.serves(realCost.node(1), "trouble", "right"));
+    }
+  }
+
+  private static void guessBesideAnotherClient(Member node) throws Exception {
     long before = node.process().residentBytes() >> 20;
     try (ExecutorService pool = Executors.newFixedThreadPool(8);
         RespConnection other = TestCluster.connect(node, "trouble", "right")) {
@@ -183,7 +192,6 @@ class TroubleIT {
       assertThat(calls).as("calls of another client during all guesses").isGreaterThan(1_000);
     }
     assertThat((node.process().residentBytes() >> 20) - before).isLessThan(150);
-    TestCluster.await("the right password still works", SOON, () -> serves("calm", "v"));
   }
 
   private static int guess(Member node, int guesser, int times) throws IOException {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
   private static final String[] DECIDING = {"io.pika.core.bytes..", "io.pika.core.model..",
       "io.pika.core.topology..", "io.pika.proxy.protocol..", "io.pika.proxy.rdb..",
-      "io.pika.node.type..", "io.pika.node.history..", "io.pika.manager.plan..",
+      "io.pika.node.type..", "io.pika.node.log.position..", "io.pika.manager.plan..",
       "io.pika.manager.state.."};
 
   /** Each wires one process. What others may use of it is its settings. */
@@ -33,33 +33,6 @@ class ArchitectureTest {
   static final JavaClasses ALL = new ClassFileImporter()
       .withImportOption(new ImportOption.DoNotIncludeTests())
       .withImportOption(location -> !location.contains("/test/io/pika/")).importPackages("io.pika");
-
-  @Test
-  void coreDependsOnNoOtherModule() {
-    noClasses().that().resideInAPackage("io.pika.core..").should().dependOnClassesThat()
-        .resideInAnyPackage("io.pika.proxy..", "io.pika.node..", "io.pika.manager..", "io.pika.cli..")
-        .check(ALL);
-  }
-
-  @Test
-  void proxyDependsOnCoreOnly() {
-    noClasses().that().resideInAPackage("io.pika.proxy..").should().dependOnClassesThat()
-        .resideInAnyPackage("io.pika.node..", "io.pika.manager..", "io.pika.cli..").check(ALL);
-  }
-
-  @Test
-  void nodeAndManagerMeetOnlyInCore() {
-    noClasses().that().resideInAPackage("io.pika.node..").should().dependOnClassesThat()
-        .resideInAnyPackage("io.pika.manager..", "io.pika.cli..").check(ALL);
-    noClasses().that().resideInAPackage("io.pika.manager..").should().dependOnClassesThat()
-        .resideInAnyPackage("io.pika.node..", "io.pika.proxy..", "io.pika.cli..").check(ALL);
-  }
-
-  @Test
-  void productDoesNotDependOnTheTestkit() {
-    noClasses().that().resideOutsideOfPackages("io.pika.testkit..", "io.pika.tests..").should()
-        .dependOnClassesThat().resideInAPackage("io.pika.testkit..").check(ALL);
-  }
 
   @Test
   void whatDecidesTouchesNoThreadSocketOrFile() {

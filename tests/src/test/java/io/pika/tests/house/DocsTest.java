@@ -12,8 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Documents point at things that exist, and ARCHITECTURE.md lists the internals pages. */
+/** Documents point at things that exist, and every page can be found from an index. */
 class DocsTest {
+  private static final String INDEX = "docs/README.md";
   private static final Pattern LINK = Pattern.compile("\\[[^\\]]*\\]\\(([^)\\s]+)\\)");
 
   private static final List<Source> DOCUMENTS = Sources.all().stream()
@@ -40,6 +41,20 @@ class DocsTest {
     String architecture = Files.readString(Sources.root().resolve("ARCHITECTURE.md"));
     assertThat(DOCUMENTS.stream().map(Source::name).filter(name -> name.startsWith("docs/internals/")))
         .isNotEmpty().allMatch(name -> architecture.contains("(" + name + ")"));
+  }
+
+  @Test
+  void theIndexListsEveryPage() {
+    Source index = DOCUMENTS.stream().filter(document -> document.name().equals(INDEX)).findFirst()
+        .orElseThrow();
+    List<Path> listed = proseOf(index).stream().flatMap(line -> LINK.matcher(line).results())
+        .map(link -> link.group(1).replaceFirst("#.*", ""))
+        .map(file -> index.path().resolveSibling(file).normalize()).toList();
+    List<Source> pages = DOCUMENTS.stream()
+        .filter(document -> document.name().startsWith("docs/") && !document.name().equals(INDEX)).toList();
+    assertThat(pages).isNotEmpty();
+    assertThat(pages.stream().filter(page -> !listed.contains(page.path())).map(Source::name))
+        .as("pages that %s does not link to", INDEX).isEmpty();
   }
 
   private static boolean leadsSomewhere(Source document, String target) {

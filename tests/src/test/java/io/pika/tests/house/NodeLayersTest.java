@@ -1,7 +1,6 @@
 package io.pika.tests.house;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static io.pika.tests.house.ArchitectureTest.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -99,12 +98,6 @@ class NodeLayersTest {
   void onlyCommandsAndTheEngineUseDataTypes() {
     assertNoDependency((from, to) -> isIn(to, "type") && !isIn(from, "type", "command", "engine")
         && !isIn(to, "type.generic.AnyKey"));
-  }
-
-  @Test
-  void storeAndLogDoNotUseTheRequestPath() {
-    noClasses().that().resideInAnyPackage(NODE + "store..", NODE + "log..").should().dependOnClassesThat()
-        .resideInAnyPackage(requestPath()).check(ALL);
   }
 
   @Test

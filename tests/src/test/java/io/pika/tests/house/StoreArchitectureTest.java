@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The store's layers, its API and the RocksDB boundary (docs/internals/storage-engine.md). */
+/** The store's layers, its API and the RocksDB boundary (docs/internals/slot-store.md). */
 class StoreArchitectureTest {
   private static final String STORE = "io.pika.node.store";
 

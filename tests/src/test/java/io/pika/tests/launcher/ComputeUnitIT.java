@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
+import io.pika.tests.Soak;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of pika-compute@.service in the order that systemd does, with its directories below a temporary one. */
+@Soak
 class ComputeUnitIT {
   @TempDir Path root;
   private final List<Process> started = new ArrayList<>();
@@ -30,7 +32,6 @@ class ComputeUnitIT {
   void nodeOnAnotherAddressServesATableAndRejoinsOnlyWithANewTicket() throws Exception {
     try (var cluster = ServerlessCluster.prepare(TestCluster.of(0).node("gateway-1", "gateway,wal,storage")
         .nodeSetting("wake-timeout", "2m").nodeSetting("request-timeout", "1m"))) {
-      cluster.processes().manager().set("wal-mode", "block");
       cluster.startAll().createTable("shop");
       install(cluster.gateway().setting("manager"),
           Path.of(cluster.gateway().setting("cluster-secret-file")));

@@ -27,13 +27,15 @@ record InstalledPackage(Path home, Path tools) {
     assumeTrue(checkout.execute(List.of("redis-cli", "--version")).exitCode() == 0,
         "redis-cli is not installed");
     Path archive = Path.of(checkout.succeed("package").out().strip());
-    Run unpack = checkout.execute(List.of("bash", "-ec", """
-        mkdir -m 755 'my programs' tools
-        tar -xpzf "$0" -C 'my programs'
-        chmod -R a-w 'my programs'
-        chmod 755 .
-        for tool in bash env dirname readlink nohup cat redis-cli; do ln -s "$(command -v $tool)" tools/; done
-        """, archive.toString()));
+    Run unpack = checkout.execute(List.of("bash", "-ec",
+        """
+            mkdir -m 755 'my programs' tools
+            tar -xpzf "$0" -C 'my programs'
+            chmod -R a-w 'my programs'
+            chmod 755 .
+            for tool in bash env dirname readlink nohup cat head base64 tee redis-cli; do ln -s "$(command -v $tool)" tools/; done
+            """,
+        archive.toString()));
     assertThat(unpack.exitCode()).as(unpack.err()).isZero();
     String name = archive.getFileName().toString().replace(".tar.gz", "");
     return new InstalledPackage(directory.resolve("my programs").resolve(name), directory.resolve("tools"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.PortOwner;
 import io.pika.cli.local.ServerlessSetup;
+import io.pika.core.model.PasswordHash;
 import io.pika.core.process.LocalProcess;
 import java.io.File;
 import java.io.IOException;
@@ -31,6 +32,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record Launcher(Path temporary, Path dir, Path script, List<String> prefix) {
   static final Duration PATIENCE = Duration.ofMinutes(8);
+  static final String SHORT_LIVED = "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -Dpika.test.password.iterations="
+      + PasswordHash.iterations();
 
   record Run(int exitCode, String out, String err) {}
 
@@ -41,6 +44,11 @@ record Launcher(Path temporary, Path dir, Path script, List<String> prefix) {
         List.of("env", "PIKA_NO_BUILD=1", "PIKA_DIR=" + dir, "XDG_CACHE_HOME=" + temporary.resolve("cache")));
     environment.forEach((name, value) -> prefix.add(name + "=" + value));
     return new Launcher(temporary, dir, root().resolve("pika"), prefix);
+  }
+
+  /** With another environment variable, given as NAME=VALUE. */
+  Launcher with(String variable) {
+    return new Launcher(temporary, dir, script, Stream.concat(prefix.stream(), Stream.of(variable)).toList());
   }
 
   void assertFails(String cause, String... arguments) throws Exception {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a new user does with the package: the README, the quick start, several managers and foreground servers. */
+/** What a new user does with the package: the README, the quick start, rollouts, several managers and foreground servers. */
 @EnabledOnOs(OS.LINUX) // reads /proc
 class PackageIT {
   @SuppressWarnings("NullAway.Init") // JUnit
@@ -58,6 +58,7 @@ class PackageIT {
   }
 
   @Test
+  @Soak
   void readmeWorksAndItsTableSurvivesTheDeathOfEveryProcess() throws Exception {
     Walkthrough readme = new Walkthrough("README.md", pika, base);
     readme.runThrough("table suspend");
@@ -94,7 +95,7 @@ class PackageIT {
 
   @Test
   void quickStartWorks() throws Exception {
-    Walkthrough page = new Walkthrough("docs/quickstart.md", pika, base);
+    Walkthrough page = new Walkthrough("docs/classic.md", pika, base);
     assertThat(page.runThrough("./pika up").out()).contains("redis-cli -p " + (base + 1));
     for (String secret : List.of("cluster.secret", "manager/admin.token")) {
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(pika.dir().resolve(secret))))
@@ -117,11 +118,25 @@ class PackageIT {
       assertThat(client.call("MGET", "user:1", "user:2", "user:3").toString()).contains("ann", "bob", "cleo");
     }
 
+    page.runUntil("./pika down");
+    // The serverless quick start shares this cluster. Both pages end with the same commands.
+    new Walkthrough("docs/quickstart.md", pika, base).runUntil("./pika status");
+
     assertThat(page.runThrough("./pika down").err()).contains("data stays");
     assertThat(pika.run("status").exitCode()).as("no manager").isEqualTo(3);
     assertThat(pika.run("doctor").exitCode()).isEqualTo(1);
     page.runRest();
     assertThat(pika.dir()).doesNotExist();
+  }
+
+  /** Starts dozens of JVMs, so without the optimizing compiler. The other tests cover the production options. */
+  @Test
+  void rolloutAndRegionsWorkAsDocumented() throws Exception {
+    try {
+      new RolloutAndRegions(pika.with(Launcher.SHORT_LIVED), base).run();
+    } finally {
+      pika.run("down", "--purge", "--yes", "--kill", "--dir", ".pika-us");
+    }
   }
 
   @Test
@@ -151,6 +166,13 @@ class PackageIT {
     }
   }
 
+  /** With AOTMode=on, the JVM fails instead of running without a cache that it rejects. */
+  @Test
+  void commandLineUsesItsCacheWhereverItIsUnpacked() throws Exception {
+    assertThat(installed.home().resolve("aot/pika.aot")).exists();
+    pika.with("JAVA_TOOL_OPTIONS=-XX:AOTMode=on").succeed("--version");
+  }
+
   @Test
   void serversRunInPlaceOfTheScript() throws Exception {
     Ports ports = new Ports(base);
@@ -167,6 +189,7 @@ class PackageIT {
         """.formatted(ports.managerRpc(), ports.client(1), ports.peer(1), ports.admin(1)));
     Process manager = serve("manager", ports.managerRest());
     Process node = serve("node", ports.admin(1));
+    consoleIsServed();
     assertThat(isReady(ports.admin(1), "/dev/null")).as("without the token").isFalse();
     assertUsesRuntimeAndCache(node.toHandle());
     assertThat(proc(node.toHandle(), "cmdline")).contains("-Xmx320m", "-XX:MaxDirectMemorySize=160m");

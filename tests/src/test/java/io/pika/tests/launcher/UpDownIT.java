@@ -20,7 +20,7 @@ class UpDownIT {
   private int base;
 
   UpDownIT(@TempDir Path temporary) {
-    pika = Launcher.ofCheckout(temporary, Map.of());
+    pika = Launcher.ofCheckout(temporary, Map.of()).with(Launcher.SHORT_LIVED);
   }
 
   @AfterEach

@@ -10,6 +10,7 @@ import io.pika.testkit.process.Member;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,9 +31,10 @@ import tools.jackson.databind.JsonNode;
 /**
  * How long slots are away when their leader is killed, frozen or cut off, or the manager is started anew, with the settings that users
  * run: a client for each slot writes all the time through a node that stays. Measures only, with {@code -Dpika.full=true}; the table goes into
- * {@code target/failover-times.md} and from there into docs/failover.md. {@code -Dpika.faults=N}: so many of each kind;
+ * {@code target/failover-times.md} and from there into docs/replication.md. {@code -Dpika.faults=N}: so many of each kind;
  * {@code -Dpika.failover.manager=node-lease=4s,...}: other settings of the manager.
  */
+@Soak
 class FailoverTimesIT {
   private static final int FAULTS = Integer.getInteger("pika.faults", 20);
   private static final String TABLE = "shop";

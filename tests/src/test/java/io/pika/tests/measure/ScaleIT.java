@@ -16,6 +16,7 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import io.pika.tests.bench.server.ProcessFigures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +42,7 @@ import tools.jackson.databind.JsonNode;
  * {@code -Dpika.full=true} 100,000 tables that have 1,000,000 slots together; {@code -Dpika.scale.store=etcd} or {@code embedded}
  * measures one of them.
  */
+@Soak
 class ScaleIT {
   private static final int TABLES = Integer.getInteger("pika.scale.tables", Sizes.of(200, 100_000));
   private static final String ONLY = System.getProperty("pika.scale.store", "");

@@ -8,6 +8,7 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import io.pika.tests.bench.load.Extent;
 import io.pika.tests.bench.load.Load;
 import io.pika.tests.bench.load.Pace;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * there and that the space comes back, never a time; the figures go into {@code target/ten-million.md}. With
  * {@code -Dpika.big=HASH,LIST} only some types.
  */
+@Soak
 class TenMillionIT {
   private static final int ELEMENTS = Integer.getInteger("pika.big.elements", Sizes.of(20_000, 10_000_000));
   private static final boolean FULL = ELEMENTS >= 1_000_000;

@@ -12,6 +12,7 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.s3.MinioServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -233,6 +234,7 @@ class BackupIT {
   }
 
   @Test
+  @Soak
   void anotherClusterRestoresWithTheCommandLine(@TempDir Path logs) throws IOException {
     SampleData data = createReplicated("portable");
     String id = backUp("portable");

@@ -12,6 +12,7 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.s3.MinioServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -55,8 +56,7 @@ class BranchIT {
   /** Only a suspend or a branch starts an upload. */
   private static ServerlessCluster prepare() {
     ServerlessCluster cluster = ServerlessCluster
-        .prepare(ServerlessCluster.layout().node("node-1", "data,wal")
-            .node("node-2", "wal").node("node-3", "wal").node("storage-1", "storage")
+        .prepare(ServerlessCluster.smallLayout().node("node-1", "data,wal").node("storage-1", "storage")
             .nodeSetting("upload-interval", "10m"));
     cluster.processes().manager().set("heartbeat-interval", "500ms");
     s3.configure(cluster, BUCKET);
@@ -105,6 +105,7 @@ class BranchIT {
   }
 
   @Test
+  @Soak
   void killDuringUploadFoldCollectionAndBranchLosesNothing() throws Exception {
     cluster.createTable("source", Map.of("retention", "0"));
     SampleData sample;

@@ -11,6 +11,7 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.s3.MinioServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A new cluster recovers tables from MinIO after the loss of every local directory, including the metadata. */
+@Soak
 class BucketRecoveryIT {
   private static final String BUCKET = "tables";
   private static final String LIBRARY = "#!lua name=lib\nredis.register_function('answer', function() return 42 end)";
@@ -63,7 +65,6 @@ class BucketRecoveryIT {
         .prepare(TestCluster.of(0).node("node-1", "gateway,wal,storage")
             .node("compute-1", "compute").nodeSetting("wake-timeout", "60s")
             .nodeSetting("request-timeout", "15s"));
-    cluster.processes().manager().set("wal-mode", "block");
     s3.configure(cluster, BUCKET);
     return cluster.startAll();
   }

@@ -9,6 +9,7 @@ import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.s3.MinioServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,6 +92,7 @@ class ColdReadsIT {
   }
 
   @Test
+  @Soak
   void missingAndDamagedPacksAreNamedUntilTheyAreRestored(@TempDir Path aside) throws IOException {
     cluster.createTable("damaged", Map.of("retention", "0"));
     try (RespConnection client = cluster.connect("damaged")) {

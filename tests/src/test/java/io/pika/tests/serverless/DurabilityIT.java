@@ -21,6 +21,7 @@ import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,6 +31,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,7 +48,7 @@ class DurabilityIT {
 
   @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(() -> {
     ServerlessCluster cluster = ServerlessCluster.prepare(
-        ServerlessCluster.layout().nodeHeapMb(512).nodeSetting("upload-interval", "1h"));
+        ServerlessCluster.layout().nodeHeapMb(688).nodeSetting("upload-interval", "1h"));
     cluster.processes().manager().set("heartbeat-interval", "500ms");
     cluster.processes().manager().set("default-table", "false");
     cluster.processes().node(3).set("wake-timeout", "2s");
@@ -71,6 +75,33 @@ class DurabilityIT {
       cluster.suspendAndTrim("failover");
       assertThat(client.call("GET", "large")).isEqualTo(new RespValue.Bulk(large));
     }
+  }
+
+  @Test
+  @Soak
+  void aValueOf100MbIsStoredAndNoOtherCommandFails() throws Exception {
+    byte[] huge = new byte[100 << 20];
+    new Random(2).nextBytes(huge);
+    try (RespConnection client = create("huge", 1);
+        RespConnection other = cluster.connect("huge");
+        ExecutorService sender = Executors.newSingleThreadExecutor()) {
+      Future<RespValue> stored = sender.submit(() -> {
+        client.send("SET".getBytes(StandardCharsets.UTF_8), "huge".getBytes(StandardCharsets.UTF_8), huge);
+        client.flush();
+        return client.read();
+      });
+      long count = 0;
+      do {
+        assertThat(other.call("INCR", "counter")).isEqualTo(new RespValue.Int(++count));
+      } while (!stored.isDone());
+      assertThat(stored.get()).isEqualTo(RespValue.OK);
+
+      cluster.suspendAndTrim("huge");
+      assertThat(other.call("INCR", "counter")).isEqualTo(new RespValue.Int(count + 1));
+      assertThat(client.call("GET", "huge").equals(new RespValue.Bulk(huge))).as("the value reads back")
+          .isTrue();
+    }
+    cluster.dropTable("huge");
   }
 
   @Test

@@ -3,10 +3,14 @@ package io.pika.tests.serverless;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.buffer.ByteBufUtil;
+import io.pika.proxy.protocol.Request;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
+import io.pika.tests.Soak;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,6 +85,72 @@ class GatewayIT {
       assertThat(reply.isError()).as("%s: %s", line, reply).isFalse();
     }
     return reply;
+  }
+
+  /** Sends the commands in one write, so that the gateway never has to wait for this client. */
+  private static List<RespValue> pipeline(RespConnection client, List<String> lines) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    lines.forEach(line -> bytes.writeBytes(ByteBufUtil.getBytes(Request.of(line.split(" ", -1)).raw())));
+    client.sendRaw(bytes.toByteArray());
+    client.flush();
+    List<RespValue> replies = new ArrayList<>();
+    while (replies.size() < lines.size()) {
+      replies.add(client.read());
+    }
+    return replies;
+  }
+
+  private static long peerRequests() {
+    return cluster.gateway().says("/metrics").lines()
+        .filter(line -> line.startsWith("pika_peers_out_requests_total"))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ')))).sum();
+  }
+
+  /** Runs a numbered command in pipelines of some depth, and checks its replies and the peer requests per command. */
+  private static void assertFramed(RespConnection client, String format, int commands, int depth,
+      RespValue expected) throws IOException {
+    long before = peerRequests();
+    for (int from = 0; from < commands; from += depth) {
+      assertThat(pipeline(client, IntStream.range(from, from + depth).mapToObj(format::formatted).toList()))
+          .containsOnly(expected);
+    }
+    assertThat(peerRequests() - before).as(format).isBetween(1L, commands / 10L);
+  }
+
+  @Test
+  void pipelinesOfAWokenTableTravelAsFrames() throws IOException {
+    create(Map.of());
+    RespConnection client = connect();
+    String value = "v".repeat(100);
+    call(client, "SET first 1");
+    assertFramed(client, "SET old%d " + value, 1600, 16, RespValue.OK);
+    cluster.suspend(table);
+    call(client, "GET first");
+
+    assertFramed(client, "GET old%d", 800, 16, RespValue.bulk(value));
+    assertFramed(client, "SET new%d " + value, 800, 16, RespValue.OK);
+    assertFramed(client, "HSET hash%d field " + value, 800, 16, new RespValue.Int(1));
+    assertFramed(client, "SET bulk%d " + value.repeat(10), 2000, 2000, RespValue.OK);
+    String sha = call(client, "SCRIPT LOAD return(redis.call('hlen',KEYS[1]))").text();
+    assertFramed(client, "EVALSHA " + sha + " 1 hash%d", 800, 16, new RespValue.Int(1));
+  }
+
+  @Test
+  void frameKeepsTheOrderOfErrorsLongRepliesAndEmptyPops() throws IOException {
+    create(Map.of());
+    RespConnection client = connect();
+    client.call("EVAL", "for i = 1, 3000 do redis.call('rpush', 'long', string.rep('x', 1000)) end", "0");
+
+    List<RespValue> replies = pipeline(client,
+        List.of("INCR n", "LPOP n", "LPOP none", "LRANGE long 0 -1", "LPOP long", "LLEN long", "INCR n"));
+
+    assertThat(replies.get(0).number()).isOne();
+    assertThat(replies.get(1).isError()).isTrue();
+    assertThat(replies.get(2).isNull()).isTrue();
+    assertThat(replies.get(3).items()).hasSize(3000).containsOnly(replies.get(4));
+    assertThat(replies.subList(5, 7)).containsExactly(new RespValue.Int(2999), new RespValue.Int(2));
+    assertThat(pipeline(client, List.of("LLEN long", "LLEN long", "LLEN long", "LPOP none"))).hasSize(4);
+    assertThat(call(client, "PKCOST").number()).as("an empty pop is free").isZero();
   }
 
   /** A new client that is blocked in the command. A first attempt, which times out, makes sure that the compute node has seen it. */
@@ -200,6 +270,7 @@ class GatewayIT {
   }
 
   @Test
+  @Soak
   void workersBlockedOnSeveralSlotsLetTheTableSuspendAndMissNothing() throws IOException {
     create(Map.of("suspendAfter", "2s", "slots", 16, "crossSlot", "atomic"));
     RespConnection client = connect();
@@ -249,6 +320,7 @@ class GatewayIT {
   }
 
   @TestFactory
+  @Soak
   Stream<DynamicTest> applicationsOnAClassicTable(@TempDir Path logs) {
     cluster.api().post("/tables", Map.of("name", table, "slots", 1, "password", PASSWORD)).good();
     created = true;

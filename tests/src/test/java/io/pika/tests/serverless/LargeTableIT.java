@@ -42,7 +42,6 @@ class LargeTableIT {
     IntStream.rangeClosed(1, WAL_SERVERS).forEach(i -> layout.node("wal-" + i, "wal"));
     try (FaultyS3 s3 = new FaultyS3(directory);
         ServerlessCluster cluster = ServerlessCluster.prepare(layout)) {
-      cluster.processes().manager().set("wal-mode", WAL_SERVERS == 1 ? "block" : "raft");
       s3.createBucket("tables");
       s3.configure(cluster, "tables");
       cluster.startAll().createTable("large", Map.of("retention", "0"));

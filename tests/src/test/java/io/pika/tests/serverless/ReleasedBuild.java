@@ -1,23 +1,38 @@
 package io.pika.tests.serverless;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThatCode;
 
 import io.pika.tests.bench.server.Builds;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A built copy of the last release without feature levels. {@code -Dpika.released=DIR} names one; otherwise it is built from git. */
-record ReleasedBuild(Path root) {
-  private static final String COMMIT = "8e02b715";
-
-  static ReleasedBuild obtain() throws IOException, InterruptedException {
-    return new ReleasedBuild(
-        new Builds(Path.of("..").toRealPath()).obtain(System.getProperty("pika.released", COMMIT)));
+/** A built copy of an earlier release. A system property can name its directory; otherwise it is built from git. */
+public record ReleasedBuild(Path root) {
+  /** The last release without feature levels. */
+  static ReleasedBuild classic() throws IOException, InterruptedException {
+    return obtain("pika.released", "8e02b715");
   }
 
-  Path jar(String module) {
+  /** The last release with serverless tables. */
+  public static ReleasedBuild serverless() throws IOException, InterruptedException {
+    return obtain("pika.released.serverless", "be67144a");
+  }
+
+  private static ReleasedBuild obtain(String property, String commit)
+      throws IOException, InterruptedException {
+    Builds builds = new Builds(Path.of("..").toRealPath());
+    if (System.getProperty(property) == null) {
+      assumeThatCode(() -> builds.commit(commit))
+          .as("commit %s is in this checkout; a shallow clone needs git fetch --unshallow", commit)
+          .doesNotThrowAnyException();
+    }
+    return new ReleasedBuild(builds.obtainJars(System.getProperty(property, commit)));
+  }
+
+  public Path jar(String module) {
     Path jar = root.resolve("target/dist/lib/" + module + "-0.1.0-SNAPSHOT.jar");
-    assertThat(jar).as("the build of commit " + COMMIT).exists();
+    assertThat(jar).as("a jar of the released build").exists();
     return jar;
   }
 }

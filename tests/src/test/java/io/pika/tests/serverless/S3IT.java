@@ -4,6 +4,7 @@ import static io.pika.testkit.process.ServerlessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pika.core.model.NodeRole;
 import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
@@ -58,8 +59,8 @@ class S3IT {
   }
 
   private static ServerlessCluster prepare() {
-    ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout().node("node-2", "wal")
-        .node("node-3", "wal").nodeSetting("wal-table-limit", WAL_LIMIT_KB + "kb"));
+    ServerlessCluster cluster = ServerlessCluster
+        .prepare(ServerlessCluster.smallLayout().nodeSetting("wal-table-limit", WAL_LIMIT_KB + "kb"));
     cluster.processes().manager().set("heartbeat-interval", "500ms");
     s3.switchTo(FaultyS3.Mode.WORKING);
     s3.configure(cluster, BUCKET);
@@ -119,12 +120,15 @@ class S3IT {
   void suspendedTablesHaveNoProcessThreadOpenFileOrS3Request() throws IOException {
     // The first table starts what all tables share.
     useAndSuspend("first");
+    stopIdleComputeNodes();
     List<Member> servers = List.of(storage, cluster.gateway());
     List<Footprint> before = servers.stream().map(Footprint::of).toList();
 
+    cluster.pool().startRefilling();
     for (int table = 0; table < Sizes.of(2, 20); table++) {
       useAndSuspend("idle" + table);
     }
+    stopIdleComputeNodes();
 
     AtomicLong seen = new AtomicLong();
     Awaitility.await("S3 gets no request").during(SILENCE).atMost(ServerlessCluster.TIMEOUT)
@@ -139,6 +143,14 @@ class S3IT {
         assertThat(now.files()).as("before: %s", earlier).hasSizeLessThanOrEqualTo(earlier.files().size());
       });
     }
+    cluster.pool().startRefilling();
+  }
+
+  /** Each process in the pool opens an append stream, which has a thread on the WAL leader. */
+  private void stopIdleComputeNodes() {
+    await("the pool is full", () -> cluster.nodes(NodeRole.COMPUTE).stream().allMatch(Member::isReady));
+    cluster.pool().stopRefilling();
+    cluster.nodes(NodeRole.COMPUTE).forEach(Member::terminate);
   }
 
   private void useAndSuspend(String table) throws IOException {

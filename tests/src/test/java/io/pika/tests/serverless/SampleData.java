@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Keys of every data type, and the replies that reading them gave right after they were written. */
-final class SampleData {
+public final class SampleData {
   private static final int KEYS_PER_TYPE = 8;
   private static final int GROWTH = 40;
   /** In both lists {@code #} stands for the key prefix. */
@@ -33,8 +33,8 @@ final class SampleData {
     this.expected = expected;
   }
 
-  /** @param name distinguishes several samples in one table */
-  static SampleData write(RespConnection client, String name) throws IOException {
+  /** Writes a sample. The name distinguishes several samples in one table. */
+  public static SampleData write(RespConnection client, String name) throws IOException {
     run(client, name, WRITES);
     List<RespValue> replies = run(client, name, READS);
     assertThat(replies).noneMatch(RespValue::isNull);
@@ -54,7 +54,7 @@ final class SampleData {
     }
   }
 
-  void assertIntact(RespConnection client) throws IOException {
+  public void assertIntact(RespConnection client) throws IOException {
     assertThat(run(client, name, READS)).as("sample %s", name).isEqualTo(expected);
   }
 

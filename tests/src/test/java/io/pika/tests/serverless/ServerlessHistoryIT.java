@@ -36,7 +36,7 @@ class ServerlessHistoryIT {
   private static final int MAX_SUSPEND_HEAD_START_MS = 60;
 
   @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(
-      ServerlessFaults::prepareCluster);
+      () -> ServerlessFaults.prepareCluster().withEncryption());
 
   private final ServerlessCluster cluster = CLUSTER.get();
   private final TestCluster processes = cluster.processes();
@@ -52,6 +52,7 @@ class ServerlessHistoryIT {
     HistoryLoad load = new HistoryLoad(processes, entries, TABLE, random);
     try (load) {
       load.awaitWork();
+      assertThat(cluster.isEncrypting()).isTrue();
       for (Fault fault : schedule()) {
         long started = System.nanoTime();
         run(fault, load);

@@ -77,6 +77,7 @@ class ShardedTableIT {
   }
 
   @TestFactory
+  @Soak
   Stream<DynamicTest> frameworksRunOnTwoWriters(@TempDir Path logs) {
     return frameworks("serverless", cluster.gateway(), logs);
   }

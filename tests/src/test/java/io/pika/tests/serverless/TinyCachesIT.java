@@ -20,6 +20,7 @@ import io.pika.testkit.s3.MinioServer;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
+import io.pika.tests.Soak;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -70,6 +71,7 @@ class TinyCachesIT {
   }
 
   @Test
+  @Soak
   void repliesMatchRedisAcrossEvictionsAndSuspends(@TempDir Path directory) throws IOException {
     assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
     cluster.createTable("compared");
@@ -102,6 +104,7 @@ class TinyCachesIT {
   }
 
   @Test
+  @Soak
   void deletedKeysNeverReturn() throws IOException {
     cluster.createTable("deleted", Map.of("slots", 4));
     Random random = new Random(SEED);
@@ -211,7 +214,10 @@ class TinyCachesIT {
   }
 
   private double metric(String table, String name) {
-    return cluster.compute(table).orElseThrow().says("/metrics").lines().filter(line -> line.startsWith(name))
+    Member compute = cluster.compute(table).orElseThrow();
+    // A process that has just started can serve a table before it serves its metrics.
+    await("the compute node has metrics", () -> !compute.says("/metrics").isEmpty());
+    return compute.says("/metrics").lines().filter(line -> line.startsWith(name))
         .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ')))).findFirst()
         .orElseThrow();
   }

@@ -21,14 +21,14 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades a replicated cluster of the {@link ReleasedBuild} under load, finalizes it and adds the serverless roles. */
+/** Upgrades a replicated cluster of {@link ReleasedBuild#classic} under load, finalizes it and adds the serverless roles. */
 @Soak
 class UpgradeIT {
   private static final String TABLE = "shop";
   private static final int EXIT_RESTART = 7;
 
   private final ServerlessCluster serverless = ServerlessCluster.prepare(TestCluster.of(3)
-      .node("gateway-1", "gateway").node("compute-1", "compute").withoutStartCaches());
+      .node("gateway-1", "gateway").node("compute-1", "compute"));
   private final TestCluster cluster = serverless.processes();
   private final Member manager = cluster.manager();
   private final List<Member> nodes = serverless.nodes(NodeRole.DATA);
@@ -36,7 +36,7 @@ class UpgradeIT {
   @Test
   void rollingUpgradeKeepsTheDataAndUnlocksServerlessTables() throws Exception {
     try {
-      upgrade(ReleasedBuild.obtain());
+      upgrade(ReleasedBuild.classic());
     } catch (Exception | AssertionError failure) {
       ClusterPerClass.saveLogs(cluster, "UpgradeIT");
       throw failure;

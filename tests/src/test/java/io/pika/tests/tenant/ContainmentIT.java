@@ -222,7 +222,8 @@ class ContainmentIT {
         .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor()).isZero();
     assertThat(content(heap).contains(OWN)).isTrue();
     assertThat(content(compute.dir())).as("hashes of users")
-        .doesNotContain("pbkdf2-sha512$" + PasswordHash.ITERATIONS);
+        .doesNotContain("pbkdf2-sha512$" + PasswordHash.ITERATIONS,
+            "pbkdf2-sha512$" + PasswordHash.iterations());
     for (Path place : List.of(compute.dir(), heap, Path.of("/proc", pid, "cmdline"),
         Path.of("/proc", pid, "environ"))) {
       String content = content(place);

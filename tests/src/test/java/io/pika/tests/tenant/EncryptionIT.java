@@ -41,7 +41,7 @@ class EncryptionIT {
   });
 
   private static ServerlessCluster prepare() {
-    ServerlessCluster cluster = TenantCluster
+    ServerlessCluster cluster = ServerlessCluster
         .prepare(TestCluster.of(0).node("node-1", "data,gateway,wal,storage").node("compute-1", "compute")
             .nodeSetting("wake-timeout", "120s").nodeSetting("request-timeout", "60s"));
     cluster.processes().manager().unset("master-key-file");

@@ -28,7 +28,8 @@ import tools.jackson.databind.JsonNode;
 /** Metering and quotas with two gateways. */
 class QuotaIT {
   @RegisterExtension static final TenantCluster TENANTS = new TenantCluster(() -> {
-    ServerlessCluster cluster = TenantCluster.prepare(TenantCluster.layout().node("gateway-2", "gateway"));
+    ServerlessCluster cluster = ServerlessCluster
+        .prepare(TenantCluster.layout().node("gateway-2", "gateway"));
     cluster.processes().manager().set("usage-interval", "1s");
     cluster.processes().manager().set("baseline-request-units", "1");
     return cluster;

@@ -93,6 +93,7 @@ class SharedComputeIT {
         assertThat(reply).isEqualTo(new RespValue.Int(++count));
         assertThat(call(client, "GET counter").text()).isEqualTo(Long.toString(count));
         acknowledged.incrementAndGet(database);
+        Sizes.thinkTime();
       }
       return count;
     };

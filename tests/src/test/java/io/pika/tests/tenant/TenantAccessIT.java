@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the clients of tenant acme can do through the gateway, and that none of it reaches the tenant next to it. */
 class TenantAccessIT {
   @RegisterExtension static final TenantCluster CLUSTER = new TenantCluster(
-      () -> TenantCluster.prepare(TenantCluster.layout().nodeSetting("slowlog-log-slower-than", "0")));
+      () -> ServerlessCluster.prepare(TenantCluster.layout().nodeSetting("slowlog-log-slower-than", "0")));
 
   /** Names the other tenant and everything that it owns. */
   private static final String OTHER = "globex";

@@ -30,7 +30,7 @@ final class TenantCluster implements AfterEachCallback, AfterAllCallback {
   private @Nullable ServerlessCluster cluster;
 
   TenantCluster() {
-    this(() -> prepare(layout()));
+    this(() -> ServerlessCluster.prepare(layout()));
   }
 
   TenantCluster(Supplier<ServerlessCluster> prepare) {
@@ -39,16 +39,7 @@ final class TenantCluster implements AfterEachCallback, AfterAllCallback {
 
   /** The fewest processes that run two tenants at once. */
   static TestCluster.Builder layout() {
-    return TestCluster.of(0).node("node-1", "data,wal,storage").node("gateway-1", "gateway")
-        .node("compute-1", "compute").node("compute-2", "compute").nodeSetting("upload-interval", "1s")
-        .nodeSetting("wake-timeout", "60s").nodeSetting("request-timeout", "60s");
-  }
-
-  /** Uses a WAL group of one server. Starts nothing, so settings can still be changed. */
-  static ServerlessCluster prepare(TestCluster.Builder layout) {
-    ServerlessCluster prepared = ServerlessCluster.prepare(layout);
-    prepared.processes().managers().forEach(manager -> manager.set("wal-mode", "block"));
-    return prepared;
+    return ServerlessCluster.smallLayout().nodeSetting("request-timeout", "60s");
   }
 
   /** Starts the cluster on first use. */

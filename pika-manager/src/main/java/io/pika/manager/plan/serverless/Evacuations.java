@@ -1,12 +1,12 @@
 package io.pika.manager.plan.serverless;
 
 import io.pika.core.model.ComputeLayout.Eviction;
-import io.pika.manager.state.JobRecord;
-import io.pika.manager.state.JobStatus;
-import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Revisions;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.job.JobStatus;
+import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.pika.manager.plan.serverless;
 
+import io.pika.core.rate.Backoff;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -7,8 +8,7 @@ import java.util.Set;
 
 /** The timeouts and retry delays of readers and handovers. A new manager starts them again. Not thread-safe. */
 public final class LayoutTimers {
-  private static final long MIN_BACKOFF_MS = 1_000;
-  private static final long MAX_BACKOFF_MS = 60_000;
+  private static final Backoff RETRY_MS = new Backoff(1_000, 60_000);
 
   /** What is retried. The two back off separately, so that failing readers do not delay a drain. */
   public enum Attempt {
@@ -19,11 +19,11 @@ public final class LayoutTimers {
 
   private record Retry(int table, Attempt attempt) {}
 
-  private record Backoff(long failedAtMs, long delayMs) {}
+  private record Failure(long failedAtMs, long delayMs) {}
 
   private final Map<Key, Long> firstSeenMs = new HashMap<>();
   private final Set<Key> seen = new HashSet<>();
-  private final Map<Retry, Backoff> backoffs = new HashMap<>();
+  private final Map<Retry, Failure> backoffs = new HashMap<>();
   private long nowMs;
 
   /** Starts a planning pass, and forgets what the previous one did not ask about. */
@@ -42,8 +42,8 @@ public final class LayoutTimers {
 
   /** Each failure costs a process, so the delay doubles. */
   public void failed(int table, Attempt attempt) {
-    backoffs.merge(new Retry(table, attempt), new Backoff(nowMs, MIN_BACKOFF_MS),
-        (last, _) -> new Backoff(nowMs, Math.min(MAX_BACKOFF_MS, 2 * last.delayMs)));
+    backoffs.merge(new Retry(table, attempt), new Failure(nowMs, RETRY_MS.first()),
+        (last, _) -> new Failure(nowMs, RETRY_MS.next(last.delayMs)));
   }
 
   public void reset(int table, Attempt attempt) {
@@ -51,7 +51,7 @@ public final class LayoutTimers {
   }
 
   boolean isDue(int table, Attempt attempt) {
-    Backoff backoff = backoffs.get(new Retry(table, attempt));
+    Failure backoff = backoffs.get(new Retry(table, attempt));
     return backoff == null || nowMs - backoff.failedAtMs >= backoff.delayMs;
   }
 }

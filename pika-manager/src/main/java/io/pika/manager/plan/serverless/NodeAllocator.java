@@ -2,10 +2,10 @@ package io.pika.manager.plan.serverless;
 
 import io.pika.core.model.Tenant;
 import io.pika.manager.state.ComputePool;
-import io.pika.manager.state.NodeRecord;
 import io.pika.manager.state.Revisions;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.pika.manager.plan.serverless;
 
-import io.pika.manager.state.Rollout;
+import io.pika.manager.state.cluster.Rollout;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenant;
 import io.pika.manager.state.StateView;
-import io.pika.manager.state.TableRecord;
+import io.pika.manager.state.table.TableRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

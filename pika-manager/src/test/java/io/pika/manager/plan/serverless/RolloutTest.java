@@ -2,7 +2,7 @@ package io.pika.manager.plan.serverless;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.manager.state.Rollout;
+import io.pika.manager.state.cluster.Rollout;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

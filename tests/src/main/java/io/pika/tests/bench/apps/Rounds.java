@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Runs cases on all sides in alternating turns, and prints a Markdown row for each. */
 public final class Rounds {
@@ -31,6 +30,21 @@ public final class Rounds {
   /** One turn of one side. Returns its rate per second. */
   public interface Run {
     double rate(Side side, Duration time, int round) throws IOException, InterruptedException;
+
+    /** Follows each measured turn, once the side has finished its background work. */
+    default void rested(Side side) throws IOException {}
+  }
+
+  /** For each round, the rate of each side. Sides are numbered in the order of the columns. */
+  public record Rates(List<List<Double>> rounds) {
+    public double median(int side) {
+      return Median.of(rounds.stream().mapToDouble(rates -> rates.get(side)));
+    }
+
+    /** The median of the first side's ratios to this one. */
+    public double ratio(int side) {
+      return Median.of(rounds.stream().mapToDouble(rates -> rates.getFirst() / rates.get(side)));
+    }
   }
 
   public Rounds(List<Side> sides, Timing timing, PrintWriter out) {
@@ -55,8 +69,12 @@ public final class Rounds {
   /** Sends one request for each key, once. */
   public void fill(String title, Traffic traffic, int keys, int members)
       throws IOException, InterruptedException {
-    out.println(row(title,
-        List.of(round((side, _, _) -> side.run(traffic, new SequentialDraw(members), Extent.of(keys)), 0))));
+    once(title, (side, _, _) -> side.run(traffic, new SequentialDraw(members), Extent.of(keys)).perSecond());
+  }
+
+  /** One turn of each side, without a warm-up. */
+  public Rates once(String title, Run run) throws IOException, InterruptedException {
+    return print(title, new Rates(List.of(round(run, 0))));
   }
 
   public void measure(String title, Traffic traffic, int keys, int members)
@@ -67,13 +85,13 @@ public final class Rounds {
   public void measure(String title, Function<Side, Traffic> traffic, int keys, int members)
       throws IOException, InterruptedException {
     measure(title, (side, time, round) -> side.run(traffic.apply(side),
-        Distribution.UNIFORM.draw(keys, members, round), Extent.of(time)));
+        Distribution.UNIFORM.draw(keys, members, round), Extent.of(time)).perSecond());
   }
 
   /** Only Pika's sides, which have a table name, warm up. */
-  public void measure(String title, Run run) throws IOException, InterruptedException {
+  public Rates measure(String title, Run run) throws IOException, InterruptedException {
     for (Side side : sides) {
-      if (!side.target().table().isEmpty()) {
+      if (timing.warmUp().isPositive() && !side.target().table().isEmpty()) {
         warmUp(side, run);
       }
     }
@@ -81,7 +99,7 @@ public final class Rounds {
     for (int round = 1; round <= timing.rounds(); round++) {
       rates.add(round(run, round));
     }
-    out.println(row(title, rates));
+    return print(title, new Rates(rates));
   }
 
   private void warmUp(Side side, Run run) throws IOException, InterruptedException {
@@ -101,6 +119,7 @@ public final class Rounds {
     for (Side side : sides) {
       rates.add(run.rate(side, timing.turn(), round));
       side.rest();
+      run.rested(side);
     }
     return rates;
   }
@@ -113,16 +132,19 @@ public final class Rounds {
     out.printf("| peak RSS of the largest process | %s |%n", String.join(" | ", cells));
   }
 
-  /** Each side's median rate, and the median of the first side's ratios to it. */
-  static String row(String title, List<List<Double>> rounds) {
-    return IntStream.range(0, rounds.getFirst().size()).mapToObj(side -> cell(rounds, side))
-        .collect(Collectors.joining(" | ", "| " + title + " | ", " |"));
+  /** Prints a row with a cell for each side. */
+  public void row(String title, Function<Side, String> cell) {
+    out.println(sides.stream().map(cell).collect(Collectors.joining(" | ", "| " + title + " | ", " |")));
   }
 
-  private static String cell(List<List<Double>> rounds, int side) {
-    String rate = String.format(Locale.ROOT, "%,.0f/s",
-        Median.of(rounds.stream().mapToDouble(rates -> rates.get(side))));
-    double ratio = Median.of(rounds.stream().mapToDouble(rates -> rates.getFirst() / rates.get(side)));
-    return side == 0 ? rate : rate + String.format(Locale.ROOT, " (%.2f)", ratio);
+  /** Each side's median rate, and the median of the first side's ratios to it. */
+  private Rates print(String title, Rates rates) {
+    row(title, side -> cell(rates, sides.indexOf(side)));
+    return rates;
+  }
+
+  private static String cell(Rates rates, int side) {
+    String rate = String.format(Locale.ROOT, "%,.0f/s", rates.median(side));
+    return side == 0 ? rate : rate + String.format(Locale.ROOT, " (%.2f)", rates.ratio(side));
   }
 }

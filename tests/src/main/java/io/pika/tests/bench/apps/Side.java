@@ -3,6 +3,7 @@ package io.pika.tests.bench.apps;
 import io.pika.tests.bench.load.Draw;
 import io.pika.tests.bench.load.Extent;
 import io.pika.tests.bench.load.Load;
+import io.pika.tests.bench.load.Outcome;
 import io.pika.tests.bench.load.Pace;
 import io.pika.tests.bench.load.PreparedRequests;
 import io.pika.tests.bench.load.SequentialDraw;
@@ -25,16 +26,23 @@ public record Side(String name, Target target, int database, List<String> login)
     this(name, target, database, List.of("SELECT " + database));
   }
 
-  /** Returns requests per second. */
-  double run(Traffic traffic, Draw draw, Extent extent) throws IOException {
+  /** For client libraries. */
+  String url() {
+    String user = login.stream().map(command -> command.split(" ", -1))
+        .filter(words -> words[0].equals("AUTH")).map(words -> words[1] + ":" + words[2] + "@").findFirst()
+        .orElse("");
+    return "redis://" + user + "127.0.0.1:" + target.port() + "/" + database;
+  }
+
+  /** Runs the traffic on new connections. Logging in is not part of the outcome. */
+  public Outcome run(Traffic traffic, Draw draw, Extent extent) throws IOException {
     try (Load load = Load.open(target.port(), traffic.connections())) {
       for (String command : login) {
         load.run(new PreparedRequests(List.<String[]>of(command.split(" ", -1)), 1), Pace.CLOSED,
             Extent.of(load.connections()), () -> 0);
       }
       return load
-          .run(new TemplateRequests(traffic.batch(), draw, load.connections()), Pace.CLOSED, extent, () -> 0)
-          .perSecond();
+          .run(new TemplateRequests(traffic.batch(), draw, load.connections()), Pace.CLOSED, extent, () -> 0);
     }
   }
 

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /** What each connection sends before it waits for the replies. Commands use the syntax of {@link Template}. */
 public record Traffic(List<Template> batch, int connections) {
-  static final int VALUE_BYTES = 100;
+  public static final int VALUE_BYTES = 100;
   private static final int PIPELINE = 16;
   private static final int CONNECTIONS = 50;
 
@@ -16,9 +16,14 @@ public record Traffic(List<Template> batch, int connections) {
     return pipelined(VALUE_BYTES, commands);
   }
 
-  static Traffic pipelined(int valueBytes, String... commands) {
+  public static Traffic pipelined(int valueBytes, String... commands) {
     return new Traffic(IntStream.range(0, PIPELINE)
         .mapToObj(i -> Template.of(commands[i % commands.length], valueBytes)).toList(), CONNECTIONS);
+  }
+
+  /** 50 connections without pipelining. */
+  public static Traffic concurrent(String command) {
+    return new Traffic(List.of(Template.of(command, VALUE_BYTES)), CONNECTIONS);
   }
 
   /** One connection, so that the rate is the inverse of the latency. */

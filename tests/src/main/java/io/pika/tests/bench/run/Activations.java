@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Times the life cycle of serverless tables as a client of the gateway sees it. All results are in milliseconds. */
 public final class Activations {
-  private static final String PASSWORD = "bench-secret";
+  public static final String PASSWORD = "bench-secret";
   private static final int KEYS = 1024;
   private static final int VALUE_BYTES = 1024;
   private static final Duration MAX_SETTLING = Duration.ofSeconds(2);
@@ -68,20 +68,20 @@ public final class Activations {
     }
   }
 
-  /** From a GET on an open connection to its reply, for a suspended 1 MB table and a full, idle pool. */
+  /** From a GET on an open connection to its reply, for a tenant's suspended 1 MB database and a full, idle pool. */
   public List<Double> wakes(int count) throws IOException, InterruptedException {
     List<Double> times = new ArrayList<>();
     try (RespConnection client = connect()) {
       fill(client, "wake");
       for (int i = 0; i < count; i++) {
         expect(RespValue.OK, client.call("SET", "round", "r" + i));
-        suspend("wake");
+        suspend("wake/db0");
         long started = System.nanoTime();
         expect(RespValue.bulk("r" + i), client.call("GET", "round"));
         times.add(millisSince(started));
       }
     }
-    suspend("wake");
+    suspend("wake/db0");
     return times;
   }
 
@@ -92,7 +92,7 @@ public final class Activations {
       fill(client, "failover");
       for (int i = 0; i < count; i++) {
         settle();
-        compute("failover").destroyForcibly();
+        compute("failover/db0").destroyForcibly();
         long started = System.nanoTime();
         RespValue reply = client.call("SET", "round", "r" + i);
         while (reply.isError() && millisSince(started) < ServerlessCluster.TIMEOUT.toMillis()) {
@@ -104,7 +104,7 @@ public final class Activations {
         expect(new RespValue.Int(KEYS + 1), client.call("DBSIZE"));
       }
     }
-    suspend("failover");
+    suspend("failover/db0");
     return times;
   }
 
@@ -118,14 +118,27 @@ public final class Activations {
 
   /** Waits until the pool is at its target size and no process is busy. */
   public void settle() throws IOException, InterruptedException {
+    settle(MAX_SETTLING);
+  }
+
+  /** Like {@link #settle()}, and waits this long for busy processes. The quiet must outlast the pauses of a rehearsal. */
+  public void settle(Duration longest) throws IOException, InterruptedException {
     await("the pool is full", () -> {
       JsonNode pool = api.get("/serverless").good().get("pool");
       return pool.get("idle").asInt() >= pool.get("target").asInt() && pool.get("starting").asInt() == 0;
     });
     try {
-      Quiet.await(pika.gateway(""), MAX_SETTLING);
+      Quiet.await(pika.gateway(""), longest);
     } catch (UncheckedIOException | IllegalStateException surplusNodeExited) {
-      Quiet.await(pika.gateway(""), MAX_SETTLING);
+      Quiet.await(pika.gateway(""), longest);
+    }
+  }
+
+  /** Creates a tenant with {@link #PASSWORD} and its first databases, which suspend only on request. */
+  public void createTenant(String tenant, int databases) throws IOException, InterruptedException {
+    api.post("/tenants", Map.of("name", tenant, "password", PASSWORD)).good();
+    for (int number = 0; number < databases; number++) {
+      create(tenant + "/db" + number, Map.of("suspendAfter", "never"));
     }
   }
 
@@ -137,9 +150,9 @@ public final class Activations {
   }
 
   /** The values are random, so that compression does not shrink the table. */
-  private void fill(RespConnection client, String table) throws IOException, InterruptedException {
-    create(table, Map.of());
-    expect(RespValue.OK, client.call("SELECT", table));
+  private void fill(RespConnection client, String tenant) throws IOException, InterruptedException {
+    createTenant(tenant, 1);
+    expect(RespValue.OK, client.call("AUTH", tenant, PASSWORD));
     Random random = new Random(1);
     byte[] value = new byte[VALUE_BYTES];
     for (int key = 0; key < KEYS; key++) {
@@ -153,28 +166,40 @@ public final class Activations {
     }
   }
 
-  void suspend(String table) throws IOException, InterruptedException {
-    ProcessHandle compute = compute(table);
-    api.post("/tables/" + table + "/suspend?wait=15", Map.of()).good();
+  /** Suspends all the active tables of one compute node, and waits until the pool has replaced it. */
+  public void suspend(String... tables) throws IOException, InterruptedException {
+    ProcessHandle compute = compute(tables[0]);
+    for (String table : tables) {
+      api.post(path(table) + "/suspend?wait=15", Map.of()).good();
+    }
     await("the released compute node has exited", () -> !compute.isAlive());
     settle();
   }
 
   private ProcessHandle compute(String table) throws IOException {
-    return pika.process(api.get("/tables/" + table).good().get("serverless").get("computeName").asString());
+    return pika.process(view(table).get("computeName").asString());
   }
 
-  RespConnection connect() throws IOException {
+  /** The {@code serverless} object of the table's REST view. */
+  public JsonNode view(String table) {
+    return api.get(path(table)).good().get("serverless");
+  }
+
+  private static String path(String table) {
+    return "/tables/" + table.replace("/", "%2F");
+  }
+
+  public RespConnection connect() throws IOException {
     return RespConnection.open("127.0.0.1", port, ServerlessCluster.TIMEOUT);
   }
 
-  static void expect(RespValue expected, RespValue reply) throws IOException {
+  public static void expect(RespValue expected, RespValue reply) throws IOException {
     if (!reply.equals(expected)) {
       throw new IOException("the gateway replied " + reply + " instead of " + expected);
     }
   }
 
-  static double millisSince(long startedNanos) {
+  public static double millisSince(long startedNanos) {
     return (System.nanoTime() - startedNanos) / 1e6;
   }
 }

@@ -41,6 +41,14 @@ public final class Comparison implements AutoCloseable {
     }
   }
 
+  /** Brings every key into the caches, which random requests would do only after many passes. */
+  public void visitEveryKey() throws IOException {
+    for (Case subject : plan.cases()) {
+      ours.visitEveryKey(subject);
+      theirs.visitEveryKey(subject);
+    }
+  }
+
   public void run(Listener listener) throws IOException, InterruptedException {
     for (Case subject : plan.cases()) {
       try {

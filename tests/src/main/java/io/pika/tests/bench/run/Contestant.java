@@ -71,6 +71,15 @@ final class Contestant implements AutoCloseable {
     }
   }
 
+  /** Sends the case's command once for each key. */
+  void visitEveryKey(Case subject) throws IOException {
+    load.run(
+        new TemplateRequests(subject.workload().template(subject.valueBytes()),
+            new SequentialDraw(Data.MEMBERS), load.connections(), 1),
+        Pace.CLOSED, Extent.of(subject.workload().data().keys(plan.elements(subject.valueBytes()))),
+        this::rss);
+  }
+
   /** @param seed of the draws: both servers get the same requests */
   Turn turn(Case subject, Pace pace, Duration time, long seed) throws IOException, InterruptedException {
     Requests requests = requests(subject, seed);

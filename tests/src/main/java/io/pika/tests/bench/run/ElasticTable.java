@@ -20,6 +20,7 @@ import io.pika.tests.bench.server.ProcessFigures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** A filled serverless table that is moved, read and resized through the gateway. Closing it drops it. */
+/** A serverless table that is filled, suspended and woken, and then moved, read and resized through the gateway. Closing it drops it. */
 public final class ElasticTable implements AutoCloseable {
   private static final int KEYS = 10_000;
   private static final int CONNECTIONS = 50;
@@ -67,36 +68,43 @@ public final class ElasticTable implements AutoCloseable {
         new TemplateRequests(Template.of("SET key:{key} {value}", RunPlan.USUAL_VALUE_BYTES),
             new SequentialDraw(1), CONNECTIONS, PIPELINE),
         Pace.CLOSED, Extent.of(KEYS), () -> 0);
+    activations.suspend(name);
+    wake();
+  }
+
+  private void wake() throws IOException, InterruptedException {
+    api.post(path + "/wake?wait=15", Map.of()).good();
+    activations.settle();
   }
 
   /** The longest INCR in milliseconds, from the request to relocate until the old writer has left. */
   public double relocate() throws IOException, InterruptedException {
     activations.settle();
     int source = nodes().findFirst().orElseThrow().get("node").asInt();
-    return longestWriteMs(() -> CompletableFuture.runAsync(() -> {
+    return Collections.max(writes(() -> CompletableFuture.runAsync(() -> {
       api.post(path + "/relocate?wait=15", Map.of()).good();
       await("the old writer has left",
           () -> nodes().noneMatch(node -> node.get("node").asInt() == source));
-    }));
+    })));
   }
 
-  /** The longest INCR in milliseconds while nothing moves. */
-  public double stay(Duration time) throws IOException {
-    return longestWriteMs(
+  /** The milliseconds of each INCR while nothing moves. */
+  public List<Double> stay(Duration time) throws IOException {
+    return writes(
         () -> new CompletableFuture<>().completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  private double longestWriteMs(Supplier<CompletableFuture<?>> action) throws IOException {
+  private List<Double> writes(Supplier<CompletableFuture<?>> action) throws IOException {
     try (RespConnection client = activations.connect()) {
       Activations.expect(RespValue.OK, client.call("SELECT", name));
       timeWrite(client);
       CompletableFuture<?> done = action.get();
-      double longest = 0;
-      while (!done.isDone()) {
-        longest = Math.max(longest, timeWrite(client));
-      }
+      List<Double> millis = new ArrayList<>();
+      do {
+        millis.add(timeWrite(client));
+      } while (!done.isDone());
       done.join();
-      return longest;
+      return millis;
     }
   }
 
@@ -131,8 +139,7 @@ public final class ElasticTable implements AutoCloseable {
     // The suspend makes the autoscaler forget the demand of the fill.
     activations.suspend(name);
     scale("units", 0.5, 8);
-    api.post(path + "/wake?wait=15", Map.of()).good();
-    activations.settle();
+    wake();
     long started = System.nanoTime();
     List<Capacity> samples = new ArrayList<>(List.of(capacity(started)));
     while (samples.getLast().seconds < time.toSeconds()) {

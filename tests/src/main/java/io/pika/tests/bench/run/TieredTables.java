@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 
 /** Measures serverless tables that hold a {@link MixedDataset}. Times are in milliseconds. */
 public final class TieredTables {
   private static final int STRINGS_PER_MB = (1 << 20) / MixedDataset.VALUE_BYTES;
   private static final String UPLOADED = "pika_object_store_bytes_total{operation=\"put\"}";
+  private static final String GETS = "pika_object_store_requests_total{operation=\"get\"}";
+  private static final String LISTS = "pika_object_store_requests_total{operation=\"list\"}";
+  private static final String UPLOAD_LAG = "pika_storage_upload_lag_bytes";
 
   private final PikaServers pika;
   private final AdminApi api;
@@ -34,8 +36,8 @@ public final class TieredTables {
    */
   public record Writes(double megabytesPerSecond, double amplification) {}
 
-  /** Only the reads that reached the object store. */
-  public record ColdReads(List<Double> millis, List<Long> requests) {}
+  /** {@code millis} and {@code requests} are of the reads that reached the object store, and {@code cachedMillis} of the others. */
+  public record ColdReads(List<Double> millis, List<Long> requests, List<Double> cachedMillis) {}
 
   public TieredTables(PikaServers pika, AdminApi api) throws IOException {
     this.pika = pika;
@@ -94,6 +96,20 @@ public final class TieredTables {
     }
   }
 
+  /** Overwrites a cached key from one client, one SET at a time. */
+  public List<Double> writes(String table, Duration time) throws IOException {
+    List<Double> millis = new ArrayList<>();
+    try (RespConnection client = connect(table)) {
+      for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() - end < 0;) {
+        String value = MixedDataset.randomText(random, RunPlan.USUAL_VALUE_BYTES);
+        long started = System.nanoTime();
+        expect(RespValue.OK, client.call("SET", "written", value));
+        millis.add(millisSince(started));
+      }
+    }
+    return millis;
+  }
+
   /** From the request until the branch is ready for clients. */
   public double branch(String table) throws IOException, InterruptedException {
     long started = System.nanoTime();
@@ -105,7 +121,7 @@ public final class TieredTables {
   /** Reads random strings one at a time, and counts the requests of all storage servers for each. */
   public ColdReads coldReads(String table, int megabytes, int count)
       throws IOException, InterruptedException {
-    ColdReads cold = new ColdReads(new ArrayList<>(), new ArrayList<>());
+    ColdReads cold = new ColdReads(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     awaitBackgroundWork();
     try (RespConnection client = connect(table)) {
       long before = readRequests();
@@ -116,6 +132,8 @@ public final class TieredTables {
         if (after > before) {
           cold.millis().add(millis);
           cold.requests().add(after - before);
+        } else {
+          cold.cachedMillis().add(millis);
         }
         before = after;
       }
@@ -124,18 +142,17 @@ public final class TieredTables {
   }
 
   private long readRequests() {
-    return Stream.of("get", "list")
-        .mapToLong(each -> pika.total("pika_object_store_requests_total{operation=\"" + each + "\"}")).sum();
+    return pika.total(GETS, LISTS);
   }
 
-  /** Waits until uploads, folds and prewarming have stopped using the object store. */
+  /** Waits until every record is uploaded, and folds and prewarming have stopped using the object store. */
   private void awaitBackgroundWork() throws InterruptedException {
     long deadline = System.nanoTime() + Duration.ofMinutes(10).toNanos();
     long before;
     do {
-      before = readRequests() + pika.total(UPLOADED);
+      before = pika.total(GETS, LISTS, UPLOADED);
       Thread.sleep(Duration.ofSeconds(2));
-    } while (readRequests() + pika.total(UPLOADED) > before && System.nanoTime() - deadline < 0);
+    } while (pika.total(GETS, LISTS, UPLOADED, UPLOAD_LAG) > before && System.nanoTime() - deadline < 0);
   }
 
   private static double get(RespConnection client, String key) throws IOException {
@@ -149,7 +166,7 @@ public final class TieredTables {
 
   private void create(String table) throws IOException, InterruptedException {
     activations.settle();
-    activations.create(table, Map.of("suspendAfter", "never", "retention", "0"));
+    activations.create(table, Map.of("suspendAfter", "never"));
   }
 
   private RespConnection connect(String table) throws IOException {

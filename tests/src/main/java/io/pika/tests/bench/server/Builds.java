@@ -1,8 +1,11 @@
 package io.pika.tests.bench.server;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
 /** Builds other commits of this repository, so that they can run beside the current code. */
@@ -27,23 +30,37 @@ public final class Builds {
 
   /** Returns a built checkout, given one or a git revision. Builds are kept in {@code target/builds}. */
   public Path obtain(String directoryOrRevision) throws IOException, InterruptedException {
+    return build(directoryOrRevision, "target/dist/built", "./pika", "build");
+  }
+
+  /** Like {@link #obtain}, but builds neither the console nor the AOT caches. */
+  public Path obtainJars(String directoryOrRevision) throws IOException, InterruptedException {
+    return build(directoryOrRevision, "target/dist/lib/admin-cli-0.1.0-SNAPSHOT.jar", "sh", "-c",
+        "JAVA_HOME=$PIKA_JAVA_HOME ./mvnw $PIKA_MAVEN_OPTS -q -Dquick -Dmaven.test.skip -Dexec.skip -pl admin-cli -am package");
+  }
+
+  /** Runs the command unless the file that it writes last exists. */
+  private Path build(String directoryOrRevision, String result, String... command)
+      throws IOException, InterruptedException {
     Path named = Path.of(directoryOrRevision).toAbsolutePath();
-    if (isBuilt(named)) {
+    if (Files.exists(named.resolve(result))) {
       return named;
     }
     String commit = commit(directoryOrRevision);
     Path root = Files.createDirectories(checkout.resolve("target/builds").resolve(commit));
-    if (!isBuilt(root)) {
-      String archive = root.resolve("source.tar").toString();
-      run(checkout, "git", "archive", "--output", archive, commit);
-      run(root, "tar", "-xf", archive);
-      run(root, root.resolve("pika").toString(), "build");
+    // Test processes run side by side, and may need the same commit.
+    try (
+        FileChannel lock = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE);
+        FileLock _ = lock.lock()) {
+      if (Files.notExists(root.resolve(result))) {
+        String archive = root.resolve("source.tar").toString();
+        run(checkout, "git", "archive", "--output", archive, commit);
+        run(root, "tar", "-xf", archive);
+        run(root, command);
+      }
     }
     return root;
-  }
-
-  private static boolean isBuilt(Path root) {
-    return Files.exists(root.resolve("target/dist/built"));
   }
 
   private static String run(Path directory, String... command) throws IOException, InterruptedException {

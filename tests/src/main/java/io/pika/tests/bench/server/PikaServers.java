@@ -86,7 +86,7 @@ public final class PikaServers implements AutoCloseable {
         Integer.toString(ports.base()));
   }
 
-  /** Adds the serverless roles. The default table stays on node 1. */
+  /** Starts the serverless roles, and fails unless the cluster encrypts its data. */
   public void upServerless(Workplace workplace, Map<String, String> environment, String... options)
       throws IOException, InterruptedException {
     // The launcher knows how to stop a pool that the manager keeps refilling.
@@ -95,6 +95,11 @@ public final class PikaServers implements AutoCloseable {
         Stream.of("up", "--serverless", "--dir", dir.toString(), "--base-port",
             Integer.toString(ports.base())),
         Stream.of(options)).toArray(String[]::new));
+    try (AdminApi api = api()) {
+      if (!api.get("/encryption").good().get("enabled").asBoolean()) {
+        throw new IOException("the cluster of " + root + " does not encrypt its data");
+      }
+    }
   }
 
   /** The load goes to a table through the gateway; every process that runs now is counted. */
@@ -167,18 +172,28 @@ public final class PikaServers implements AutoCloseable {
         .findFirst().orElse(0) * 1000;
   }
 
-  /** A series, with its labels, summed over the three nodes of the serverless stack. */
-  public long total(String series) {
-    return IntStream.rangeClosed(1, 3).mapToLong(node -> metric(metrics(node), series)).sum();
+  /** The sum of these series, with their labels, over the three nodes of the serverless stack. */
+  public long total(String... series) {
+    return IntStream.rangeClosed(1, 3).mapToObj(this::metrics)
+        .flatMapToLong(page -> Stream.of(series).mapToLong(each -> metric(page, each))).sum();
   }
 
   public long gatewayMetric(String series) {
     return metric(metrics(0), series);
   }
 
+  /** A series of any node, such as a compute node, whose admin port the manager knows. */
+  public static long metricAt(int adminPort, String series) {
+    return metric(metricsAt(adminPort), series);
+  }
+
   private String metrics(int node) {
-    try (InputStream metrics = URI.create("http://127.0.0.1:" + ports.admin(node) + "/metrics").toURL()
-        .openStream()) {
+    return metricsAt(ports.admin(node));
+  }
+
+  private static String metricsAt(int adminPort) {
+    try (
+        InputStream metrics = URI.create("http://127.0.0.1:" + adminPort + "/metrics").toURL().openStream()) {
       return new String(metrics.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException silent) {
       throw new UncheckedIOException(silent);
@@ -277,8 +292,8 @@ public final class PikaServers implements AutoCloseable {
     Random random = new Random();
     for (int i = 0; i < ATTEMPTS; i++) {
       Ports ports = new Ports(LEAST_BASE + random.nextInt(BASES));
-      Stream<Member.Fixed> members = Stream.of(new Member.Manager(), new Member.Node(1), new Member.Node(2),
-          new Member.Node(3));
+      Stream<Member.Fixed> members = Stream.of(new Member.Manager(), new Member.Gateway(),
+          new Member.StorageNode(1), new Member.StorageNode(2), new Member.StorageNode(3));
       if (members.flatMap(member -> ports.of(member).values().stream()).allMatch(PikaServers::isFree)) {
         return ports;
       }

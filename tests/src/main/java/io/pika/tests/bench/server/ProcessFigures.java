@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * What the system has counted of some processes until now, from Linux' {@code /proc}; children that have ended are in it.
@@ -48,20 +47,10 @@ public record ProcessFigures(double cpuSeconds, long rssBytes, long writtenBytes
   public static double compilerSeconds(List<Long> pids) throws IOException {
     double seconds = 0;
     for (long pid : pids) {
-      try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid, "task"))) {
-        seconds += threads.mapToDouble(ProcessFigures::compilerSeconds).sum();
-      }
+      seconds += ThreadFigures.of(pid).values().stream().filter(ThreadFigures::isCompiler)
+          .mapToDouble(ThreadFigures::cpuSeconds).sum();
     }
     return seconds;
-  }
-
-  private static double compilerSeconds(Path thread) {
-    try {
-      String stat = Files.readString(thread.resolve("stat"));
-      return stat.contains(" CompilerThre") ? cpuSeconds(stat) : 0;
-    } catch (IOException threadEnded) {
-      return 0;
-    }
   }
 
   /** Of all cores, since the machine's start: for so long its host has kept a virtual machine waiting. */

@@ -1,0 +1,194 @@
+package io.pika.cli;
+
+import io.pika.cli.api.ApiException;
+import io.pika.cli.command.ExitCode;
+import io.pika.cli.command.Surroundings;
+import io.pika.cli.command.access.AccountCommands;
+import io.pika.cli.command.access.AuditCommand;
+import io.pika.cli.command.access.TokenCommands;
+import io.pika.cli.command.access.UserCommands;
+import io.pika.cli.command.backup.BackupCommands;
+import io.pika.cli.command.backup.RecoverCommand;
+import io.pika.cli.command.cluster.MetaCommands;
+import io.pika.cli.command.cluster.NodeCommands;
+import io.pika.cli.command.cluster.RegionCommands;
+import io.pika.cli.command.cluster.RestartCommand;
+import io.pika.cli.command.cluster.RevisionCommands;
+import io.pika.cli.command.cluster.UpgradeCommands;
+import io.pika.cli.command.data.ExportCommand;
+import io.pika.cli.command.data.ImportCommand;
+import io.pika.cli.command.data.ShellCommand;
+import io.pika.cli.command.help.CompletionCommand;
+import io.pika.cli.command.help.VersionCommand;
+import io.pika.cli.command.job.JobCommands;
+import io.pika.cli.command.monitoring.DoctorCommand;
+import io.pika.cli.command.monitoring.HistoryCommand;
+import io.pika.cli.command.monitoring.ServerlessCommand;
+import io.pika.cli.command.monitoring.StatusCommand;
+import io.pika.cli.command.monitoring.TimelineCommand;
+import io.pika.cli.command.monitoring.TopCommand;
+import io.pika.cli.command.monitoring.WatchCommand;
+import io.pika.cli.command.placement.BalancingCommand;
+import io.pika.cli.command.placement.FailoverCommands;
+import io.pika.cli.command.placement.KeyRangeCommands;
+import io.pika.cli.command.placement.RaftCommand;
+import io.pika.cli.command.placement.RebalanceCommand;
+import io.pika.cli.command.placement.SlotCommands;
+import io.pika.cli.command.process.ComputeTicketCommand;
+import io.pika.cli.command.process.DownCommand;
+import io.pika.cli.command.process.LogsCommand;
+import io.pika.cli.command.process.ServerCommand;
+import io.pika.cli.command.process.UpCommand;
+import io.pika.cli.command.table.ReadConsistencyCommand;
+import io.pika.cli.command.table.RelocateCommand;
+import io.pika.cli.command.table.ScaleCommand;
+import io.pika.cli.command.table.TableCommands;
+import io.pika.cli.command.tenant.EncryptionCommands;
+import io.pika.cli.command.tenant.TenantCommands;
+import io.pika.cli.command.tenant.UsageCommand;
+import io.pika.cli.local.LocalTrouble;
+import io.pika.cli.show.Screen;
+import io.pika.core.text.SecretText;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code ./pika} itself: the list of its commands, and what becomes of their errors. */
+@Command(name = "pika", mixinStandardHelpOptions = true, description = "Run and manage Pika Serverless, a Redis-compatible database.", synopsisSubcommandLabel = "COMMAND", footer = {
+    "", "First steps:", "  ./pika up                                        a manager and three nodes",
+    "  redis-cli -p 9221 set greeting hello             any node, any Redis client",
+    "  ./pika table create shop --slots 64 --password-prompt",
+    "  ./pika shell shop                                run Redis commands", "  ./pika status",
+    "  ./pika down                                      stop and keep the data", "", "Serverless tables:",
+    "  ./pika up --serverless",
+    "  ./pika table create app --serverless --password-prompt",
+    "  ./pika table branch app app-before --at 10m",
+    "  ./pika tenant create acme --password-prompt", "",
+    "Also: ./pika bench (docs/performance.md), ./pika test, ./pika fmt (CONTRIBUTING.md). Every command has --help.",
+    "Exit codes: 0 success, 1 failure, 2 usage error, 3 manager unreachable, 4 request rejected, 5 permission denied."})
+public final class PikaCommand implements Runnable {
+  @Spec
+  @SuppressWarnings("NullAway.Init") // picocli
+  private CommandSpec spec;
+
+  private PikaCommand() {}
+
+  /** The whole command line, ready to execute. */
+  public static CommandLine create(Surroundings surroundings) {
+    CommandLine root = new CommandLine(new PikaCommand());
+    root.addSubcommand(new UpCommand(surroundings));
+    root.addSubcommand(new DownCommand(surroundings));
+    root.addSubcommand(new RestartCommand(surroundings));
+    root.addSubcommand(new ServerCommand(surroundings));
+    root.addSubcommand(new ComputeTicketCommand(surroundings));
+    root.addSubcommand(new StatusCommand(surroundings));
+    root.addSubcommand(new TopCommand(surroundings));
+    root.addSubcommand(new DoctorCommand(surroundings));
+    root.addSubcommand(new LogsCommand(surroundings));
+    root.addSubcommand(new TableCommands(surroundings));
+    Objects.requireNonNull(root.getSubcommands().get("table"))
+        .addSubcommand(new RelocateCommand(surroundings))
+        .addSubcommand(new ReadConsistencyCommand(surroundings))
+        .addSubcommand(new ScaleCommand(surroundings));
+    root.addSubcommand(new UserCommands(surroundings));
+    root.addSubcommand(new TenantCommands(surroundings));
+    root.addSubcommand(new UsageCommand(surroundings));
+    root.addSubcommand(new EncryptionCommands(surroundings));
+    root.addSubcommand(new RevisionCommands(surroundings));
+    root.addSubcommand(new RegionCommands(surroundings));
+    root.addSubcommand(new NodeCommands(surroundings));
+    root.addSubcommand(new ServerlessCommand(surroundings));
+    root.addSubcommand(new RaftCommand(surroundings));
+    root.addSubcommand(new RecoverCommand(surroundings));
+    root.addSubcommand(new UpgradeCommands(surroundings));
+    root.addSubcommand(new FailoverCommands(surroundings));
+    root.addSubcommand(new SlotCommands(surroundings));
+    root.addSubcommand(new KeyRangeCommands(surroundings));
+    root.addSubcommand(new BalancingCommand(surroundings));
+    root.addSubcommand(new RebalanceCommand(surroundings));
+    root.addSubcommand(new JobCommands(surroundings));
+    root.addSubcommand(new BackupCommands(surroundings));
+    root.addSubcommand(new TokenCommands(surroundings));
+    root.addSubcommand(new AccountCommands(surroundings));
+    root.addSubcommand(new AuditCommand(surroundings));
+    root.addSubcommand(new TimelineCommand(surroundings));
+    root.addSubcommand(new HistoryCommand(surroundings));
+    root.addSubcommand(new ShellCommand(surroundings));
+    root.addSubcommand(new ImportCommand(surroundings));
+    root.addSubcommand(new ExportCommand(surroundings));
+    root.addSubcommand(new MetaCommands(surroundings));
+    root.addSubcommand(new WatchCommand(surroundings, PikaCommand::create));
+    root.addSubcommand(new CompletionCommand(surroundings));
+    root.addSubcommand(new VersionCommand(surroundings));
+    root.getCommandSpec().version("pika " + surroundings.version());
+    Screen screen = surroundings.screen();
+    root.setOut(screen.out());
+    root.setErr(screen.err());
+    root.setCaseInsensitiveEnumValuesAllowed(true);
+    root.setUsageHelpAutoWidth(true);
+    root.setExecutionExceptionHandler((trouble, command, parsed) -> explain(trouble, screen));
+    root.setParameterExceptionHandler((wrong, arguments) -> misuse(wrong, screen));
+    return root;
+  }
+
+  /** Without a command: what there is. */
+  @Override
+  public void run() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  private static int misuse(ParameterException wrong, Screen screen) {
+    CommandLine command = wrong.getCommandLine();
+    screen.hint("pika: " + wrong.getMessage());
+    CommandLine.UnmatchedArgumentException.printSuggestions(wrong, screen.err());
+    screen.hint("./" + command.getCommandSpec().qualifiedName() + " --help shows the usage");
+    return ExitCode.USAGE;
+  }
+
+  private static int explain(Exception trouble, Screen screen) throws Exception {
+    return switch (trouble) {
+      case ParameterException wrong -> misuse(wrong, screen);
+      case ApiException refused -> {
+        screen.hint("pika: " + refused.getMessage());
+        yield switch (refused.kind()) {
+          case UNREACHABLE, BROKEN -> ExitCode.UNREACHABLE;
+          case REFUSED -> ExitCode.REFUSED;
+          case NOT_PERMITTED -> ExitCode.NOT_PERMITTED;
+          case FAILED -> ExitCode.FAILED;
+        };
+      }
+      case LocalTrouble local -> {
+        screen.hint("pika: " + local.getMessage());
+        local.details().forEach(line -> screen.hint("  " + line));
+        yield ExitCode.FAILED;
+      }
+      case SecretText.MalformedException malformed -> {
+        screen.hint("pika: " + malformed.getMessage());
+        yield ExitCode.USAGE;
+      }
+      case InterruptedException stop -> ExitCode.INTERRUPTED;
+      case IOException disk -> {
+        screen.hint("pika: " + said(disk));
+        yield ExitCode.FAILED;
+      }
+      default -> throw trouble; // a bug of ours: its stack trace is what somebody needs
+    };
+  }
+
+  /** Exceptions of files have a path for a message; say what happened too. */
+  private static @Nullable String said(IOException trouble) {
+    return switch (trouble) {
+      case AccessDeniedException denied -> "no permission for " + denied.getFile();
+      case FileSystemException file -> file.getClass().getSimpleName().replace("Exception", "") + ": "
+          + file.getMessage();
+      default -> trouble.getMessage();
+    };
+  }
+}

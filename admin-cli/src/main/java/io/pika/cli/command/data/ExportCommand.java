@@ -1,0 +1,127 @@
+package io.pika.cli.command.data;
+
+import io.pika.cli.api.ApiException;
+import io.pika.cli.command.ExitCode;
+import io.pika.cli.command.Libraries;
+import io.pika.cli.command.ManagerOptions;
+import io.pika.cli.command.OutputOptions;
+import io.pika.cli.command.Surroundings;
+import io.pika.cli.export.RdbDownload;
+import io.pika.cli.redis.RedisConnection;
+import io.pika.cli.redis.RedisReply;
+import io.pika.cli.redis.RedisTrouble;
+import io.pika.cli.shell.Conversation;
+import io.pika.cli.show.Cells;
+import io.pika.cli.show.Progress;
+import io.pika.cli.show.Screen;
+import io.pika.proxy.rdb.FieldTtls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+@Command(name = "export", mixinStandardHelpOptions = true, description = {
+    "Save a table as an RDB file that Redis 7.0 or later loads.",
+    "The table stays online, and each slot is a snapshot. The file is replaced only when the export is complete."}, footer = {
+        "", "Examples:", "  ./pika export shop shop.rdb",
+        "  ./pika export shop shop.rdb --node redis://10.0.0.5:9221 --user reader",
+        "", "See docs/import.md for consistency and permissions."})
+public final class ExportCommand implements Callable<Integer> {
+  /** A node sends nothing while it counts the nodes of a large list or stream. */
+  private static final Duration SILENCE_TIMEOUT = Duration.ofMinutes(15);
+
+  private final Surroundings surroundings;
+
+  @Mixin private final ManagerOptions manager = new ManagerOptions();
+
+  @Mixin private final LoginOptions login = new LoginOptions();
+
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(index = "0", paramLabel = "TABLE", description = "Name of the table, or a redis://, rediss:// or pika:// URL.") private String table = "";
+
+  @Parameters(index = "1", paramLabel = "FILE", description = "The RDB file to write.") private Path file = Path
+      .of("");
+
+  @Option(names = "--password", paramLabel = "PASSWORD", description = "The password. It is saved in the shell history; prefer --password-file.") private @Nullable String password;
+
+  @Option(names = "--no-field-ttls", description = "Leave out the expiry times of hash fields, which Valkey and Redis before 7.4 cannot load.") private boolean noFieldTtls;
+
+  private long shownAtNanos;
+
+  public ExportCommand(Surroundings surroundings) {
+    this.surroundings = surroundings;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException, ApiException {
+    Libraries.quiet();
+    Screen screen = output.screen(surroundings);
+    RdbDownload.Totals totals = download(target(), screen);
+    screen.done(
+        JsonMapper.shared().<ObjectNode>valueToTree(totals).put("table", source().label()).put("file",
+            file.toString()),
+        String.format(Locale.ROOT, "exported table %s to %s (%s; keys: %,d, function libraries: %d)",
+            source().label(),
+            file,
+            Cells.bytes(totals.bytes()), totals.keys(), totals.libraries()));
+    if (totals.hashesWithFieldTtls() > 0) {
+      screen.hint(
+          "the file has hash field TTLs and needs Redis 7.4 or later; for Valkey or an older Redis, use --no-field-ttls");
+    }
+    return ExitCode.OK;
+  }
+
+  private TableLogin source() {
+    return new TableLogin(surroundings, manager, login, table);
+  }
+
+  private RdbDownload.Totals download(Path target, Screen screen)
+      throws IOException, InterruptedException, ApiException {
+    try (Conversation conversation = source().connect(password);
+        Progress progress = new Progress(screen)) {
+      RedisConnection connection = conversation.connected();
+      connection.replyTimeout(SILENCE_TIMEOUT);
+      // A user may have SYNC without DBSIZE.
+      long expectedKeys = connection.call("DBSIZE") instanceof RedisReply.Int(long keys) ? keys : 0;
+      Duration interval = Duration.ofMillis(screen.traits().errIsTerminal() ? 200 : 5000);
+      shownAtNanos = System.nanoTime();
+      return new RdbDownload(connection, received -> {
+        if (System.nanoTime() - shownAtNanos > interval.toNanos()) {
+          shownAtNanos = System.nanoTime();
+          progress.waiting("exporting " + source().label() + " " + (expectedKeys < received.keys()
+              ? String.valueOf(received.keys())
+              : Progress.bar(received.keys(), expectedKeys)) + " keys, " + Cells.bytes(received.bytes()));
+        }
+      }).save(target, noFieldTtls ? FieldTtls.DROP : FieldTtls.KEEP);
+    } catch (RedisTrouble refused) {
+      String error = String.valueOf(refused.getMessage());
+      throw new ApiException(
+          error.startsWith("NOPERM") ? ApiException.Kind.NOT_PERMITTED : ApiException.Kind.FAILED, error);
+    }
+  }
+
+  /** The final rename must not replace a device, a pipe or a symbolic link. */
+  private Path target() throws IOException {
+    Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+    if (file.toString().equals("-") || (Files.exists(target) && !Files.isRegularFile(target))) {
+      throw new ParameterException(manager.command.commandLine(), file + " is not a regular file");
+    }
+    if (!Files.isDirectory(Objects.requireNonNull(target.getParent()))) {
+      throw new ParameterException(manager.command.commandLine(),
+          "there is no directory " + target.getParent());
+    }
+    return target;
+  }
+}

@@ -1,0 +1,170 @@
+package io.pika.cli.command.data;
+
+import io.pika.cli.api.ApiException;
+import io.pika.cli.api.ManagerApi;
+import io.pika.cli.command.ManagerOptions;
+import io.pika.cli.command.Surroundings;
+import io.pika.cli.redis.RedisAddress;
+import io.pika.cli.redis.RedisReply;
+import io.pika.cli.shell.Conversation;
+import io.pika.cli.tenant.TenantOutput;
+import io.pika.core.model.NodeRole;
+import io.pika.core.text.SecretText;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ParameterException;
+import tools.jackson.databind.JsonNode;
+
+/** Finds a node that serves a table, and logs in. The table is a name or a URL. */
+record TableLogin(Surroundings surroundings, ManagerOptions manager, LoginOptions options, String table) {
+  private static final int ATTEMPTS = 3;
+
+  /**
+   * Where and how to log in.
+   *
+   * @param user the name for AUTH; null to send the password alone
+   * @param database selected after AUTH; null if the user names the table
+   */
+  private record Target(List<RedisAddress> nodes, @Nullable String user, @Nullable String database) {}
+
+  /** Without a password, it tries the password file, the environment, the URL and then a prompt. */
+  Conversation connect(@Nullable String password) throws IOException, InterruptedException, ApiException {
+    Target target = isUrl() || options.node != null ? fromUrl() : fromManager();
+    Conversation conversation = new Conversation(target.nodes(), manager.trust(surroundings));
+    try {
+      conversation.connect();
+      login(conversation, target, password == null
+          ? SecretText.find(options.passwordFile, surroundings.environment(), "PIKA_TABLE_PASSWORD")
+              .or(() -> Optional.ofNullable(conversation.node().password())
+                  .filter(secret -> !secret.isEmpty()))
+          : Optional.of(SecretText.clean(password, "the password")));
+      return conversation;
+    } catch (IOException | ApiException failure) {
+      conversation.close();
+      throw failure;
+    }
+  }
+
+  /** The table for messages, without a URL's password. */
+  String label() {
+    return isUrl() ? RedisAddress.parse(table).toString() : table;
+  }
+
+  private boolean isUrl() { return table.contains("://"); }
+
+  private Target fromUrl() {
+    if (isUrl() && (options.node != null || options.user != null)) {
+      throw new ParameterException(manager.command.commandLine(),
+          "a URL cannot be combined with --node or --user");
+    }
+    try {
+      RedisAddress url = RedisAddress.parse(Objects.requireNonNullElse(options.node, table));
+      boolean named = !isUrl() && !table.equals("default");
+      if (options.user != null || (named && url.user() == null)) {
+        return new Target(List.of(url), RedisAddress.loginName(options.user, table), null);
+      }
+      url = url.withDatabase(named ? table : null).withTenantLogin();
+      return new Target(List.of(url), url.user() == null && url.database() == null ? "default" : url.user(),
+          url.database());
+    } catch (IllegalArgumentException wrong) {
+      throw new ParameterException(manager.command.commandLine(),
+          (isUrl() ? "" : "--node: ") + wrong.getMessage());
+    }
+  }
+
+  private Target fromManager() throws IOException, InterruptedException, ApiException {
+    ManagerApi api = manager.api(surroundings);
+    JsonNode found = api.get("/tables/" + ManagerApi.part(table)); // a node does not tell which tables there are
+    String tenant = found.path("tenant").asString("default");
+    String name = found.path("name").asString(table);
+    if (!TenantOutput.isTenantView(found)) {
+      return new Target(nodes(api), RedisAddress.loginName(options.user, name), null);
+    }
+    String url = api.get("/tenants/" + ManagerApi.part(tenant)).path("url").asString("");
+    if (url.isEmpty()) {
+      throw new ApiException(ApiException.Kind.FAILED, "no node accepts clients");
+    }
+    return new Target(List.of(RedisAddress.parse(url).withPassword("")),
+        RedisAddress.loginName(options.user, tenant + "/" + name), null);
+  }
+
+  /** Those that are alive first. */
+  private static List<RedisAddress> nodes(ManagerApi api) throws InterruptedException, ApiException {
+    List<RedisAddress> nodes = api.get("/nodes").path("nodes").valueStream()
+        .filter(TableLogin::servesClients)
+        .sorted((one, other) -> Boolean.compare(isAlive(other), isAlive(one))).map(TableLogin::address)
+        .toList();
+    if (nodes.isEmpty()) {
+      throw new ApiException(ApiException.Kind.FAILED, "the cluster has no node");
+    }
+    return nodes;
+  }
+
+  /** Compute nodes exit at every suspend. A manager without roles has data nodes only. */
+  private static boolean servesClients(JsonNode node) {
+    return !node.has("roles") || node.path("roles").valueStream().map(JsonNode::asString)
+        .anyMatch(role -> role.equals(NodeRole.DATA.word()) || role.equals(NodeRole.GATEWAY.word()));
+  }
+
+  private static boolean isAlive(JsonNode node) {
+    return node.path("state").asString("").equals("alive");
+  }
+
+  private static RedisAddress address(JsonNode node) {
+    int tlsPort = node.path("tlsPort").asInt(0);
+    return new RedisAddress(node.path("host").asString(""),
+        tlsPort == 0 ? node.path("clientPort").asInt() : tlsPort,
+        tlsPort != 0, null, null, null);
+  }
+
+  private void login(Conversation conversation, Target target, Optional<String> password)
+      throws IOException, ApiException {
+    RedisReply reply = password.isPresent()
+        ? authenticate(conversation, target, password.get())
+        : enter(conversation, target);
+    for (int attempt = 1; asksForPassword(reply) && password.isEmpty() && attempt <= ATTEMPTS; attempt++) {
+      String typed = surroundings.prompt().ask("Password of " + name() + ": ");
+      if (typed == null) {
+        throw new ApiException(ApiException.Kind.NOT_PERMITTED,
+            name() + " has a password; give it with --password-file or PIKA_TABLE_PASSWORD");
+      }
+      reply = authenticate(conversation, target, SecretText.clean(typed, "the password"));
+    }
+    if (reply.isError()) {
+      throw new ApiException(ApiException.Kind.NOT_PERMITTED, name() + ": " + reply.text());
+    }
+  }
+
+  /** Without a password, as far as that goes. */
+  private RedisReply enter(Conversation conversation, Target target) throws IOException {
+    String user = Objects.requireNonNullElse(target.user(), "default");
+    // Without AUTH, SELECT would find a table of the default tenant.
+    if (options.user != null || conversation.node().user() != null || user.contains("/")) {
+      return new RedisReply.Err("NOAUTH");
+    }
+    String chosen = Objects.requireNonNullElse(target.database(), user);
+    return chosen.equals("default") ? conversation.say("PING") : conversation.say("SELECT", chosen);
+  }
+
+  private static RedisReply authenticate(Conversation conversation, Target target, String password)
+      throws IOException {
+    String user = target.user();
+    String database = target.database();
+    RedisReply reply = user == null
+        ? conversation.say("AUTH", password)
+        : conversation.say("AUTH", user, password);
+    return reply.isError() || database == null ? reply : conversation.say("SELECT", database);
+  }
+
+  private static boolean asksForPassword(RedisReply reply) {
+    return reply.isError() && (reply.text().startsWith("NOAUTH") || reply.text().startsWith("WRONGPASS")
+        || reply.text().startsWith("ERR DB index"));
+  }
+
+  private String name() {
+    return options.user == null ? "table " + label() : "user " + options.user + " of table " + table;
+  }
+}

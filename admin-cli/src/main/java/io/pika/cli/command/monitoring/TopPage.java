@@ -1,0 +1,156 @@
+package io.pika.cli.command.monitoring;
+
+import io.pika.cli.command.cluster.NodeCommands;
+import io.pika.cli.command.job.Jobs;
+import io.pika.cli.serverless.ServerlessTable;
+import io.pika.cli.show.Cells;
+import io.pika.cli.show.Column;
+import io.pika.cli.show.TextTable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * One picture of {@code top}, as lines that fit: the cluster, what is wrong, what is under way, nodes and tables.
+ *
+ * @param picture the manager's answers, by what they are about
+ */
+record TopPage(JsonNode picture, Order order) {
+  private static final int ALERTS = 3;
+  private static final int JOBS = 2;
+  /** Below that there are tables with their title. */
+  private static final int LEAST_ROWS = 3;
+  private static final double MICROS_IN_MS = 1000;
+
+  /** What comes first, and the key for it. */
+  enum Order {
+    OPERATIONS('o', "operationsPerSecond"), LATENCY('l', "latencyP99Us"), MEMORY('m', "memoryUsedBytes"),
+    DISK('d',
+        "diskUsedBytes"),
+    KEYS('k', "keys"), NAME('n', "");
+
+    final char key;
+    private final String field;
+
+    Order(char key, String field) {
+      this.key = key;
+      this.field = field;
+    }
+
+    /** Tables have one figure for what they take. */
+    Comparator<JsonNode> by(String bytes) {
+      String asked = this == MEMORY || this == DISK ? bytes : field;
+      return this == NAME
+          ? Comparator.comparing((JsonNode row) -> row.path("name").asString(""))
+              .thenComparing(row -> row.path("id").asInt())
+          : Comparator.comparingDouble((JsonNode row) -> -row.path(asked).asDouble(0))
+              .thenComparing(row -> row.path("id").asInt());
+    }
+  }
+
+  private static final List<Column> FIGURES = List.of(
+      Column.right("ops/s", row -> count(row.path("operationsPerSecond"))),
+      Column.right("p50 ms", row -> millis(row.path("latencyP50Us"))),
+      Column.right("p99 ms", row -> millis(row.path("latencyP99Us"))),
+      Column.right("keys", row -> count(row.path("keys"))));
+
+  private static final List<Column> NODES = columns(
+      List.of(Column.number("node", "id"), Column.of("state", "state")), FIGURES,
+      List.of(Column.bytes("memory", "memoryUsedBytes"), Column.bytes("disk", "diskUsedBytes"),
+          Column.number("clients", "connections"), Column.computed("name", TopPage::nameOrAddress)));
+
+  private static final List<Column> TABLES = columns(
+      List.of(Column.number("table", "id"), Column.computed("state", TopPage::tableState)), FIGURES,
+      List.of(Column.bytes("size", "bytes"), Column.of("name", "name")));
+
+  private static String nameOrAddress(JsonNode node) {
+    String name = node.path("name").asString("");
+    return name.isEmpty() ? NodeCommands.address(node) : name;
+  }
+
+  private static String tableState(JsonNode table) {
+    String state = table.path("state").asString("");
+    return state.equals("ready") && table.has("serverless") ? ServerlessTable.state(table) : state;
+  }
+
+  @SafeVarargs
+  private static List<Column> columns(List<Column>... parts) {
+    return Stream.of(parts).flatMap(List::stream).toList();
+  }
+
+  /** @param rows 0: as many as it takes */
+  List<String> lines(int columns, int rows) {
+    List<String> lines = new ArrayList<>(head());
+    List<JsonNode> nodes = sorted(picture.path("nodes"), "memoryUsedBytes");
+    List<JsonNode> tables = sorted(picture.path("tables"), "bytes");
+    int room = rows == 0 ? Integer.MAX_VALUE : Math.max(2 * LEAST_ROWS, rows - lines.size() - 2);
+    int forNodes = Math.min(nodes.size() + 1, Math.max(room / 2, room - tables.size() - 1));
+    lines.add("");
+    lines.addAll(TextTable.lines(NODES, nodes, columns).subList(0, forNodes));
+    lines.add("");
+    lines.addAll(
+        TextTable.lines(TABLES, tables, columns).subList(0, Math.min(tables.size() + 1, room - forNodes)));
+    return lines.stream().map(line -> cut(line, columns)).toList();
+  }
+
+  private List<String> head() {
+    JsonNode cluster = picture.path("cluster");
+    JsonNode states = cluster.path("nodes");
+    int all = states.path("alive").asInt() + states.path("suspect").asInt() + states.path("dead").asInt();
+    List<String> lines = new ArrayList<>();
+    lines.add(String.format(Locale.ROOT, "%d of %s alive, %s, %s, %s; %s", states.path("alive").asInt(),
+        Cells.count(all, "nodes"), Cells.count(cluster.path("tables").asLong(0), "tables"),
+        Cells.count(cluster.path("keys").asLong(0), "keys"),
+        Cells.count(cluster.path("connections").asLong(0), "clients"), health()));
+    lines.add(String.format(Locale.ROOT, "%s ops/s, p50 %s ms, p99 %s ms, memory %s, disk %s",
+        count(cluster.path("operationsPerSecond")), millis(cluster.path("latencyP50Us")),
+        millis(cluster.path("latencyP99Us")), sum("memoryUsedBytes"), sum("diskUsedBytes")));
+    some(lines, picture.path("alerts"), ALERTS, alert -> true,
+        alert -> (alert.path("severity").asString("").equals("error") ? "! " : "- ")
+            + alert.path("text").asString(""));
+    some(lines, picture.path("jobs"), JOBS, job -> !Jobs.isOver(job),
+        job -> "* " + Jobs.title(job) + " " + Jobs.progress(job));
+    return lines;
+  }
+
+  private String health() {
+    int alerts = picture.path("alerts").size();
+    return alerts == 0 ? "no alerts" : Cells.count(alerts, "alerts");
+  }
+
+  private static void some(List<String> lines, JsonNode all, int most, Predicate<JsonNode> wanted,
+      Function<JsonNode, String> line) {
+    List<JsonNode> found = all.valueStream().filter(wanted).toList();
+    found.stream().limit(most).map(line).map(TextTable::clean).forEach(lines::add);
+    if (found.size() > most) {
+      lines.set(lines.size() - 1, lines.getLast() + " (and " + (found.size() - most) + " more)");
+    }
+  }
+
+  private List<JsonNode> sorted(JsonNode rows, String bytes) {
+    return rows.valueStream().sorted(order.by(bytes)).toList();
+  }
+
+  private String sum(String field) {
+    return Cells
+        .bytes(picture.path("nodes").valueStream().mapToLong(node -> node.path(field).asLong(0)).sum());
+  }
+
+  private static String cut(String line, int columns) {
+    return columns > 0 && line.length() > columns ? line.substring(0, columns - 1) + "…" : line;
+  }
+
+  private static String count(JsonNode value) {
+    return value.isNumber() ? String.format(Locale.ROOT, "%,d", Math.round(value.asDouble())) : "";
+  }
+
+  /** Nothing where nobody was answered. */
+  private static String millis(JsonNode micros) {
+    return micros.asLong(0) == 0 ? "-" : String.format(Locale.ROOT, "%.2f", micros.asLong() / MICROS_IN_MS);
+  }
+}

@@ -1,0 +1,3 @@
+/** Commands that show a cluster's state, load and events. */
+@org.jspecify.annotations.NullMarked
+package io.pika.cli.command.monitoring;

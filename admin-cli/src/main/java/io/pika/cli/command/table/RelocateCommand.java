@@ -1,0 +1,45 @@
+package io.pika.cli.command.table;
+
+import io.pika.cli.command.ExitCode;
+import io.pika.cli.command.ManagerOptions;
+import io.pika.cli.command.OutputOptions;
+import io.pika.cli.command.Surroundings;
+import io.pika.cli.serverless.ServerlessTable;
+import io.pika.cli.show.Screen;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+@Command(name = "relocate", mixinStandardHelpOptions = true, description = {
+    "Move an active serverless table to another compute node.",
+    "The new node prewarms its cache before it takes over. Clients stay connected."}, footer = {"",
+        "Examples:", "  ./pika table relocate shop", "  ./pika table relocate shop --from 7 --to 12"})
+public final class RelocateCommand implements Callable<Integer> {
+  private final Surroundings surroundings;
+
+  @Mixin ManagerOptions manager = new ManagerOptions();
+  @Mixin OutputOptions output = new OutputOptions();
+  @Parameters(paramLabel = "NAME", description = "Name of the table.") String name = "";
+  @Option(names = "--from", paramLabel = "NODE", description = "Id of the writer or reader to replace. Default: every writer.") int from;
+  @Option(names = "--to", paramLabel = "NODE", description = "Id of the preferred successor. Default: chosen by the manager.") int to;
+  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "180", description = "Maximum time to wait; the move continues afterwards. Default: ${DEFAULT-VALUE}.") int timeoutSeconds;
+
+  public RelocateCommand(Surroundings surroundings) {
+    this.surroundings = surroundings;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Screen screen = output.screen(surroundings);
+    JsonNode table = new ServerlessTable(manager.api(surroundings), name)
+        .relocate(Map.of("from", from, "to", to), Duration.ofSeconds(timeoutSeconds));
+    String state = ServerlessTable.state(table);
+    screen.done(table, "table " + name + (state.equals("active") ? " has moved" : " is " + state));
+    return ExitCode.OK;
+  }
+}

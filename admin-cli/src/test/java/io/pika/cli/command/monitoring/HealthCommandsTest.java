@@ -1,0 +1,98 @@
+package io.pika.cli.command.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pika.cli.PikaCommand;
+import io.pika.cli.api.FakeManager;
+import io.pika.cli.command.ExitCode;
+import io.pika.cli.command.Surroundings;
+import io.pika.cli.show.Screen;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What the commands say about a cluster with one table, one key and one named node. */
+final class HealthCommandsTest {
+  private final FakeManager manager;
+  private final String url;
+  private final Path checkout;
+  private final StringWriter output = new StringWriter();
+
+  HealthCommandsTest(@TempDir Path checkout) throws IOException {
+    this.checkout = checkout;
+    this.manager = new FakeManager();
+    this.url = manager.url();
+    manager.otherwise = "{}";
+    manager.answer("GET /cluster", 200, """
+        {"tables": 1, "keys": 1, "connections": 1, "nodes": {"alive": 1, "suspect": 0, "dead": 0}}""")
+        .answer("GET /nodes", 200, """
+            {"nodes": [{"id": 6, "name": "gateway-1", "state": "alive", "keys": 1}]}""")
+        .answer("GET /alerts", 200, """
+            {"alerts": [{"node": 6, "severity": "warning", "text": "the disk is almost full"}]}""");
+  }
+
+  @AfterEach
+  void stop() {
+    manager.close();
+  }
+
+  @Test
+  void statusCountsInTheSingularAndNamesTheNode() {
+    assertThat(run("status")).isZero();
+    assertThat(output.toString()).contains("1 table, 1 key\n").containsPattern("gateway-1 +6 +alive");
+
+    assertThat(run("status -o tsv")).isZero();
+    assertThat(output.toString()).startsWith("6\talive\t");
+  }
+
+  @Test
+  void statusDoesNotSuggestItself() {
+    manager.close();
+
+    assertThat(run("status")).isEqualTo(ExitCode.UNREACHABLE);
+    assertThat(output.toString()).contains("./pika up", "--manager").doesNotContain("status");
+  }
+
+  @Test
+  void topCountsInTheSingularAndNamesTheNode() {
+    assertThat(run("top --once")).isZero();
+    assertThat(output.toString()).contains("1 of 1 node alive, 1 table, 1 key, 1 client; 1 alert",
+        "gateway-1");
+  }
+
+  @Test
+  void doctorNamesTheNodeAndKeepsItsIdInJson() {
+    run("doctor");
+    assertThat(output.toString()).containsPattern("ok +gateway-1 +is alive and holds 1 key\n")
+        .containsPattern("warn +gateway-1 +the disk is almost full").doesNotContain("node 6");
+
+    run("doctor -o json");
+    assertThat(JsonMapper.shared().readTree(output.toString()).findValuesAsString("subject"))
+        .contains("node 6").doesNotContain("gateway-1");
+  }
+
+  @Test
+  void restartNamesTheNodeThatItCannotRestart() {
+    manager.answer("POST /nodes/6/restart?dry-run=true", 200, """
+        {"slots": 1, "waiting": [{"table": "shop", "slots": 1}]}""");
+
+    assertThat(run("restart 6")).isEqualTo(ExitCode.REFUSED);
+    assertThat(output.toString()).contains("(gateway-1: 1 slot of shop)", "--accept-pause");
+  }
+
+  private int run(String line) {
+    output.getBuffer().setLength(0);
+    PrintWriter writer = new PrintWriter(output);
+    return PikaCommand.create(new Surroundings(new Screen(writer, writer, Screen.TerminalTraits.NONE),
+        Map.of("PIKA_MANAGER", url), checkout, Path.of("/java"), InputStream.nullInputStream(),
+        OutputStream.nullOutputStream(), _ -> null, "1.2")).execute(line.split(" "));
+  }
+}

@@ -1,0 +1,51 @@
+package io.pika.manager.rest.monitoring;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.pika.manager.control.ComputeReports;
+import io.pika.manager.control.LayoutControl;
+import io.pika.manager.control.Term;
+import io.pika.manager.state.table.TableRecord;
+import java.util.List;
+
+/** The readers, writers and handovers of all serverless tables as Prometheus text. */
+final class LayoutMetrics {
+  private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+
+  private LayoutMetrics() {}
+
+  static String text(Term term) {
+    List<TableRecord> tables = term.state().serverless().assigned();
+    LayoutControl control = term.serverless().layouts();
+    ComputeReports reports = term.serverless().computeReports();
+    long lagMs = tables.stream()
+        .flatMap(table -> table.layout().readers().stream()
+            .flatMap(reader -> reports.progress(table.id(), reader.node()).stream()))
+        .mapToLong(ComputeReports.Progress::lagMs).max().orElse(0);
+    LayoutMetrics metrics = new LayoutMetrics();
+    metrics.gauge("pika_serverless_writers", "Writers of all tables",
+        tables.stream().mapToInt(table -> table.ranges().size()).sum());
+    metrics.gauge("pika_serverless_readers", "Ready readers of all tables",
+        tables.stream().mapToInt(table -> table.layout().readyReaders().size()).sum());
+    metrics.gauge("pika_serverless_reader_lag_seconds", "Largest lag of any reader", lagMs / 1000.0);
+    metrics.gauge("pika_serverless_handovers_running", "Handovers that have not switched writers yet",
+        tables.stream().filter(table -> table.layout().handover() != null).count());
+    metrics.gauge("pika_serverless_waiting_tables", "Tables with a reader or handover that cannot start yet",
+        control.waiting().size());
+    metrics.handovers("completed", control.completedHandovers());
+    metrics.handovers("abandoned", control.abandonedHandovers());
+    return metrics.registry.scrape();
+  }
+
+  private void gauge(String name, String description, Number value) {
+    Gauge.builder(name, () -> value).description(description).register(registry);
+  }
+
+  private void handovers(String outcome, long count) {
+    Counter.builder("pika_serverless_handovers")
+        .description("Handovers that ended since this manager was elected").tag("outcome", outcome)
+        .register(registry).increment((double) count);
+  }
+}

@@ -1,0 +1,122 @@
+package io.pika.manager.rest.serverless;
+
+import io.pika.core.model.TableState;
+import io.pika.core.rpc.HistoryProto.Window;
+import io.pika.manager.branch.BranchTasks;
+import io.pika.manager.branch.StorageCalls;
+import io.pika.manager.rest.http.ApiError;
+import io.pika.manager.rest.http.Call;
+import io.pika.manager.rest.http.JsonFields;
+import io.pika.manager.rest.http.Route;
+import io.pika.manager.rest.input.Durations;
+import io.pika.manager.rest.input.Lookup;
+import io.pika.manager.rest.input.Passwords;
+import io.pika.manager.rest.input.PointInTime;
+import io.pika.manager.rest.job.StateChanges;
+import io.pika.manager.rest.view.CallerViews;
+import io.pika.manager.rest.view.LineageViews;
+import io.pika.manager.rest.view.Views;
+import io.pika.manager.state.access.Role;
+import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.TableRecord;
+import io.pika.manager.task.NodeChannels;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Branches of serverless tables, and the window of time in which one can start. */
+public final class BranchesApi {
+  private static final String TABLE = "/api/v1/tables/{table}";
+
+  private final Passwords passwords;
+  private final NodeChannels channels;
+  private final LongSupplier nowMs;
+
+  public BranchesApi(Passwords passwords, NodeChannels channels, LongSupplier nowMs) {
+    this.passwords = passwords;
+    this.channels = channels;
+    this.nowMs = nowMs;
+  }
+
+  public List<Route> routes() {
+    return List.of(Route.post(TABLE + "/branches", Role.OPERATOR, this::create).forTenants(),
+        Route.get(TABLE + "/branches", Role.VIEWER, BranchesApi::tree).forTenants(),
+        Route.get(TABLE + "/timeline", Role.VIEWER, this::timeline).forTenants());
+  }
+
+  private void create(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    JsonFields body = call.body();
+    String name = body.text("name");
+    String at = body.optionalText("at");
+    String password = body.optionalText("password");
+    body.end();
+    OptionalLong atMs = PointInTime.parse(at, nowMs.getAsLong());
+    Origin origin = StateChanges.origin(call, "branch " + call.path("table") + " " + name + " at "
+        + Objects.requireNonNullElse(at, "now") + (password == null ? "" : " password"));
+    if (StateChanges.answerRepeated(call, origin)) {
+      return;
+    }
+    TableRecord source = source(call);
+    atMs.ifPresent(ms -> requireInWindow(call, source, ms));
+    Request.Creation branch = new Request.CreateServerlessTable(
+        call.caller().qualifyBeside(source.name(), name), source.slots(),
+        password == null ? source.passwordHash() : passwords.hash(password), source.crossSlot(),
+        source.asServerless().suspendAfterMs(), source.asServerless().retentionMs(),
+        call.term().serverless().backends(), origin);
+    StateChanges.carryOut(call, BranchTasks.branchOrder(source, branch, atMs.orElse(0), origin));
+  }
+
+  private void requireInWindow(Call call, TableRecord source, long atMs) {
+    Window window = new StorageCalls(call.term(), channels).window(source);
+    if (atMs < window.getFromMs() || atMs > window.getToMs()) {
+      throw new ApiError(409, "outside_window", BranchTasks.outsideWindow(source.name(), atMs, window),
+          "its retention is " + Durations.format(source.asServerless().retentionMs())
+              + "; choose a time in the window, or none for the present; a time without an offset is UTC");
+    }
+  }
+
+  private static void tree(Call call) {
+    call.allowQuery();
+    call.answer(200,
+        Call.object().set("tables",
+            CallerViews.of(call).branches(LineageViews.family(call.term().state(), Lookup.table(call)))));
+  }
+
+  private void timeline(Call call) {
+    call.allowQuery();
+    TableRecord table = source(call);
+    Window window = new StorageCalls(call.term(), channels).window(table);
+    long retentionMs = table.asServerless().retentionMs();
+    ObjectNode json = Call.object().put("table", call.caller().visibleName(table.name()))
+        .put("retention", Durations.format(retentionMs))
+        .put("retentionMs", retentionMs).put("earliest", Views.time(window.getFromMs()))
+        .put("latest", Views.time(window.getToMs())).put("storedBytes", window.getUploaded().getBytes());
+    if (window.getUploaded().getTimeMs() != 0) {
+      json.put("uploadedUntil", Views.time(window.getUploaded().getTimeMs()));
+    }
+    ArrayNode points = json.putArray("points");
+    window.getTimelineList().forEach(point -> points.addObject().put("at", Views.time(point.getTimeMs()))
+        .put("writtenBytes", point.getWrittenBytes()));
+    call.answer(200,
+        json.set("branches",
+            CallerViews.of(call).branches(LineageViews.children(call.term().state(), table))));
+  }
+
+  private static TableRecord source(Call call) {
+    TableRecord table = Lookup.table(call);
+    if (!table.isServerless()) {
+      throw new ApiError(409, "not_serverless",
+          "table " + table.name() + " is not serverless and keeps no history",
+          "to copy a classic table, create a backup and restore it");
+    }
+    if (table.state() != TableState.READY) {
+      throw new ApiError(409, "table_not_ready", "table " + table.name() + " is not ready", "see its job");
+    }
+    return table;
+  }
+}

@@ -1,0 +1,51 @@
+package io.pika.manager.rest.serverless;
+
+import io.pika.core.model.ReadConsistency;
+import io.pika.manager.rest.http.ApiError;
+import io.pika.manager.rest.http.Call;
+import io.pika.manager.rest.http.JsonFields;
+import io.pika.manager.rest.http.Route;
+import io.pika.manager.rest.input.Lookup;
+import io.pika.manager.rest.job.StateChanges;
+import io.pika.manager.rest.view.LayoutViews;
+import io.pika.manager.state.access.Role;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.TableRecord;
+import java.time.Duration;
+import java.util.List;
+
+/** Moves a serverless table between compute nodes, and sets the consistency of its readers. */
+public final class LayoutApi {
+  private static final String TABLE = "/api/v1/tables/{table}";
+
+  public List<Route> routes() {
+    return List.of(Route.post(TABLE + "/relocate", Role.OPERATOR, LayoutApi::relocate),
+        Route.put(TABLE + "/read-consistency", Role.OPERATOR, LayoutApi::setReadConsistency).forTenants());
+  }
+
+  private static void relocate(Call call) throws InterruptedException {
+    call.allowQuery("wait");
+    JsonFields body = call.body();
+    int from = body.integer("from", 0);
+    int to = body.integer("to", 0);
+    body.end();
+    Duration timeout = call.patience();
+    int id = Lookup.table(call).id();
+    StateChanges.decide(call, new Request.Relocate(id, from, to, "requested by an operator"));
+    TableRecord table = ServerlessApi.await(call, id, now -> !LayoutViews.isRelocating(now), timeout);
+    ServerlessApi.answer(call, table, LayoutViews.isRelocating(table)
+        ? call.term().serverless().layouts().waiting().getOrDefault(id,
+            "waiting for the new node to take over")
+        : "");
+  }
+
+  private static void setReadConsistency(Call call) throws InterruptedException {
+    call.allowQuery();
+    JsonFields body = call.body();
+    ReadConsistency consistency = ReadConsistency.of(body.text("readConsistency"))
+        .orElseThrow(() -> ApiError.badRequest("invalid_field",
+            "readConsistency must be strong, session or eventual", ""));
+    body.end();
+    ServerlessApi.change(call, new Request.SetReadConsistency(Lookup.table(call).id(), consistency));
+  }
+}

@@ -1,0 +1,3 @@
+/** Routes of serverless tables: suspending, waking, moving, scaling and branching. */
+@org.jspecify.annotations.NullMarked
+package io.pika.manager.rest.serverless;

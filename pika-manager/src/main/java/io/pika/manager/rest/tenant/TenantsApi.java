@@ -1,0 +1,214 @@
+package io.pika.manager.rest.tenant;
+
+import io.pika.core.model.Limits;
+import io.pika.core.model.Tenant;
+import io.pika.core.net.Cidr;
+import io.pika.manager.rest.http.ApiError;
+import io.pika.manager.rest.http.Call;
+import io.pika.manager.rest.http.JsonFields;
+import io.pika.manager.rest.http.Route;
+import io.pika.manager.rest.input.Lookup;
+import io.pika.manager.rest.input.Pages;
+import io.pika.manager.rest.input.Passwords;
+import io.pika.manager.rest.job.StateChanges;
+import io.pika.manager.rest.view.CallerViews;
+import io.pika.manager.rest.view.ServerlessViews;
+import io.pika.manager.rest.view.Views;
+import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.access.Role;
+import io.pika.manager.state.access.TenantRecord;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.rules.TenantTables;
+import io.pika.manager.state.table.TableRecord;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Creates, changes and deletes tenants, and sets the limits of tenants and tables. */
+public final class TenantsApi {
+  private static final String TENANTS = "/api/v1/tenants";
+  private static final String TENANT = TENANTS + "/{tenant}";
+  private static final int PAGE_SIZE = 1000;
+  private static final int MAX_NETWORKS = 64;
+  /** Exact in JSON, and far from overflow in the arithmetic of quotas. */
+  private static final long MAX_AMOUNT = 1_000_000_000_000_000L;
+  private static final long MAX_COUNT = 1_000_000_000;
+  private static final Set<String> AMOUNTS = Set.of("storedBytes", "monthlyRequestUnits");
+  /** Every table takes memory on every node, so a tenant does not start without this quota. */
+  private static final Limits DEFAULT_LIMITS = Limits.of(Map.of("tables", 100L));
+  private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(1);
+
+  private final Passwords passwords;
+
+  public TenantsApi(Passwords passwords) {
+    this.passwords = passwords;
+  }
+
+  public List<Route> routes() {
+    return List.of(Route.get(TENANTS, Role.VIEWER, TenantsApi::list).forTenants(),
+        Route.post(TENANTS, Role.OPERATOR, this::create),
+        Route.get(TENANT, Role.VIEWER, TenantsApi::show).forTenants(),
+        Route.put(TENANT, Role.OPERATOR, TenantsApi::update).forTenants(),
+        Route.delete(TENANT, Role.ADMIN, TenantsApi::delete),
+        Route.put(TENANT + "/password", Role.OPERATOR, this::setPassword).forTenants(),
+        Route.delete(TENANT + "/password", Role.OPERATOR, TenantsApi::removePassword).forTenants(),
+        Route.put("/api/v1/tables/{table}/limits", Role.OPERATOR, TenantsApi::setTableLimits));
+  }
+
+  private static void list(Call call) {
+    call.allowQuery("limit", "after", "prefix");
+    int limit = call.query("limit", PAGE_SIZE, 1, PAGE_SIZE);
+    String prefix = Objects.requireNonNullElse(call.query("prefix"), "");
+    String after = Objects.requireNonNullElse(call.query("after"), "");
+    Collection<TenantRecord> candidates = call.caller().isTenant()
+        ? List.of(Lookup.callerTenant(call))
+        : call.term().state().tenants().tailMap(after.compareTo(prefix) > 0 ? after : prefix).values();
+    List<TenantRecord> page = candidates.stream().takeWhile(tenant -> tenant.name().startsWith(prefix))
+        .filter(tenant -> tenant.name().compareTo(after) > 0).limit(limit + 1L).toList();
+    Pages.answer(call, "tenants", page, TenantRecord::name, tenant -> view(call, tenant));
+  }
+
+  private static void show(Call call) {
+    call.allowQuery();
+    answer(call, 200, Lookup.tenant(call));
+  }
+
+  private void create(Call call) throws InterruptedException {
+    call.allowQuery();
+    JsonFields body = call.body();
+    String name = body.text("name");
+    String password = body.optionalText("password");
+    Limits limits = DEFAULT_LIMITS.with(limits(body.object("limits"), Limits.NONE.byName().keySet()));
+    List<Cidr> allowList = Objects.requireNonNullElse(allowList(body), List.of());
+    body.end();
+    String hash = password == null ? "" : passwords.hash(password);
+    StateChanges.decide(call, new Request.CreateTenant(new Tenant(0, name, hash, limits, allowList), 0));
+    // Without a password no client can log in yet, and bulk creation need not wait for the nodes.
+    if (password != null) {
+      awaitNodes(call);
+    }
+    answer(call, 201, Lookup.tenant(call, name));
+  }
+
+  private static void update(Call call) throws InterruptedException {
+    call.allowQuery();
+    JsonFields body = call.body();
+    Map<String, Long> limits = limits(body.object("limits"), Limits.NONE.byName().keySet());
+    List<Cidr> allowList = allowList(body);
+    body.end();
+    if (call.caller().isTenant() && !limits.isEmpty()) {
+      throw ApiError.operatorsOnly();
+    }
+    change(call, new Request.UpdateTenant(Lookup.tenant(call).id(), limits, allowList, call.expected()));
+  }
+
+  private void setPassword(Call call) throws InterruptedException {
+    call.allowQuery();
+    JsonFields body = call.body();
+    String password = body.text("password");
+    body.end();
+    change(call,
+        new Request.SetTenantPassword(Lookup.tenant(call).id(), passwords.hash(password), call.expected()));
+  }
+
+  private static void removePassword(Call call) throws InterruptedException {
+    call.allowQuery();
+    call.refuseBody();
+    change(call, new Request.SetTenantPassword(Lookup.tenant(call).id(), "", call.expected()));
+  }
+
+  private static void change(Call call, Request request) throws InterruptedException {
+    StateChanges.decide(call, request);
+    awaitNodes(call);
+    answer(call, 200, Lookup.tenant(call));
+  }
+
+  private static void delete(Call call) throws InterruptedException {
+    call.allowQuery("force", "wait");
+    call.refuseBody();
+    Duration timeout = call.patience();
+    Request.Loss loss = call.flag("force") ? Request.Loss.ACCEPTED : Request.Loss.REFUSED;
+    TenantRecord tenant = Lookup.tenant(call);
+    if (!tenant.deleting()) {
+      StateChanges.decide(call, new Request.DeleteTenant(tenant.id(), loss, call.expected()));
+    }
+    boolean gone = call.term().controller().await(() -> call.term().state().tenant(tenant.id()) == null,
+        timeout);
+    call.answer(gone ? 200 : 202,
+        Call.object().put("name", tenant.name()).put("state", gone ? "deleted" : "deleting"));
+  }
+
+  private static void setTableLimits(Call call) throws InterruptedException {
+    call.allowQuery();
+    Map<String, Long> limits = limits(call.body(), Limits.NONE.tableLimitsByName().keySet());
+    int id = Lookup.table(call).id();
+    StateChanges.decideIfUnchanged(call, new Request.SetTableLimits(id, limits), id);
+    awaitNodes(call);
+    TableRecord table = Lookup.table(call, Integer.toString(id));
+    call.answerVersion(table.settingsVersion());
+    call.answer(200, CallerViews.of(call).wholeTable(table));
+  }
+
+  private static void awaitNodes(Call call) throws InterruptedException {
+    call.term().awaitNodes(call.term().feed().version(), ANNOUNCE_TIMEOUT);
+  }
+
+  private static Map<String, Long> limits(JsonFields fields, Set<String> names) {
+    Map<String, Long> given = names.stream().filter(fields::has)
+        .collect(Collectors.toMap(name -> name,
+            name -> fields.nonNegative(name, AMOUNTS.contains(name) ? MAX_AMOUNT : MAX_COUNT)));
+    fields.end();
+    return given;
+  }
+
+  private static @Nullable List<Cidr> allowList(JsonFields body) {
+    if (!body.has("allowList")) {
+      return null;
+    }
+    List<String> networks = body.texts("allowList");
+    if (networks.size() > MAX_NETWORKS) {
+      throw ApiError.badRequest("invalid_field", "allowList has more than " + MAX_NETWORKS + " entries",
+          "use larger networks");
+    }
+    return networks.stream().map(TenantsApi::network).distinct().toList();
+  }
+
+  private static Cidr network(String text) {
+    try {
+      return Cidr.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw ApiError.badRequest("invalid_field",
+          "allowList cannot contain '" + Call.printable(text) + "': " + e.getMessage(),
+          "examples: 192.0.2.0/24, 192.0.2.7, 2001:db8::/32");
+    }
+  }
+
+  private static void answer(Call call, int status, TenantRecord tenant) {
+    call.answerVersion(tenant.settingsVersion());
+    call.answer(status, view(call, tenant));
+  }
+
+  private static ObjectNode view(Call call, TenantRecord tenant) {
+    ClusterState state = call.term().state();
+    ObjectNode json = call.caller().isTenant() ? Call.object() : Call.object().put("id", tenant.id());
+    json.put("name", tenant.name()).put("state", tenant.deleting() ? "deleting" : "active")
+        .put("password", !tenant.tenant().passwordHash().isEmpty())
+        .put("tables", TenantTables.live(state, tenant.id()).size())
+        .put("createdAt",
+            Views.time(
+                tenant.id() == Tenant.DEFAULT_ID ? state.cluster().createdAtMs() : tenant.createdAtMs()))
+        .put("etag", Call.etag(tenant.settingsVersion()));
+    if (tenant.id() != Tenant.DEFAULT_ID) {
+      ServerlessViews.tenantUrl(call.term(), tenant.name()).ifPresent(url -> json.put("url", url));
+    }
+    tenant.limits().byName().forEach(json.putObject("limits")::put);
+    tenant.tenant().allowList().stream().map(Cidr::toString).forEach(json.putArray("allowList")::add);
+    return json;
+  }
+}

@@ -1,0 +1,3 @@
+/** Routes of tenants: limits, usage and encryption keys. */
+@org.jspecify.annotations.NullMarked
+package io.pika.manager.rest.tenant;

@@ -1,0 +1,28 @@
+package io.pika.manager.state.cluster;
+
+/**
+ * What there is one of.
+ *
+ * @param clusterId random, carried by every directory of data; empty until the cluster is founded
+ * @param defaultTableMade the table {@code default} was made once; it is not made again after it was dropped
+ */
+public record ClusterRecord(String clusterId, long createdAtMs, boolean defaultTableMade, Eras eras,
+    Rollout rollout) {
+  public static final ClusterRecord NONE = new ClusterRecord("", 0, false, Eras.NONE);
+
+  public ClusterRecord(String clusterId, long createdAtMs, boolean defaultTableMade, Eras eras) {
+    this(clusterId, createdAtMs, defaultTableMade, eras, Rollout.NONE);
+  }
+
+  public ClusterRecord withDefaultTable() {
+    return new ClusterRecord(clusterId, createdAtMs, true, eras, rollout);
+  }
+
+  public ClusterRecord with(Eras more) {
+    return new ClusterRecord(clusterId, createdAtMs, defaultTableMade, more, rollout);
+  }
+
+  public ClusterRecord with(Rollout changed) {
+    return new ClusterRecord(clusterId, createdAtMs, defaultTableMade, eras, changed);
+  }
+}

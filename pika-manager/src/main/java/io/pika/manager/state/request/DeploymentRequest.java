@@ -1,0 +1,24 @@
+package io.pika.manager.state.request;
+
+import io.pika.core.model.Regions;
+import io.pika.manager.state.cluster.Rollout;
+
+/** Changes to the {@link Rollout} and the {@link Regions}. All are idempotent. */
+public sealed interface DeploymentRequest extends Request.OfDeployment {
+  record AddRevision(Rollout.Revision revision) implements DeploymentRequest {}
+
+  record RemoveRevision(String name) implements DeploymentRequest {}
+
+  record RollOut(Rollout.Rule rule) implements DeploymentRequest {}
+
+  record RollBack(String revision) implements DeploymentRequest {}
+
+  record NameRegion(String name) implements DeploymentRequest {}
+
+  record PutRegion(String name, Regions.Remote remote) implements DeploymentRequest {}
+
+  record RemoveRegion(String name) implements DeploymentRequest {}
+
+  /** An empty region removes the entry. */
+  record SetHomeRegion(String pattern, String region) implements DeploymentRequest {}
+}

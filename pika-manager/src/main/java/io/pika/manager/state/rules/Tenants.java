@@ -1,0 +1,204 @@
+package io.pika.manager.state.rules;
+
+import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.Tenant;
+import io.pika.core.model.TenantNames;
+import io.pika.manager.state.Change;
+import io.pika.manager.state.StateView;
+import io.pika.manager.state.access.TenantRecord;
+import io.pika.manager.state.cluster.Counters;
+import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.request.Decision;
+import io.pika.manager.state.request.Expected;
+import io.pika.manager.state.request.Refusal;
+import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.Names;
+import io.pika.manager.state.table.TableRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Decides the creation, the settings and the deletion of tenants. */
+public final class Tenants {
+  static final Refusal GONE = Refusal.notFound("tenant_not_found", "the tenant was deleted", "");
+  /** Tokens per tenant, and likewise accounts. */
+  private static final int MAX_CREDENTIALS = 32;
+  private static final int MAX_RUNNING_TASKS = 4;
+  private static final int DESCRIPTORS_PER_STEP = 32;
+
+  private Tenants() {}
+
+  static Decision decide(StateView state, Request.OfTenant request, long nowMs) {
+    if (state.config().featureLevel() < FeatureLevel.SERVERLESS) {
+      return new Decision.Rejected(FeatureLevels.notFinalized("tenants and limits"));
+    }
+    return switch (request) {
+      case Request.CreateTenant create -> create(state, create, nowMs);
+      case Request.UpdateTenant update ->
+        ifActive(state, update.tenant(), update.expected(), tenant -> update(state, tenant, update));
+      case Request.SetTenantPassword set -> ifActive(state, set.tenant(), set.expected(),
+          tenant -> change(state, tenant,
+              tenant.tenant().withPasswordHash(set.passwordHash())));
+      case Request.DeleteTenant delete ->
+        ifActive(state, delete.tenant(), delete.expected(), tenant -> delete(state, tenant, delete.loss()));
+      case Request.AdvanceTenant advance -> advance(state, advance.tenant(), nowMs);
+      case Request.RemoveTenant remove -> new Decision.Accepted(
+          isRemovable(state, remove.tenant()) ? List.of(new Change.TenantGone(remove.tenant())) : List.of(),
+          remove.tenant());
+      case Request.CreateDatabase create -> ifActive(state, create.tenant(), Expected.ANY,
+          tenant -> TenantTables.createDatabase(state, tenant, create, nowMs));
+      case Request.SetTableLimits set -> TenantTables.setLimits(state, set);
+    };
+  }
+
+  private static Decision create(StateView state, Request.CreateTenant create, long nowMs) {
+    Tenant wanted = create.settings();
+    String name = wanted.name();
+    if (!Names.isTenantName(name)) {
+      return new Decision.Rejected(Refusal.invalid("invalid_name", "the tenant name is not valid",
+          "use up to 63 lowercase letters, digits and hyphens; start with a letter and do not end with a hyphen"));
+    }
+    if (state.tenant(name) != null) {
+      return new Decision.Rejected(
+          Refusal.conflict("tenant_exists", "tenant " + name + " already exists", ""));
+    }
+    if (state.table(name) != null) {
+      return new Decision.Rejected(ambiguousLogin(name));
+    }
+    Counters counters = state.counters();
+    Tenant tenant = new Tenant(counters.nextTenant(), name, wanted.passwordHash(), wanted.limits(),
+        wanted.allowList());
+    long createdAtMs = create.createdAtMs() == 0 ? nowMs : create.createdAtMs();
+    return new Decision.Accepted(List.of(new Change.CountersPut(counters.tenantTaken()),
+        new Change.TenantPut(TenantRecord.created(tenant, createdAtMs, counters.nextTable()))), tenant.id());
+  }
+
+  static Refusal ambiguousLogin(String name) {
+    return Refusal.conflict("name_taken",
+        "a tenant and a table of the default tenant cannot both be named " + name,
+        "clients log in with either name; choose another one");
+  }
+
+  private static Decision ifActive(StateView state, int id, Expected expected,
+      Function<TenantRecord, Decision> decide) {
+    TenantRecord tenant = state.tenant(id);
+    if (tenant == null) {
+      return new Decision.Rejected(GONE);
+    }
+    if (id == Tenant.DEFAULT_ID) {
+      return new Decision.Rejected(Refusal.conflict("default_tenant", "the default tenant cannot be changed",
+          "set passwords and limits on its tables"));
+    }
+    if (tenant.deleting()) {
+      return new Decision.Rejected(deleting(tenant));
+    }
+    return expected.allows(tenant.settingsVersion())
+        ? decide.apply(tenant)
+        : new Decision.Rejected(Expected.changed("tenant " + tenant.name()));
+  }
+
+  private static Decision update(StateView state, TenantRecord tenant, Request.UpdateTenant update) {
+    Tenant before = tenant.tenant();
+    return change(state, tenant,
+        new Tenant(before.id(), before.name(), before.passwordHash(), before.limits().with(update.limits()),
+            Objects.requireNonNullElse(update.allowList(), before.allowList())));
+  }
+
+  private static Decision change(StateView state, TenantRecord tenant, Tenant changed) {
+    return changed.equals(tenant.tenant())
+        ? new Decision.Accepted(List.of(), tenant.id())
+        : outdateDescriptors(state, tenant.with(changed), 0);
+  }
+
+  /** Each table's descriptor has a copy of the tenant's settings, for recovery from the object store. */
+  private static Decision outdateDescriptors(StateView state, TenantRecord tenant, int fromTable) {
+    List<TableRecord> tables = TenantTables.live(state, tenant.id()).stream()
+        .filter(table -> table.isServerless() && table.id() >= fromTable).toList();
+    int cursor = tables.size() > DESCRIPTORS_PER_STEP ? tables.get(DESCRIPTORS_PER_STEP).id() : 0;
+    List<Change> changes = new ArrayList<>(
+        List.of(new Change.TenantPut(tenant.withDescriptorCursor(cursor))));
+    tables.stream().limit(DESCRIPTORS_PER_STEP).forEach(
+        table -> changes
+            .add(new Change.TablePut(table.with(table.details().withUnpublished(state.nextVersion())))));
+    return new Decision.Accepted(changes, tenant.id());
+  }
+
+  private static Decision delete(StateView state, TenantRecord tenant, Request.Loss loss) {
+    if (loss == Request.Loss.REFUSED && !TenantTables.live(state, tenant.id()).isEmpty()) {
+      return new Decision.Rejected(
+          Refusal.conflict("tenant_not_empty", "tenant " + tenant.name() + " still has tables",
+              "drop them first, or use force to delete them with the tenant"));
+    }
+    return new Decision.Accepted(List.of(new Change.TenantPut(tenant.asDeleting())), tenant.id());
+  }
+
+  private static Decision advance(StateView state, int id, long nowMs) {
+    TenantRecord tenant = state.tenant(id);
+    if (tenant != null && tenant.descriptorCursor() != 0) {
+      return outdateDescriptors(state, tenant, tenant.descriptorCursor());
+    }
+    return Optional.ofNullable(tenant).filter(TenantRecord::deleting)
+        .flatMap(deleting -> nextRemoval(state, deleting))
+        .map(removal -> Decider.decide(state, removal, nowMs))
+        .orElseGet(() -> new Decision.Accepted(List.of(), id));
+  }
+
+  /** The newest table goes first, so an unfinished branch ends before its source does. */
+  private static Optional<Request> nextRemoval(StateView state, TenantRecord tenant) {
+    return TenantTables.live(state, tenant.id()).reversed().stream().findFirst()
+        .<Request>map(table -> new Request.DropTable(table.id(), JobRecord.Origin.MANAGER))
+        .or(() -> state.tokensOf(tenant.name()).stream().findFirst()
+            .map(token -> new Request.RevokeToken(token.id())))
+        .or(() -> state.access().accountsOf(tenant.name()).stream().findFirst()
+            .map(account -> new Request.RemoveAccount(account.name(), Expected.ANY)));
+  }
+
+  /** Whether the tenant is being deleted and no longer owns a table, token or account. */
+  public static boolean isRemovable(StateView state, int id) {
+    TenantRecord tenant = state.tenant(id);
+    return tenant != null && tenant.deleting() && state.tablesOf(id).isEmpty()
+        && nextRemoval(state, tenant).isEmpty();
+  }
+
+  /** Why the tenant in a qualified name cannot own anything new. */
+  static @Nullable Refusal ownerRefusal(StateView state, String qualifiedName) {
+    String name = TenantNames.tenantOf(qualifiedName);
+    TenantRecord tenant = state.tenant(name);
+    if (tenant == null) {
+      return Refusal.notFound("tenant_not_found", "there is no tenant " + name,
+          "create it first: pika tenant create " + name);
+    }
+    return tenant.deleting() ? deleting(tenant) : null;
+  }
+
+  /** The kind is "tokens" or "accounts"; the count is how many of them the tenant has. */
+  static @Nullable Refusal credentialRefusal(StateView state, String qualifiedName, String kind, int count) {
+    return TenantNames.isQualified(qualifiedName) && count >= MAX_CREDENTIALS
+        ? Refusal.conflict("too_many_" + kind, "a tenant can have at most " + MAX_CREDENTIALS + " " + kind,
+            "remove unused ones")
+        : ownerRefusal(state, qualifiedName);
+  }
+
+  /** Branches, backups and restores occupy shared servers, so a tenant may start only a few at a time. */
+  static @Nullable Refusal taskRefusal(StateView state, Request.Order order) {
+    String by = order.origin().by();
+    if (!TenantNames.isQualified(by)
+        || !(order instanceof Request.StartTask || order instanceof Request.RestoreTable)) {
+      return null;
+    }
+    long running = state.runningJobs().stream()
+        .filter(job -> job.kind().runsTask() && job.tenantName().equals(TenantNames.tenantOf(by))).count();
+    return running < MAX_RUNNING_TASKS
+        ? null
+        : Refusal.conflict("too_many_jobs",
+            "a tenant can run at most " + MAX_RUNNING_TASKS + " branch and backup jobs at a time",
+            "wait for one to end, or cancel it");
+  }
+
+  private static Refusal deleting(TenantRecord tenant) {
+    return Refusal.conflict("tenant_deleting", "tenant " + tenant.name() + " is being deleted", "");
+  }
+}

@@ -1,0 +1,68 @@
+package io.pika.node.service;
+
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.pika.core.grpc.ChannelCache;
+import io.pika.core.grpc.CredentialHeader;
+import io.pika.core.model.NodeInfo;
+import io.pika.core.tls.ClusterTls;
+import io.pika.core.topology.Topology;
+import java.io.IOException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One authenticated gRPC channel per node, opened on first use. Callers set their own deadlines. Thread-safe. */
+public final class ServiceChannels implements AutoCloseable {
+  private final Topology topology;
+  private final Supplier<String> credential;
+  private final @Nullable ClusterTls clusterTls;
+  private final ChannelCache<Integer> channels;
+
+  public ServiceChannels(Topology topology, Credentials credentials) throws IOException {
+    this(topology, credentials::secret, credentials.tls());
+  }
+
+  public ServiceChannels(Topology topology, Supplier<String> credential, @Nullable ClusterTls tls)
+      throws IOException {
+    this.topology = topology;
+    this.channels = new ChannelCache<>(tls == null ? null : tls.rpcClient(null),
+        builder -> builder.flowControlWindow(ServiceServer.WINDOW_BYTES)
+            .maxInboundMessageSize(ServiceServer.MAX_MESSAGE_BYTES)
+            .intercept(new CredentialHeader(credential)));
+    this.credential = credential;
+    this.clusterTls = tls;
+    topology.listen(change -> closeOutdated());
+  }
+
+  /** For connections that do not use gRPC. */
+  public Supplier<String> credential() {
+    return credential;
+  }
+
+  public @Nullable ClusterTls clusterTls() {
+    return clusterTls;
+  }
+
+  /**
+   * Returns the shared channel to a node's service port.
+   *
+   * @throws io.grpc.StatusRuntimeException UNAVAILABLE if the topology has no such node, or it has no service port
+   */
+  public synchronized Channel to(int nodeId) {
+    NodeInfo node = topology.node(nodeId);
+    if (node == null || node.profile().servicePort() == 0) {
+      throw Status.UNAVAILABLE.withDescription("node " + nodeId + " is not a WAL or storage server")
+          .asRuntimeException();
+    }
+    return channels.get(nodeId, node);
+  }
+
+  private synchronized void closeOutdated() {
+    channels.evictIf(node -> !node.equals(topology.node(node.id())));
+  }
+
+  @Override
+  public synchronized void close() {
+    channels.close();
+  }
+}

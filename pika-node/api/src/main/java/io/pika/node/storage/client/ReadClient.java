@@ -1,0 +1,88 @@
+package io.pika.node.storage.client;
+
+import io.grpc.StatusRuntimeException;
+import io.pika.core.rpc.ReadsProto.ReadHeader;
+import io.pika.core.rpc.ReadsProto.ReadOperation;
+import io.pika.core.topology.Topology;
+import io.pika.node.service.ServiceChannels;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.TableReads;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads tables from the storage servers over gRPC. */
+public final class ReadClient implements TableReads.Source {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadClient.class);
+  /** No real table has this id. */
+  private static final int NO_TABLE = Integer.MAX_VALUE;
+  /** One on a new call and one on a reused call. */
+  private static final int WARM_UP_READS = 2;
+  private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(1);
+
+  private final Topology topology;
+  private final ServiceChannels channels;
+  private final Duration timeout;
+  private final IdleCalls idle = new IdleCalls();
+  private final ReplyMemory memory = new ReplyMemory(Runtime.getRuntime().maxMemory() / 8);
+
+  /**
+   * Opens no connection.
+   *
+   * @param timeout for the first bytes of a read, with all its retries; a large value may take longer while it makes progress
+   */
+  public ReadClient(Topology topology, ServiceChannels channels, Duration timeout) {
+    this.topology = topology;
+    this.channels = channels;
+    this.timeout = timeout;
+  }
+
+  @Override
+  public TableReads open(int table, LongSupplier pin) {
+    RemoteTable reads = new RemoteTable(table, router(table), pin);
+    reads.start();
+    return reads;
+  }
+
+  private ReadRouter router(int table) {
+    return new ReadRouter(topology, channels, idle, memory, table, timeout);
+  }
+
+  /** Reads a few megabytes of whole records that the WAL has trimmed, from a record boundary on. */
+  public ByteBuffer uploadedRecords(int table, long offset) throws StorageException {
+    ReadHeader header = ReadHeader.newBuilder().setOperation(ReadOperation.READ_LOG).setTable(table)
+        .setWalOffset(offset)
+        .setMaxValueBytes(Integer.MAX_VALUE).build();
+    try (ReadRouter router = router(table)) {
+      return ByteBuffer
+          .wrap(Objects.requireNonNull(router.read(header, List.of()).rows().getFirst()).value());
+    }
+  }
+
+  /** Connects to each server and runs the code of a read, so that a wake has to do neither for the first time. */
+  public void warmUp() {
+    ReadRouter router = router(NO_TABLE);
+    ReadHeader nothing = ReadHeader.newBuilder().setOperation(ReadOperation.READ_WARM).setTable(NO_TABLE)
+        .build();
+    for (int node : router.servers(0)) {
+      try {
+        for (int i = 0; i < WARM_UP_READS; i++) {
+          router.warm(node, nothing, List.of(), WARM_UP_TIMEOUT);
+        }
+      } catch (StatusRuntimeException e) {
+        LOG.debug("Cannot connect to the storage server on node {}", node, e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+    }
+    router.close();
+    try (TableReads reads = open(NO_TABLE, () -> 0)) {
+      byte[] _ = reads.hotSet();
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.pika.node;
+
+import io.pika.core.settings.Setting;
+import io.pika.core.settings.Settings;
+import io.pika.node.settings.NodeSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The addresses that this node listens on, checked before anything else is done: nothing listens beyond this machine
+ * without credentials, and every port is free. A port of 0 is replaced by a free one.
+ *
+ * @param clients one for each address of {@code bind}, all with the same port
+ * @param encrypted the same with TLS; none: there is no such port
+ */
+record Listeners(List<InetSocketAddress> clients, List<InetSocketAddress> encrypted, InetSocketAddress peers,
+    InetSocketAddress admin) {
+  static Listeners of(Settings settings) throws StartException {
+    List<InetAddress> clientHosts = clientHosts(settings, NodeSettings.BIND);
+    InetAddress peerHost = resolve(NodeSettings.PEER_BIND, settings.get(NodeSettings.PEER_BIND));
+    InetAddress adminHost = resolve(NodeSettings.ADMIN_BIND, settings.get(NodeSettings.ADMIN_BIND));
+    Setting<Path> credential = Secrets.source(settings);
+    refuseUnlessSafe(NodeSettings.PEER_BIND, peerHost, isGiven(settings, credential), credential.name());
+    refuseUnlessSafe(NodeSettings.ADMIN_BIND, adminHost, isGiven(settings, NodeSettings.ADMIN_TOKEN_FILE),
+        "admin-token-file");
+    int clientPort = settings.get(NodeSettings.PORT);
+    List<InetSocketAddress> clients = new ArrayList<>();
+    for (InetAddress host : clientHosts) {
+      clients.add(free(NodeSettings.PORT, host, clientPort));
+      clientPort = clients.getLast().getPort();
+    }
+    return new Listeners(clients, encrypted(settings, clientHosts),
+        free(NodeSettings.PEER_PORT, peerHost, settings.get(NodeSettings.PEER_PORT)),
+        free(NodeSettings.ADMIN_PORT, adminHost, settings.get(NodeSettings.ADMIN_PORT)));
+  }
+
+  private static List<InetAddress> clientHosts(Settings settings, Setting<String> setting)
+      throws StartException {
+    List<InetAddress> hosts = new ArrayList<>();
+    for (String name : settings.get(setting).strip().split("[\\s,]+")) {
+      InetAddress host = resolve(setting, name);
+      refuseUnlessSafe(setting, host, settings.get(NodeSettings.REQUIRE_PASSWORD),
+          "require-password yes, so that only tables with a password are served");
+      hosts.add(host);
+    }
+    return hosts.stream().distinct().toList();
+  }
+
+  private static List<InetSocketAddress> encrypted(Settings settings, List<InetAddress> bind)
+      throws StartException {
+    int port = settings.get(NodeSettings.TLS_PORT);
+    List<InetSocketAddress> encrypted = new ArrayList<>();
+    if (port != 0) {
+      for (InetAddress host : settings.get(NodeSettings.TLS_BIND).isBlank()
+          ? bind
+          : clientHosts(settings, NodeSettings.TLS_BIND)) {
+        encrypted.add(free(NodeSettings.TLS_PORT, host, port));
+      }
+    }
+    return encrypted;
+  }
+
+  /** By which others reach this node. */
+  String advertisedHost(Settings settings) throws StartException {
+    String asked = settings.get(NodeSettings.ADVERTISE_HOST);
+    if (!asked.isEmpty()) {
+      return asked;
+    }
+    InetAddress first = clients.getFirst().getAddress();
+    if (first.isAnyLocalAddress()) {
+      throw new StartException(ExitCode.USAGE, "bind is " + first.getHostAddress()
+          + ", which is not an address to connect to: set advertise-host to the name or address of this"
+          + " machine");
+    }
+    return first.getHostAddress();
+  }
+
+  static boolean isGiven(Settings settings, Setting<Path> file) {
+    return !settings.get(file).toString().isEmpty();
+  }
+
+  private static InetAddress resolve(Setting<String> setting, String host) throws StartException {
+    try {
+      return InetAddress.getByName(host);
+    } catch (UnknownHostException unknown) {
+      throw new StartException(ExitCode.ADDRESS, setting.name() + ": cannot resolve " + host);
+    }
+  }
+
+  private static void refuseUnlessSafe(Setting<String> setting, InetAddress host, boolean safe, String needed)
+      throws StartException {
+    if (!safe && !host.isLoopbackAddress()) {
+      throw new StartException(ExitCode.USAGE, setting.name() + " " + host.getHostAddress()
+          + " is reachable from other machines: set " + needed + ", or listen on 127.0.0.1");
+    }
+  }
+
+  static InetSocketAddress free(Setting<Integer> setting, InetAddress host, int port)
+      throws StartException {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(host, port));
+      return new InetSocketAddress(host, probe.getLocalPort());
+    } catch (IOException taken) {
+      throw new StartException(ExitCode.ADDRESS,
+          "cannot listen on " + host.getHostAddress() + ":" + port + " (" + taken.getMessage() + "): set "
+              + setting.name() + " to another port, or stop the process that uses it");
+    }
+  }
+}

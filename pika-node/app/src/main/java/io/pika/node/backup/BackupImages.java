@@ -1,0 +1,144 @@
+package io.pika.node.backup;
+
+import com.google.protobuf.ByteString;
+import io.pika.core.rpc.BackupProto.Backup;
+import io.pika.core.rpc.BackupProto.Commit;
+import io.pika.core.rpc.BackupProto.DescriptorRef;
+import io.pika.core.rpc.StorageProto.BlockRef;
+import io.pika.core.rpc.StorageProto.Image;
+import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.core.rpc.StorageProto.SlotCheckpoint;
+import io.pika.node.log.position.History;
+import io.pika.node.log.position.Position;
+import io.pika.node.log.position.SlotSummary;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.cache.Access;
+import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.format.Block;
+import io.pika.node.storage.format.Checkpoints;
+import io.pika.node.storage.format.Spool;
+import io.pika.node.storage.image.Images;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Stores, combines and verifies the images of backups. Thread-safe. */
+final class BackupImages {
+  private final BlockStore blocks;
+  private final Catalog catalog;
+
+  BackupImages(BlockStore blocks, Catalog catalog) {
+    this.blocks = blocks;
+    this.catalog = catalog;
+  }
+
+  static Manifest manifest(Image image, int slotCount) {
+    return Manifest.newBuilder().setNumber(1).setSlotCount(slotCount).setTimeMs(image.getTimeMs())
+        .addAllSlots(image.getSlotsList())
+        .setImage(image).build();
+  }
+
+  /** Returns the key of the image's new manifest. */
+  String store(Image image, int slotCount, BackupPrefix prefix) throws StorageException {
+    String key = prefix.newImageObject("manifest");
+    blocks.putManifest(key, manifest(image, slotCount));
+    return key;
+  }
+
+  /** Publishes a backup, unless an earlier attempt did, and deletes what other attempts have uploaded. */
+  Backup commit(Commit commit, Progress progress) throws StorageException {
+    BackupPrefix prefix = catalog.markPending(commit.getBackup().getId());
+    Backup backup = catalog.find(prefix.id()).orElse(null);
+    if (backup == null) {
+      Backup combined = combine(commit, prefix);
+      progress.checkNotCancelled();
+      backup = catalog.publish(combined);
+    }
+    Set<String> unused = new HashSet<>(blocks.listKeys(prefix.image()));
+    unused.removeAll(Images.objects(blocks, blocks.readManifest(backup.getManifest()).getImage()).keySet());
+    unused.remove(backup.getManifest());
+    unused.remove(backup.getDescriptors(0).getBlock().getObject());
+    for (String key : unused) {
+      blocks.delete(key);
+    }
+    catalog.discard(prefix.id());
+    return backup;
+  }
+
+  private Backup combine(Commit commit, BackupPrefix prefix) throws StorageException {
+    List<Image> parts = new ArrayList<>();
+    for (String key : commit.getManifestsList()) {
+      parts.add(blocks.findMessage(Block.MANIFEST, key, Manifest.parser()).orElseThrow(() -> missing(key))
+          .getImage());
+    }
+    long timeMs = parts.stream().mapToLong(Image::getTimeMs).max().orElseThrow();
+    Image image = Images.combine(blocks, parts, prefix::newPack).toBuilder().setTimeMs(timeMs).build();
+    Set<String> stored = Set.copyOf(blocks.listKeys(prefix.image()));
+    for (String key : Images.objects(blocks, image).keySet()) {
+      if (!stored.contains(key)) {
+        throw missing(key);
+      }
+    }
+    BlockRef descriptor = upload(blocks, Block.BACKUP, commit.getTableDescriptor().asReadOnlyByteBuffer(),
+        prefix.newImageObject("descriptor"));
+    return commit.getBackup().toBuilder().setVersion(1).setFinishedMs(timeMs)
+        .setKeys(Images.keys(image.getSlotsList()))
+        .setBytes(Images.storedBytes(image))
+        .setManifest(store(image, commit.getBackup().getSlotCount(), prefix))
+        .addDescriptors(DescriptorRef.newBuilder().setBlock(descriptor)).build();
+  }
+
+  private StorageException missing(String key) {
+    return StorageException.broken("object " + key + " is missing from object store " + blocks.location()
+        + "; all nodes must use the same object store");
+  }
+
+  /** The newest table descriptor up to a time. */
+  ByteString descriptor(Backup backup, long atMs) throws StorageException {
+    return read(
+        backup.getDescriptorsList().stream().filter(each -> each.getTimeMs() <= atMs).toList().getLast());
+  }
+
+  private ByteString read(DescriptorRef descriptor) throws StorageException {
+    try (Spool content = blocks.newSpool()) {
+      blocks.read(Block.BACKUP, descriptor.getBlock(), Access.VERIFY, content);
+      return ByteString.copyFrom(content.content());
+    }
+  }
+
+  void verify(Backup backup, Progress progress) throws StorageException {
+    for (DescriptorRef descriptor : backup.getDescriptorsList()) {
+      read(descriptor);
+    }
+    Image image = blocks.readManifest(backup.getManifest()).getImage();
+    progress.expect(image.getRawBytes());
+    Images.verify(blocks, image, progress::advance);
+  }
+
+  /** Uploads an object of one block. */
+  static BlockRef upload(BlockStore blocks, Block type, ByteBuffer content, String key)
+      throws StorageException {
+    try (Spool stored = blocks.newSpool()) {
+      BlockRef block = blocks.encode(type, content, key, stored);
+      blocks.upload(key, stored.content());
+      return block;
+    }
+  }
+
+  /** A new table's epochs start again. The index must continue, because collection ids derive from it. */
+  static SlotCheckpoint inFirstEpoch(SlotCheckpoint slot) {
+    Position position = new Position(1, slot.getIndex());
+    return Checkpoints.encode(slot.getSlot(),
+        new SlotSummary(position, slot.getDigest(), History.since(position), slot.getKeys()));
+  }
+
+  static Map<Integer, SlotCheckpoint> bySlot(List<SlotCheckpoint> slots) {
+    Map<Integer, SlotCheckpoint> bySlot = new TreeMap<>();
+    slots.forEach(slot -> bySlot.put(slot.getSlot(), slot));
+    return bySlot;
+  }
+}

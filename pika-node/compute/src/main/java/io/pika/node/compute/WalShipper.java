@@ -1,0 +1,149 @@
+package io.pika.node.compute;
+
+import io.pika.node.log.CommitDelay;
+import io.pika.node.log.LogCursor;
+import io.pika.node.log.NodeLog;
+import io.pika.node.log.RecordBatch;
+import io.pika.node.log.TableFrames;
+import io.pika.node.store.transfer.AttachedTable;
+import io.pika.node.wal.Wal;
+import io.pika.node.wal.WalException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends one table's records from the node log to the WAL service. One append is in flight; what clients write meanwhile forms the next
+ * one (group commit). The log keeps the records, because only a flush trims it and a flush waits for their commit.
+ */
+final class WalShipper implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(WalShipper.class);
+  /** Small enough for one raft entry after encryption. Only a single frame makes a larger append. */
+  private static final int BATCH_BYTES = 384 << 10;
+  private static final Duration RETRY = Duration.ofMillis(50);
+  /** After this the node gives up its table: it may be the only one that is cut off from the WAL. */
+  private static final Duration MAX_OUTAGE = Duration.ofSeconds(15);
+  /** How often a table at its WAL limit asks whether there is room again. */
+  private static final Duration FULL_POLL = Duration.ofMillis(500);
+  /** The write rate in the last quarter below the WAL limit, so that a bulk load slows down instead of failing. */
+  private static final long THROTTLED_BYTES_PER_MS = 8 << 10;
+  private static final long MAX_THROTTLE_MS = 250;
+
+  private final AttachedTable table;
+  private final TableFrames frames;
+  private final Wal wal;
+  private final Wal.Writer writer;
+  private final CommitQueue commits;
+  private final ComputeMetrics metrics;
+  private final LogCursor cursor;
+  private final CommitDelay delay = new CommitDelay(BATCH_BYTES);
+  private final RecordBatch records = new RecordBatch(BATCH_BYTES);
+  private final RecordBatch.Filter ownRecords;
+  private int framesInBatch;
+  private volatile boolean stopped;
+  private volatile @Nullable String failure;
+
+  /** Must be created before the first command is admitted. */
+  WalShipper(NodeLog log, AttachedTable table, Wal wal, Wal.Writer writer, CommitQueue commits,
+      ComputeMetrics metrics) {
+    this.table = table;
+    this.frames = table.frames();
+    this.wal = wal;
+    this.writer = writer;
+    this.commits = commits;
+    this.metrics = metrics;
+    this.ownRecords = record -> record.table() == writer.table();
+    this.cursor = new LogCursor(log, frames.endPosition());
+  }
+
+  void start() {
+    Thread.ofPlatform().daemon().name("wal-shipper").start(this::run);
+  }
+
+  /** Why nothing will be committed any more; null while it works. */
+  @Nullable
+  String failure() {
+    return failure;
+  }
+
+  private void run() {
+    try (cursor) {
+      while (!stopped) {
+        frames.signal().await(() -> stopped || commits.wantsAppend(),
+            commits.isFull() ? FULL_POLL.toNanos() : Long.MAX_VALUE);
+        if (!stopped) {
+          delay.await(frames::unshippedBytes, frames::awaitUnshipped);
+          ship(nextBatch());
+        }
+      }
+    } catch (WalException refused) {
+      failure = refused.getMessage();
+    } catch (IOException | LogCursor.GoneException | InterruptedException | RuntimeException
+        | OutOfMemoryError error) {
+      LOG.error("the node log cannot be appended to the WAL", error);
+      failure = "the compute node cannot append its log to the WAL";
+    }
+  }
+
+  /** Whole frames. A batch ends at a flush mark, which needs its offset. */
+  private ByteBuffer nextBatch() throws IOException, LogCursor.GoneException {
+    records.start();
+    long limit = table.maxAppendBytes();
+    framesInBatch = 0;
+    while (records.bytes() < limit) {
+      TableFrames.Ref next = frames.peek();
+      if (next == null || (framesInBatch > 0 && next.recordBytes() > BATCH_BYTES - records.bytes())) {
+        break;
+      }
+      frames.poll();
+      framesInBatch++;
+      cursor.skipTo(next.position());
+      ByteBuffer frame = Objects.requireNonNull(cursor.next());
+      if (frame.remaining() != next.recordBytes()) {
+        records.reserve(next.recordBytes());
+        records.add(frame, ownRecords);
+      } else if (records.bytes() == 0 && frame.remaining() > BATCH_BYTES) {
+        return frame;
+      } else {
+        records.add(frame);
+      }
+    }
+    return records.finish();
+  }
+
+  private void ship(ByteBuffer batch) throws WalException, InterruptedException {
+    long firstTry = System.nanoTime();
+    long giveUpAt = firstTry + MAX_OUTAGE.toNanos() + CommitQueue.transferNanos(batch.remaining());
+    while (!stopped) {
+      long started = System.nanoTime();
+      try {
+        Wal.Extent extent = wal.append(writer, batch);
+        long nanos = System.nanoTime() - firstTry;
+        metrics.appended(batch.remaining(), nanos);
+        table.committed(batch.remaining(), extent.end());
+        delay.committed(framesInBatch, batch.remaining(), frames.unshippedBytes(), nanos);
+        commits.commit(cursor.position(), started, extent);
+        if (extent.retainedBytes() > extent.limitBytes() / 4 * 3) {
+          Thread.sleep(Math.min(MAX_THROTTLE_MS, batch.remaining() / THROTTLED_BYTES_PER_MS));
+        }
+        return;
+      } catch (WalException error) {
+        if (error.kind() != WalException.Kind.UNAVAILABLE || started - giveUpAt > 0) {
+          throw error;
+        }
+        commits.unavailable(String.valueOf(error.getMessage()));
+        Thread.sleep(RETRY);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    stopped = true;
+    frames.signal().tell();
+  }
+}

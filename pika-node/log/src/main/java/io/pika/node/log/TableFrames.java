@@ -1,0 +1,129 @@
+package io.pika.node.log;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** The frames of the node log that hold one table's records, for a reader that ships them. Thread-safe. */
+public final class TableFrames implements AutoCloseable {
+  /**
+   * A frame that the reader has not taken yet.
+   *
+   * @param recordBytes of this table's records in it
+   */
+  public record Ref(long position, int recordBytes) {}
+
+  /** Tells each followed table of its frames. */
+  public static final class Index {
+    private final Map<Integer, TableFrames> followed = new ConcurrentHashMap<>();
+    private final List<TableFrames> inFrame = new ArrayList<>();
+
+    /** Starts at the end of the log. Nobody may write to the table meanwhile. */
+    public TableFrames follow(int table, long logEnd) {
+      TableFrames frames = new TableFrames(this, table, logEnd);
+      followed.put(table, frames);
+      return frames;
+    }
+
+    /** Called under the log's append lock. A hot path. */
+    void appended(RecordBuffer buffer, long position, long end) {
+      if (followed.isEmpty()) {
+        return;
+      }
+      for (ByteBuffer records = buffer.records(); records.hasRemaining();) {
+        RecordHeader header = RecordHeader.peek(records);
+        TableFrames frames = followed.get(header.table());
+        if (frames != null) {
+          if (frames.bytesInFrame == 0) {
+            inFrame.add(frames);
+          }
+          frames.bytesInFrame += header.bytes();
+        }
+        records.position(records.position() + header.bytes());
+      }
+      inFrame.forEach(frames -> frames.add(position, end));
+      inFrame.clear();
+    }
+  }
+
+  private final Index index;
+  private final int table;
+  /** Bounded by the writer's limit on {@link #unshippedBytes}. */
+  private final Queue<Ref> unread = new ConcurrentLinkedQueue<>();
+  private final LogSignal signal = new LogSignal();
+  private final AtomicLong loggedBytes = new AtomicLong();
+  private final AtomicLong shippedBytes = new AtomicLong();
+  private volatile long endPosition;
+  private volatile long awaitedBytes;
+  /** Guarded by the log's append lock. */
+  private int bytesInFrame;
+
+  private TableFrames(Index index, int table, long logEnd) {
+    this.index = index;
+    this.table = table;
+    this.endPosition = logEnd;
+  }
+
+  private void add(long position, long end) {
+    loggedBytes.addAndGet(bytesInFrame);
+    unread.add(new Ref(position, bytesInFrame));
+    bytesInFrame = 0;
+    endPosition = end;
+    if (unshippedBytes() >= awaitedBytes) {
+      signal.tell();
+    }
+  }
+
+  public @Nullable Ref peek() {
+    return unread.peek();
+  }
+
+  /** Returns when that many bytes are unshipped, or after the time. Frames that do not reach the amount wake nobody. */
+  public void awaitUnshipped(long bytes, long nanos) throws InterruptedException {
+    awaitedBytes = bytes;
+    try {
+      signal.await(() -> unshippedBytes() >= bytes, nanos);
+    } finally {
+      awaitedBytes = 0;
+    }
+  }
+
+  /** Takes the oldest unread frame. */
+  public @Nullable Ref poll() {
+    return unread.poll();
+  }
+
+  /** Signalled after each frame of this table. */
+  public LogSignal signal() {
+    return signal;
+  }
+
+  /** The end of the table's last frame; at first, where the log ended. */
+  public long endPosition() {
+    return endPosition;
+  }
+
+  public long loggedBytes() {
+    return loggedBytes.get();
+  }
+
+  public void shipped(int bytes) {
+    shippedBytes.addAndGet(bytes);
+  }
+
+  public long unshippedBytes() {
+    long shipped = shippedBytes.get();
+    return loggedBytes.get() - shipped;
+  }
+
+  @Override
+  public void close() {
+    index.followed.remove(table, this);
+  }
+}

@@ -1,0 +1,3 @@
+/** MONITOR: the commands of one table, from all nodes. */
+@org.jspecify.annotations.NullMarked
+package io.pika.node.notification.monitor;

@@ -1,0 +1,582 @@
+package io.pika.node.server;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.netty.channel.Channel;
+import io.netty.util.internal.PlatformDependent;
+import io.pika.core.bytes.Bytes;
+import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.NodeInfo;
+import io.pika.core.model.Table;
+import io.pika.core.rpc.Load;
+import io.pika.core.settings.Settings;
+import io.pika.core.topology.TopologyChange;
+import io.pika.node.command.CommandHandlers;
+import io.pika.node.command.args.Limits;
+import io.pika.node.command.registry.TableSlots;
+import io.pika.node.command.reply.LongReplies;
+import io.pika.node.command.script.ScriptTable;
+import io.pika.node.command.script.Scripts;
+import io.pika.node.control.Questions;
+import io.pika.node.control.lease.PeerLeaseGrants;
+import io.pika.node.copy.CopyThrottle;
+import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.scan.RangeExecutor;
+import io.pika.node.gateway.GatewayMetrics;
+import io.pika.node.gateway.KeyCountProbe;
+import io.pika.node.gateway.discovery.ClusterView;
+import io.pika.node.idle.TableActivity;
+import io.pika.node.isolation.WorkerShares;
+import io.pika.node.notification.event.CountedReads;
+import io.pika.node.notification.event.EventSettings;
+import io.pika.node.notification.event.KeyEvents;
+import io.pika.node.notification.pubsub.OtherNodes;
+import io.pika.node.notification.pubsub.PubSub;
+import io.pika.node.quota.Meters;
+import io.pika.node.quota.UsageReporter;
+import io.pika.node.script.ScriptCache;
+import io.pika.node.script.ScriptRunner;
+import io.pika.node.server.auth.AclLog;
+import io.pika.node.server.auth.CommandChecks;
+import io.pika.node.server.auth.ScriptAuthorizer;
+import io.pika.node.server.auth.TableAccess;
+import io.pika.node.server.auth.TableUsers;
+import io.pika.node.server.connection.BlockingDispatcher;
+import io.pika.node.server.connection.ClientConnection;
+import io.pika.node.server.connection.ClientConnections;
+import io.pika.node.server.connection.ClientServer;
+import io.pika.node.server.connection.ClientTls;
+import io.pika.node.server.connection.Dispatcher;
+import io.pika.node.server.connection.EventLoopBatcher;
+import io.pika.node.server.connection.InputBudget;
+import io.pika.node.server.connection.Observers;
+import io.pika.node.server.connection.OutputBudget;
+import io.pika.node.server.connection.PendingReply;
+import io.pika.node.server.connection.ServerContext;
+import io.pika.node.server.connection.Transactions;
+import io.pika.node.server.connection.UserChanges;
+import io.pika.node.server.handler.AclCommands;
+import io.pika.node.server.handler.ClientCommands;
+import io.pika.node.server.handler.CommandCommands;
+import io.pika.node.server.handler.ConfigCommands;
+import io.pika.node.server.handler.ConnectionCommands;
+import io.pika.node.server.handler.DatabaseCommands;
+import io.pika.node.server.handler.FunctionCommands;
+import io.pika.node.server.handler.InfoReport;
+import io.pika.node.server.handler.InfoSections;
+import io.pika.node.server.handler.KeyCountsByType;
+import io.pika.node.server.handler.LoginCommands;
+import io.pika.node.server.handler.PubSubCommands;
+import io.pika.node.server.handler.SaveCommands;
+import io.pika.node.server.handler.ScriptingCommands;
+import io.pika.node.server.handler.SlotHashCommand;
+import io.pika.node.server.handler.SlowLogCommands;
+import io.pika.node.server.handler.SyncCommands;
+import io.pika.node.server.handler.WaitAofCommand;
+import io.pika.node.server.local.CommandBatch;
+import io.pika.node.server.local.EventLoopFastPath;
+import io.pika.node.server.local.FollowerReads;
+import io.pika.node.server.local.LocalBlockedRequests;
+import io.pika.node.server.local.LocalWork;
+import io.pika.node.server.local.RangeCommands;
+import io.pika.node.server.local.RangeRunner;
+import io.pika.node.server.local.SlotJobs;
+import io.pika.node.server.local.TableLibraries;
+import io.pika.node.server.local.ThreadPools;
+import io.pika.node.server.peer.PeerRequests;
+import io.pika.node.server.replica.ReplicaServer;
+import io.pika.node.server.routing.KeyRouter;
+import io.pika.node.server.routing.WatchCommand;
+import io.pika.node.server.session.ClientPauses;
+import io.pika.node.server.spi.ReplicaFreshness;
+import io.pika.node.server.spi.ServerParts;
+import io.pika.node.server.stats.KeyCounts;
+import io.pika.node.server.stats.LoadMeter;
+import io.pika.node.server.stats.NodeDiagnostics;
+import io.pika.node.server.stats.RequestTimes;
+import io.pika.node.server.stats.SlowLog;
+import io.pika.node.server.stats.Statistics;
+import io.pika.node.server.stats.StatsBatch;
+import io.pika.node.settings.NodeSettings;
+import io.pika.node.store.Store;
+import io.pika.node.store.api.KeyEvent;
+import io.pika.node.store.api.Notification;
+import io.pika.proxy.activation.Activator;
+import io.pika.proxy.blocking.CrossSlotWaits;
+import io.pika.proxy.peer.PeerService;
+import io.pika.proxy.protocol.Command;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.Request;
+import io.pika.proxy.routing.ReplySink;
+import io.pika.proxy.routing.Router;
+import io.pika.proxy.routing.RouterOptions;
+import io.pika.proxy.routing.Waits;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Clients and peers served over one store: everything of this package, wired together. */
+public final class NodeServer implements AutoCloseable {
+  /** How long a stop waits for what is under way. */
+  private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
+  /** How much longer a long reply is kept than the node of its client needs to give it up. */
+  private static final Duration LOST_PATIENCE = Duration.ofSeconds(5);
+
+  private final ServerParts parts;
+  private final ThreadPools pools = new ThreadPools();
+  private final Statistics statistics = new Statistics();
+  private final ClientAccess admission;
+  private final ClientConnections connections;
+  private final ClientPauses pauses;
+  private final TableUsers users;
+  private final UserChanges userChanges;
+  private final AclLog accessLog;
+  private final ClientCommands clientCommands;
+  private final SlowLog slowLog;
+  private final LongReplies longReplies;
+  private final SlotJobs jobs;
+  private final SyncCommands sync;
+  private final RangeRunner ranges;
+  private final Activator activator;
+  private final TableActivity activity;
+  private final Observers observers;
+  private final Router router;
+  private final CrossSlotTransactions crossSlot;
+  private final ThreadLocal<EventLoopFastPath> streaks;
+  private final PubSub pubSub;
+  private final EventSettings eventSettings;
+  private final KeyEvents keyEvents;
+  private final KeyCounts keyCounts;
+  private final KeyCountsByType keyCountsByType;
+  private final TableLibraries libraries;
+  private final ScriptCache scriptCache = new ScriptCache();
+  private final ScriptingCommands scripting;
+  private final FollowerReads copyReads;
+  private final ReplicaServer replicas;
+  private final ServerContext context;
+  private final ClientServer clients;
+  private final LoadMeter load;
+  private final Meters meters;
+  private final RequestTimes requestTimes;
+
+  public NodeServer(ServerParts parts) {
+    this.parts = parts;
+    Settings settings = parts.settings();
+
+    this.meters = new Meters(parts.topology(), new Meters.Options(settings.get(NodeSettings.METERING),
+        settings.get(NodeSettings.THROTTLE_MAX_DELAY)), parts.nanoTime());
+    this.pauses = new ClientPauses(parts.nanoTime());
+    this.users = new TableUsers(parts.topology());
+    pools.shareBy(new WorkerShares(parts.topology())::shareOf);
+    this.accessLog = new AclLog(parts.clock());
+    this.slowLog = new SlowLog(settings.get(NodeSettings.SLOWLOG_LOG_SLOWER_THAN),
+        settings.get(NodeSettings.SLOWLOG_MAX_LEN));
+    this.pubSub = new PubSub(parts.topology(), otherNodes(parts), RouterOptions.DEFAULTS.maxReplyBytes());
+    this.admission = new ClientAccess(parts, users, pools.passwords, statistics, pubSub.subscriptions(),
+        accessLog);
+    this.connections = admission.connections;
+    this.userChanges = new UserChanges(connections, users);
+    this.eventSettings = new EventSettings(settings, parts.topology(), parts.attachments(),
+        on -> parts.engine().store().ifPresent(store -> store.tellExpired(on)));
+    this.keyEvents = new KeyEvents(pubSub, eventSettings);
+    ScriptRunner runner = scriptRunner(settings);
+    this.libraries = new TableLibraries(parts.topology(), runner.libraries());
+    Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
+        new ScriptAuthorizer(users, accessLog, statistics));
+    this.scripting = scriptingCommands(runner);
+    this.longReplies = new LongReplies(() -> settings.get(NodeSettings.LONG_REPLY_BYTES), pools.pieces);
+    this.jobs = new SlotJobs(CommandHandlers
+        .create(new Limits(() -> ServerLimits.longestValue(settings), RouterOptions.DEFAULTS.maxReplyBytes()),
+            parts.random(), scripts, longReplies)
+        .around(keyEvents::observed));
+    this.sync = new SyncCommands(parts, users, this::router);
+    this.ranges = sync
+        .around(parts.engine().executor().map(this::rangeCommands).orElse(RangeRunner.REFUSING));
+    this.activator = new Activator(parts.topology(), parts.waker(), parts.upstream(), parts.timer(),
+        parts.wakeTimeout());
+    this.activity = new TableActivity(parts.topology(), parts.engine());
+    this.replicas = new ReplicaServer(parts, jobs, activity);
+    this.copyReads = new FollowerReads(parts.self(), parts.engine(), jobs, statistics, replicas);
+    this.observers = new Observers(parts, connections, activity, session -> commands().admits(session));
+    this.clientCommands = new ClientCommands(connections, pauses, admission.tables::loginName,
+        parts.nanoTime(),
+        observers);
+    this.router = new Router(parts.self(), parts.topology(),
+        new LocalWork(() -> newBatch(Runnable::run), ranges, this::refusedHere), pools.late, pools.crossing,
+        parts.upstream(), parts.timer(), parts.random(), ServerLimits.routerOptions(settings), activator);
+    this.crossSlot = new CrossSlotTransactions(parts, jobs, router, activity, statistics);
+    router.coordinateWith(crossSlot::submit);
+    this.streaks = ThreadLocal
+        .withInitial(() -> new EventLoopFastPath(parts.engine().newFastPath(parts.self()),
+            router::streakRouter, new StatsBatch(statistics, parts.nanoTime())));
+    this.keyCounts = new KeyCounts(this::count, parts.timer());
+    this.keyCountsByType = new KeyCountsByType(this::countByType, parts.clock());
+    InputBudget budget = new InputBudget(ServerLimits.inputLimit(settings),
+        PlatformDependent.maxDirectMemory() / 8 * 5);
+    OutputBudget replies = new OutputBudget(connections::holders, () -> ServerLimits.outputLimit(settings));
+    this.context = new ServerContext(connections, statistics, slowLog, budget, replies,
+        pubSub.subscriptions(),
+        dispatcher(scripts), new EventLoopBatcher(parts.engine(), streaks::get),
+        ServerLimits.limits(settings),
+        parts.clock(), parts.nanoTime());
+    this.clients = new ClientServer(parts.transport().group(), context,
+        settings.get(NodeSettings.TENANT_DOMAIN), admission.relays);
+    this.load = new LoadMeter(statistics, parts.nanoTime());
+    this.requestTimes = new RequestTimes(statistics.node());
+    follow(settings, budget);
+    parts.engine().executor().ifPresent(this::attach);
+    parts.topology().listen(this::topologyChanged);
+  }
+
+  private ScriptingCommands scriptingCommands(ScriptRunner runner) {
+    return new ScriptingCommands(new ScriptTable(scriptCache), scriptCache,
+        new FunctionCommands(libraries, runner.libraries(), parts.attachments(), runner.running()),
+        runner.running(),
+        otherNodes(parts), pools.functions);
+  }
+
+  private static OtherNodes otherNodes(ServerParts parts) {
+    return new OtherNodes(parts.self(), parts.topology(), parts.upstream(),
+        parts.settings().get(NodeSettings.BROADCAST_TIMEOUT));
+  }
+
+  private ScriptRunner scriptRunner(Settings settings) {
+    return new ScriptRunner(
+        new ScriptRunner.Bounds(() -> settings.get(NodeSettings.LUA_TIME_LIMIT),
+            () -> settings.get(NodeSettings.LUA_MEMORY_LIMIT)),
+        parts.nanoTime());
+  }
+
+  private Router router() {
+    return router;
+  }
+
+  private RangeRunner rangeCommands(SlotExecutor executor) {
+    return new RangeCommands(new RangeExecutor(executor, RouterOptions.DEFAULTS.maxReplyBytes()),
+        pools.ranges, pools.counts, parts.random(), table -> slots(table).partitioner());
+  }
+
+  private void attach(SlotExecutor executor) {
+    jobs.handlers().aroundReads(CountedReads.in(executor.store()));
+    executor.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
+    executor.listen(this::tell);
+    executor.locks().configure(this::mayBeSharded, parts.nanoTime());
+  }
+
+  private boolean mayBeSharded(int table) {
+    Table known = parts.topology().table(table);
+    return known == null || known.slots() > 1;
+  }
+
+  private TableSlots slots(int table) {
+    return TableSlots.of(parts.topology().table(table));
+  }
+
+  /** Settings that change while the node runs. */
+  private void follow(Settings settings, InputBudget budget) {
+    settings.onChange(NodeSettings.MAXCLIENTS, connections::most);
+    settings.onChange(NodeSettings.SLOWLOG_LOG_SLOWER_THAN, micros -> slowLog.threshold(micros));
+    settings.onChange(NodeSettings.SLOWLOG_MAX_LEN, slowLog::maxLength);
+    settings.onChange(NodeSettings.MAXMEMORY_CLIENTS,
+        bytes -> budget.limit(ServerLimits.inputLimit(settings)));
+    settings.onChange(NodeSettings.PROTO_MAX_BULK_LEN,
+        bytes -> context.limits(ServerLimits.limits(settings)));
+    settings.onChange(NodeSettings.CLIENT_QUERY_BUFFER_LIMIT,
+        bytes -> context.limits(ServerLimits.limits(settings)));
+    settings.onChange(NodeSettings.CLIENT_OUTPUT_BUFFER_LIMIT,
+        text -> context.limits(ServerLimits.limits(settings)));
+    settings.onChange(NodeSettings.TIMEOUT, seconds -> context.limits(ServerLimits.limits(settings)));
+    settings.onChange(NodeSettings.LONG_REPLY_TIMEOUT, time -> context.limits(ServerLimits.limits(settings)));
+  }
+
+  private Dispatcher dispatcher(Scripts scripts) {
+    TableAccess access = admission.tables;
+    LoginCommands login = admission.login;
+    CommandChecks checks = admission.checks;
+    ConnectionCommands basics = new ConnectionCommands(parts.clock(), router);
+    InfoReport info = new InfoSections(parts, statistics, connections, pubSub.subscriptions())
+        .report(keyCounts, keyCountsByType, access);
+    jobs.handlers().onNested(Command.INFO, info::inScript);
+    SaveCommands saves = new SaveCommands(parts.topology(), parts.attachments(), pools.users);
+    KeyRouter keys = new KeyRouter(parts.topology(), router, copyReads, scripting, scripts, pools.functions);
+    Transactions transactions = new Transactions(access, keys, checks::refusalAtExec);
+    Dispatcher dispatcher = new Dispatcher(checks, pauses, statistics,
+        new DatabaseCommands(access, router, keys),
+        transactions, blocking(), pubSub::isBusy, eventSettings::isOn, observers,
+        replicas.router());
+    dispatcher.on(Command.MULTI, transactions::multi).on(Command.DISCARD, transactions::discard)
+        .on(Command.WATCH, WatchCommand.handler(router)).on(Command.UNWATCH, transactions::unwatch)
+        .on(Command.EXEC,
+            (connection, request, reply) -> transactions.exec(connection, dispatcher::runNow, reply))
+        .on(Command.AUTH, login::auth).on(Command.HELLO, login::hello).on(Command.SELECT, login::select)
+        .on(Command.RESET, login::reset).on(Command.PING, basics::ping).on(Command.ECHO, basics::echo)
+        .on(Command.QUIT, basics::quit)
+        .on(Command.READONLY, basics::readOnly).on(Command.READWRITE, basics::readWrite)
+        .on(Command.TIME, basics::time).on(Command.WAIT, basics::wait)
+        .on(Command.WAITAOF, new WaitAofCommand(parts, router, ranges)::run)
+        .on(Command.SCANDB, keyCountsByType::run)
+        .on(Command.SLOTSHASHKEY, new SlotHashCommand(access)::run)
+        .on(Command.CLIENT, clientCommands::run).on(Command.MONITOR, observers::monitor)
+        .on(Command.CLUSTER, this::describeCluster)
+        .on(Command.REPLCONF, sync::configure).on(Command.SYNC, sync::sync)
+        .on(Command.ROLE, (_, _, reply) -> reply.complete(ClusterView.ROLE))
+        .on(Command.CONFIG,
+            new ConfigCommands(parts.settings(), statistics, keyCounts, eventSettings, pools.users)::run)
+        .on(Command.ACL,
+            new AclCommands(users, access, parts.attachments(), pools.users, accessLog, parts.random())::run)
+        .on(Command.COMMAND, CommandCommands::run).on(Command.INFO, info::run)
+        .on(Command.BGSAVE, saves::bgsave).on(Command.LASTSAVE, saves::lastsave)
+        .on(Command.SLOWLOG, new SlowLogCommands(slowLog)::run)
+        .on(Command.SCRIPT, scripting::script).on(Command.FUNCTION, scripting::function);
+    return new PubSubCommands(pubSub).bind(dispatcher);
+  }
+
+  /** From now on clients that want to may read what this node has of other nodes' slots. */
+  public void readCopies(ReplicaFreshness known) {
+    replicas.add(known);
+  }
+
+  private void describeCluster(ClientConnection connection, Request request, PendingReply reply) {
+    NodeInfo node = parts.topology().node(parts.self());
+    int port = ((InetSocketAddress) connection.channel().localAddress()).getPort();
+    reply.complete(node == null
+        ? Reply.error("CLUSTERDOWN this node is not in the cluster")
+        : new ClusterView(node, Objects.requireNonNullElse(connection.session().serverName(), node.host()),
+            port).answer(request));
+  }
+
+  private BlockingDispatcher blocking() {
+    Waits waits = new Waits(parts.self(), parts.topology(), new LocalBlockedRequests(parts.engine(), jobs),
+        pools.late,
+        parts.upstream(), parts.timer(), ServerLimits.routerOptions(parts.settings()), router.stats(),
+        parts.random().nextLong(),
+        activator);
+    return new BlockingDispatcher(waits,
+        new CrossSlotWaits(parts.topology(), waits::begin, router::coordinate,
+            parts.transport().group().next()));
+  }
+
+  /** Nodes at feature level 1 may not know the probes, so only keys are counted there. */
+  private void count(Table table, KeyCountProbe probe, ReplySink sink) {
+    if (table.isServerless()) {
+      probe.send(parts.upstream(), table, sink);
+    } else if (parts.topology().config().featureLevel() >= FeatureLevel.SERVERLESS) {
+      router.routeToAll(table, probe.request(), 2, sink);
+    } else if (probe == KeyCountProbe.COUNTERS) {
+      router.routeToAll(table, Request.of("DBSIZE"), 2, keys -> sink.reply(Reply.array(keys)));
+    } else {
+      sink.reply(Reply.NIL);
+    }
+  }
+
+  private void countByType(Table table, ReplySink sink) {
+    router.route(table, Request.of("DBSIZE", "TYPES"), 2, newBatch(Runnable::run), sink);
+  }
+
+  private CommandBatch newBatch(Executor loop) {
+    return new CommandBatch(parts.engine(), jobs, this::refusedHere, loop);
+  }
+
+  private void refusedHere(int table, int slot, Request request, int protocol, ReplySink sink) {
+    router.refusedHere(table, slot, request, protocol, sink);
+  }
+
+  private void topologyChanged(TopologyChange change) {
+    recheckWaiting();
+    userChanges.topologyChanged(change);
+    change.removedTables().forEach(this::forget);
+    if (change.snapshot() || !change.tables().isEmpty() || !change.removedTables().isEmpty()
+        || !change.tenants().isEmpty()) {
+      clients.checkSubscribers();
+    }
+  }
+
+  /** Not on the thread that brings the change: it takes locks. */
+  private void recheckWaiting() {
+    parts.engine().executor().ifPresent(executor -> Thread.ofVirtual().start(executor::recheckWaiting));
+  }
+
+  private void forget(int table) {
+    statistics.forget(table);
+    slowLog.forget(table);
+    accessLog.reset(table);
+    keyCounts.forget(table);
+    keyCountsByType.forget(table);
+    libraries.forget(table);
+    scriptCache.clear(table);
+    pauses.resume(table);
+  }
+
+  /** What other nodes ask for. */
+  public PeerService peerService(PeerLeaseGrants backing) {
+    return replicas
+        .around(crossSlot.around(
+            new PeerRequests(parts.engine(), jobs, ranges, parts.leadership(), pubSub, scripting, backing,
+                streaks::get, eventSettings::isOn, parts.random().nextLong(), activity, observers)));
+  }
+
+  /** Starts listening for clients. @throws IOException the address cannot be listened on */
+  public InetSocketAddress listen(InetSocketAddress address) throws IOException {
+    return listen(address, null);
+  }
+
+  /** @param tls null: none */
+  public InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls) throws IOException {
+    return clients.listen(address, tls, parts.transport().serverSocket(),
+        parts.settings().get(NodeSettings.TCP_BACKLOG),
+        () -> parts.settings().get(NodeSettings.TCP_KEEPALIVE), this::accept);
+  }
+
+  ClientConnection accept(Channel channel) {
+    ClientConnection connection = new ClientConnection(context, channel, newBatch(channel.eventLoop()),
+        parts.topology(), meters);
+    connection.session().describedBy(() -> clientCommands.line(connection).strip());
+    return connection;
+  }
+
+  public void start() {
+    crossSlot.start();
+    clients.keepSweeping(parts.timer(), () -> {
+      parts.engine().store().ifPresent(this::closeUnreadSnapshots);
+      observers.tick();
+    });
+  }
+
+  /** Whoever reads for a client gives up by then; this is for those that are lost. */
+  private void closeUnreadSnapshots(Store store) {
+    Duration patience = parts.settings().get(NodeSettings.LONG_REPLY_TIMEOUT).plus(LOST_PATIENCE);
+    int closed = store.snapshots().closeUnread(patience.toNanos());
+    if (closed > 0) {
+      LOG.warn("Abandoned unread long replies (replies: {}, idle for {} s)", closed, patience.toSeconds());
+    }
+  }
+
+  /** Replies that were made in pieces. */
+  public long longReplies() {
+    return longReplies.count();
+  }
+
+  public int self() {
+    return parts.self();
+  }
+
+  public int connectionCount() {
+    return connections.size();
+  }
+
+  /** Client commands since the start. */
+  public long operations() {
+    return statistics.node().totalCalls();
+  }
+
+  /** What clients have done since this was asked last; for one thread. */
+  public Load load() {
+    return load.next();
+  }
+
+  /** How long clients' requests took since this was asked last; for one thread. */
+  public CopyThrottle.Requests requestTimes() {
+    return requestTimes.next();
+  }
+
+  /** Grows with the client commands that run here for a serverless table, except INFO and blocking commands that find nothing. */
+  public long activity(int table) {
+    return activity.count(table);
+  }
+
+  /** See {@link TableActivity#idleWaits}. */
+  public byte[] idleWaits(int table) {
+    return activity.idleWaits(table);
+  }
+
+  public MeterBinder replicaReadMetrics() {
+    return replicas;
+  }
+
+  /** Of CLIENT TRACKING and MONITOR. */
+  public MeterBinder observerMetrics() {
+    return observers;
+  }
+
+  public MeterBinder transactionMetrics() {
+    return crossSlot.metrics();
+  }
+
+  public MeterBinder exportMetrics() {
+    return sync.metrics();
+  }
+
+  public MeterBinder accessMetrics() {
+    return admission;
+  }
+
+  public Meters meters() {
+    return meters;
+  }
+
+  public UsageReporter newUsageReporter(UsageReporter.Manager manager) {
+    return new UsageReporter(meters,
+        new UsageReporter.Connections(admission.quotas::tables, admission.quotas::tenants,
+            admission.quotas::elsewhere),
+        manager,
+        parts.clock()::millis);
+  }
+
+  public MeterBinder gatewayMetrics() {
+    return new GatewayMetrics(activator, router.stats());
+  }
+
+  /** What people can ask. */
+  public Questions questions() {
+    return new NodeDiagnostics(slowLog, parts.engine());
+  }
+
+  private void tell(Notification announcement) {
+    switch (announcement) {
+      case KeyEvent event -> keyEvents.happened(event);
+      case Notification.Published(int table, int _, boolean toShard, Bytes channel, Bytes content) -> {
+        if (toShard) {
+          pubSub.tellShard(table, channel, content.array());
+        } else {
+          pubSub.tell(table, channel, content.array());
+        }
+      }
+    }
+  }
+
+  public PubSub pubSub() {
+    return pubSub;
+  }
+
+  public Dispatcher commands() {
+    return context.dispatcher();
+  }
+
+  public Statistics statistics() {
+    return statistics;
+  }
+
+  public long bufferedRequestBytes() {
+    return context.inputBudget().used();
+  }
+
+  /** Answers what is under way, for a bounded time, and disconnects all clients. */
+  @Override
+  public void close() {
+    try {
+      clients.stop(STOP_PATIENCE);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+    sync.close();
+    crossSlot.close();
+    parts.engine().executor().ifPresent(executor -> executor.locks().stop());
+    pools.close();
+  }
+}

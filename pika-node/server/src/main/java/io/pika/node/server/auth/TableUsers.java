@@ -1,0 +1,84 @@
+package io.pika.node.server.auth;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pika.core.model.Attachment;
+import io.pika.core.model.AttachmentKind;
+import io.pika.core.model.AttachmentSet;
+import io.pika.core.model.StoredUser;
+import io.pika.core.topology.Topology;
+import io.pika.node.acl.User;
+import io.pika.node.isolation.PatternBudgets;
+import io.pika.node.server.session.Session;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The users of tables as this node's topology has them, each made ready once to judge requests. Any thread. */
+public final class TableUsers {
+  private static final Logger LOG = LoggerFactory.getLogger(TableUsers.class);
+  /** Who logs in with the table's own password. */
+  public static final String DEFAULT = StoredUser.DEFAULT;
+  /** Stands for one that was deleted. */
+  private static final User GONE = withoutRights();
+
+  private final Topology topology;
+  private final PatternBudgets budgets;
+  private final Cache<Attachment, User> ready = Caffeine.newBuilder().weakKeys().build();
+
+  public TableUsers(Topology topology) {
+    this.topology = topology;
+    this.budgets = new PatternBudgets(topology);
+  }
+
+  public AttachmentSet set(int table) {
+    return topology.attachments(table, AttachmentKind.USER);
+  }
+
+  /** Null: there is none of that name; {@link #DEFAULT} is none of these. */
+  public @Nullable User find(int table, String name) {
+    return withBudget(table, in(set(table), name));
+  }
+
+  private @Nullable User withBudget(int table, @Nullable User user) {
+    return user == null ? null : user.within(() -> budgets.forRequest(table));
+  }
+
+  public @Nullable User in(AttachmentSet set, String name) {
+    Attachment stored = set.get(name);
+    return stored == null ? null : ready.get(stored, TableUsers::made);
+  }
+
+  /** One that cannot be read may do nothing, and cannot log in. */
+  private static User made(Attachment stored) {
+    try {
+      return User.of(StoredUser.decode(stored.content()));
+    } catch (IllegalArgumentException damaged) {
+      LOG.error("cannot read the stored user {}", stored.name(), damaged);
+      return withoutRights();
+    }
+  }
+
+  private static User withoutRights() {
+    return User.of(new StoredUser(false, false, List.of(), List.of()));
+  }
+
+  /** The user that a session is; null when it uses the table's own password. One that is gone may do nothing: it can go between two checks of a command. */
+  public @Nullable User of(Session session) {
+    String name = session.user();
+    if (name == null) {
+      return null;
+    }
+    AttachmentSet now = set(session.table());
+    if (session.judgedBy() != now) {
+      session.judge(now, Objects.requireNonNullElse(withBudget(session.table(), in(now, name)), GONE));
+    }
+    return session.judge();
+  }
+
+  public boolean isGone(Session session) {
+    return of(session) == GONE;
+  }
+}

@@ -1,0 +1,173 @@
+package io.pika.node.server.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.pika.proxy.protocol.ProtocolException;
+import io.pika.proxy.protocol.Request;
+import io.pika.proxy.protocol.RequestCumulator;
+import io.pika.proxy.protocol.RequestLimits;
+import io.pika.proxy.protocol.RequestParser;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/** What a client has sent and was not taken yet. On the connection's event loop. */
+final class ClientInput {
+  private static final int CHUNK_BYTES = 64 << 10;
+
+  /** Input that was read ahead and follows {@link #bytes}. In chunks, because one growing buffer needs three times the memory. */
+  private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>(0);
+  private final RequestParser parser = new RequestParser(RequestLimits.UNAUTHENTICATED);
+  private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
+  /** A request that was read and cannot be dispatched yet. */
+  private @Nullable Request held;
+  private final InputBudget budget;
+  /** What is counted there. Read by any thread. */
+  private volatile long accounted;
+
+  ClientInput(InputBudget budget) {
+    this.budget = budget;
+  }
+
+  /** @throws OutOfMemoryError Netty's own bound of memory outside the heap is reached */
+  void add(ByteBufAllocator allocator, ByteBuf read) {
+    if (backlog.isEmpty()) {
+      bytes = RequestCumulator.DOUBLING.cumulate(allocator, bytes, read);
+    } else {
+      addToBacklog(allocator, read);
+    }
+  }
+
+  /** Like {@link #add}, for input that will not be parsed soon. */
+  void addToBacklog(ByteBufAllocator allocator, ByteBuf read) {
+    while (read.isReadable()) {
+      if (backlog.isEmpty() || !backlog.getLast().isWritable()) {
+        backlog.add(allocator.directBuffer(CHUNK_BYTES, CHUNK_BYTES));
+      }
+      ByteBuf last = backlog.getLast();
+      last.writeBytes(read, Math.min(read.readableBytes(), last.writableBytes()));
+    }
+    read.release();
+  }
+
+  long backlogBytes() {
+    return (long) backlog.size() * CHUNK_BYTES;
+  }
+
+  /** Bytes that are not parsed yet; the backlog is rounded up to whole chunks. */
+  long size() {
+    return bytes.readableBytes() + backlogBytes();
+  }
+
+  void limits(RequestLimits limits) {
+    parser.limits(limits);
+  }
+
+  /** Null: more bytes are needed. */
+  @Nullable
+  Request next() throws ProtocolException {
+    Request request = held == null ? parser.next(bytes) : held;
+    held = null;
+    while (request == null && !backlog.isEmpty()) {
+      ByteBuf chunk = backlog.getFirst();
+      bytes = RequestCumulator.DOUBLING.cumulate(chunk.alloc(), bytes, chunk);
+      backlog.removeFirst();
+      request = parser.next(bytes);
+    }
+    if (request == null && !bytes.isReadable()) {
+      drop();
+    }
+    return request;
+  }
+
+  /** It is the next one again. */
+  void hold(Request request) {
+    held = request;
+  }
+
+  boolean isHolding() { return held != null; }
+
+  /** To be looked at only, and not while a request is held. */
+  ByteBuf unread() {
+    return bytes;
+  }
+
+  /** Takes whole requests past the parser. The caller releases them. */
+  ByteBuf take(int length) {
+    int from = bytes.readerIndex();
+    // First: whatever fails, they are not run again.
+    parser.skip(bytes, length);
+    return bytes.retainedSlice(from, length);
+  }
+
+  /** All that is unread is whole requests, which have been run past the parser. */
+  void takeAll() {
+    parser.skip(bytes, bytes.readableBytes());
+    releaseFront();
+  }
+
+  /** Whether it is so little that every client may hold it. */
+  boolean isSmall() {
+    return bytes.readableBytes() <= InputBudget.SMALL_BYTES;
+  }
+
+  /**
+   * Counts it in the node's budget. False: see {@link InputBudget#change}.
+   *
+   * @param others bytes of the client's requests that are kept elsewhere
+   */
+  boolean account(long others) {
+    shrink();
+    long before = accounted;
+    // All that was reserved, which the allocator rounds up to a power of two; unless it is a buffer that everybody may have.
+    long reserved = (long) bytes.writerIndex() + bytes.maxFastWritableBytes();
+    long now = others + backlogBytes()
+        + (reserved > InputBudget.TINY_BYTES ? reserved : bytes.readableBytes());
+    if (now == before) {
+      return true;
+    }
+    accounted = now;
+    return budget.change(before, now, others + size());
+  }
+
+  /** What came behind a long request does not keep that one's memory. */
+  private void shrink() {
+    if (bytes.capacity() > 2 * InputBudget.SMALL_BYTES && isSmall()) {
+      ByteBuf large = bytes;
+      bytes = large.isReadable() ? large.copy() : Unpooled.EMPTY_BUFFER;
+      large.release();
+    }
+  }
+
+  long accounted() {
+    return accounted;
+  }
+
+  /** The client is gone. */
+  void close() {
+    drop();
+    account(0);
+  }
+
+  void moveTo(ByteBuf target) {
+    target.writeBytes(bytes);
+    backlog.forEach(target::writeBytes);
+    drop();
+  }
+
+  void drop() {
+    while (!backlog.isEmpty()) {
+      backlog.removeFirst().release();
+    }
+    releaseFront();
+  }
+
+  private void releaseFront() {
+    bytes.release();
+    bytes = Unpooled.EMPTY_BUFFER;
+    if (held != null) {
+      held.release();
+      held = null;
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.pika.node.server.connection;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.ServerSocketChannel;
+import io.netty.util.internal.PlatformDependent;
+import io.pika.node.gateway.region.Relays;
+import io.pika.node.gateway.region.Splice;
+import io.pika.node.server.session.Addresses;
+import io.pika.proxy.peer.PeerTimer;
+import io.pika.proxy.peer.Probes;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The listening sockets for clients. Stopping is in order: no new clients, what is under way is answered, then all close. */
+public final class ClientServer {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
+  /** Bytes of replies in a socket's queue at which the connection is not read any more, and is read again. */
+  private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
+  private static final long SWEEP_MS = 1_000;
+  private static final String THROTTLED = "-ERR too many new connections from your address; try again in a second\r\n";
+
+  private final EventLoopGroup loops;
+  private final ServerContext context;
+  private final String tenantDomain;
+  private final Relays relays;
+  private final ReadBuffers reads = new ReadBuffers(PlatformDependent.maxDirectMemory() / 16);
+  private final List<Channel> listeners = new ArrayList<>();
+  private volatile boolean stopped;
+
+  public ClientServer(EventLoopGroup loops, ServerContext context, String tenantDomain, Relays relays) {
+    this.relays = relays;
+    this.loops = loops;
+    this.context = context;
+    this.tenantDomain = tenantDomain;
+  }
+
+  /**
+   * @param channelType fits the event loops
+   * @param tls null: none
+   * @param keepAliveSeconds asked for each connection; 0: no probes
+   * @throws IOException the address cannot be listened on
+   */
+  public InetSocketAddress listen(InetSocketAddress address, @Nullable ClientTls tls,
+      Class<? extends ServerSocketChannel> channelType, int backlog,
+      IntSupplier keepAliveSeconds, Function<Channel, ClientConnection> connections) throws IOException {
+    ServerBootstrap bootstrap = new ServerBootstrap().group(loops).channel(channelType)
+        .option(ChannelOption.SO_BACKLOG, backlog).option(ChannelOption.SO_REUSEADDR, true)
+        .childOption(ChannelOption.TCP_NODELAY, true)
+        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+        .childHandler(new ChannelInitializer<>() {
+          @Override
+          protected void initChannel(Channel channel) {
+            if (!context.connections().guard().accepts(Addresses.source(channel.remoteAddress()))) {
+              // Without a reply over TLS: the handshake is the cost that the limit saves.
+              channel
+                  .writeAndFlush(
+                      Unpooled.copiedBuffer(tls == null ? THROTTLED : "", StandardCharsets.US_ASCII))
+                  .addListener(ChannelFutureListener.CLOSE);
+              return;
+            }
+            keepAlive(channel, keepAliveSeconds.getAsInt());
+            reads.serve(channel);
+            ClientConnection client = connections.apply(channel);
+            client.session().address((InetSocketAddress) channel.remoteAddress());
+            if (tls != null) {
+              tls.add(channel, context.inputBudget());
+              ClientTls.findTenant(channel, tenantDomain, client.session());
+            }
+            relays.accept(channel, client.session()::relayedFor);
+            channel.pipeline().addLast(new TrafficMeter(context.statistics(), client.session()), client);
+          }
+        });
+    ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      throw new IOException(bound.cause().getMessage(), bound.cause());
+    }
+    listeners.add(bound.channel());
+    return (InetSocketAddress) bound.channel().localAddress();
+  }
+
+  /** As anetKeepAlive of Redis: the first probe after the time, then a third of it between probes. */
+  private static void keepAlive(Channel channel, int seconds) {
+    if (seconds > 0) {
+      Probes.set(channel, seconds, Math.max(1, seconds / 3), 3);
+    }
+  }
+
+  /**
+   * Looks after idle and slow clients once a second, until the stop. Not on an event loop: one that has anything to do later sets a timer of the
+   * kernel's whenever it sleeps, which is a twentieth of what a request costs.
+   *
+   * @param also done then; must not block
+   */
+  public void keepSweeping(PeerTimer timer, Runnable also) {
+    timer.after(SWEEP_MS, () -> {
+      if (!stopped) {
+        keepSweeping(timer, also);
+        sweep();
+        also.run();
+      }
+    });
+  }
+
+  /** Disconnects the subscribers that may no longer use their table. */
+  public void checkSubscribers() {
+    context.connections().all().stream().filter(each -> each.session().listens())
+        .forEach(each -> each.channel().eventLoop().execute(() -> {
+          if (each.session().listens() && !context.dispatcher().admits(each.session())) {
+            LOG.info("disconnecting subscriber {}: it no longer has access to its table", each.address());
+            each.cut();
+          }
+        }));
+  }
+
+  /** A subscriber is silent by nature. */
+  private void sweep() {
+    long idleNanos = TimeUnit.SECONDS.toNanos(context.limits().idleSeconds());
+    long now = context.nanoTime().getAsLong();
+    for (ClientConnection each : context.connections().all()) {
+      boolean listens = each.session().isSubscriber() || each.session().isMonitor() || each.isWaiting();
+      if (idleNanos > 0 && !listens && now - each.lastActiveNanos() > idleNanos
+          && !Splice.isJoined(each.channel())) {
+        each.cut();
+      } else if (each.outputBytes() > 0) {
+        each.channel().eventLoop().execute(each.outputWatch()::check);
+      }
+    }
+  }
+
+  /** Returns when no client is connected, or after the time; then the rest is cut. */
+  public void stop(Duration patience) throws InterruptedException {
+    stopped = true;
+    for (Channel listener : listeners) {
+      listener.close().await(1, TimeUnit.SECONDS);
+    }
+    context.connections().all().stream().filter(each -> Splice.isJoined(each.channel()))
+        .forEach(ClientConnection::cut);
+    context.connections().all().forEach(ClientConnection::finish);
+    long end = context.nanoTime().getAsLong() + patience.toNanos();
+    while (context.connections().size() > 0 && end - context.nanoTime().getAsLong() > 0) {
+      TimeUnit.MILLISECONDS.sleep(10);
+    }
+    context.connections().all().forEach(ClientConnection::cut);
+  }
+}

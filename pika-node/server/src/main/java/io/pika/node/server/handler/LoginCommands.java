@@ -1,0 +1,350 @@
+package io.pika.node.server.handler;
+
+import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
+import io.pika.node.server.auth.AclLog;
+import io.pika.node.server.auth.LoginNames;
+import io.pika.node.server.auth.PasswordChecks;
+import io.pika.node.server.auth.TableAccess;
+import io.pika.node.server.auth.TableUsers;
+import io.pika.node.server.connection.ClientConnection;
+import io.pika.node.server.connection.PendingReply;
+import io.pika.node.server.session.Addresses;
+import io.pika.node.server.session.ClientNames;
+import io.pika.node.server.session.Session;
+import io.pika.node.server.stats.Statistics;
+import io.pika.proxy.protocol.Args;
+import io.pika.proxy.protocol.Numbers;
+import io.pika.proxy.protocol.RedisVersion;
+import io.pika.proxy.protocol.RefusalException;
+import io.pika.proxy.protocol.Reply;
+import io.pika.proxy.protocol.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * AUTH, HELLO, SELECT and RESET: who a connection is and which table it is on. See docs/connecting.md. A table that
+ * does not exist, one whose password was not given and one whose password is wrong are answered in the same words and
+ * the same time.
+ */
+public final class LoginCommands {
+  private static final Reply.Err WRONG_PASSWORD = Reply
+      .error("WRONGPASS invalid username-password pair or user is disabled.");
+  private static final String SELECT_HINT = ". Each database is a table: find its index with 'pika table"
+      + " list' or add one with 'pika table create', and give its password. The connection stays on its"
+      + " current table";
+  private static final Reply.Err NO_TABLE = Reply
+      .error("WRONGPASS the table does not exist, or the password given to AUTH is wrong for it"
+          + SELECT_HINT);
+  private static final Reply.Err NO_INDEX = Reply
+      .error("ERR DB index is out of range, or its table needs a password" + SELECT_HINT);
+  private static final Reply.Err RATIONED = Reply
+      .error("WRONGPASS too many wrong passwords from your address; try again in a second");
+  private static final Reply.Err BUSY = Reply.error("ERR too many logins at a time; try again in a second");
+  private static final Reply.Err HELLO_NEEDS_AUTH = Reply
+      .error("NOAUTH HELLO must be called with the client already"
+          + " authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client"
+          + " and select the RESP protocol version at the same time");
+
+  private final TableAccess access;
+  private final TableUsers users;
+  private final PasswordChecks passwords;
+  private final Statistics statistics;
+  private final SessionMoves moves;
+  private final LoginNames names;
+  private final LongAdder throttled = new LongAdder();
+  private final AclLog log;
+  private final RegionLogins regions;
+
+  public LoginCommands(TableAccess access, TableUsers users, PasswordChecks passwords, Statistics statistics,
+      SessionMoves moves, AclLog log, RegionLogins regions) {
+    this.regions = regions;
+    this.access = access;
+    this.users = users;
+    this.log = log;
+    this.passwords = passwords;
+    this.statistics = statistics;
+    this.moves = moves;
+    this.names = new LoginNames(access, users);
+  }
+
+  private record Credentials(String user, byte[] password) {}
+
+  public void auth(ClientConnection connection, Request request, PendingReply reply) {
+    if (request.size() > 3) {
+      throw new RefusalException(Reply.SYNTAX_ERROR);
+    }
+    Credentials given = request.size() == 2
+        ? new Credentials(TableUsers.DEFAULT, request.arg(1))
+        : new Credentials(request.text(1), request.arg(2));
+    if (!regions.relay(connection, request, given.user, given.password, reply)) {
+      login(connection, given, error -> reply.complete(error == null ? Reply.OK : error));
+    }
+  }
+
+  /** @param done told on the connection's event loop, with an error or null */
+  private void login(ClientConnection connection, Credentials given, Consumer<Reply.@Nullable Err> done) {
+    if (given.user.equals(TableUsers.DEFAULT) && TableAccess.usesDefaultTenant(connection.session())) {
+      loginToCurrentTable(connection, given.password, done);
+    } else {
+      loginTo(connection, given, done);
+    }
+  }
+
+  /** A password alone: it fits the table that the connection is on, or is kept for the next SELECT. */
+  private void loginToCurrentTable(ClientConnection connection, byte[] password,
+      Consumer<Reply.@Nullable Err> done) {
+    Session session = connection.session();
+    Table table = access.find(session.table());
+    if (table == null || table.isOpen()) {
+      session.keep(password, null);
+      session.lock();
+      done.accept(null);
+      return;
+    }
+    check(connection, List.of(names.tableUser(session, table, table.name(), null)), password,
+        (verdict, found) -> {
+          if (verdict == PasswordChecks.Verdict.RATIONED || verdict == PasswordChecks.Verdict.BUSY) {
+            done.accept(error(verdict));
+            return;
+          }
+          session.keep(password, null);
+          if (verdict == PasswordChecks.Verdict.FITS) {
+            done.accept(moves.enter(connection, table, null));
+          } else {
+            session.lock();
+            done.accept(null);
+          }
+        });
+  }
+
+  private void loginTo(ClientConnection connection, Credentials given, Consumer<Reply.@Nullable Err> done) {
+    Session session = connection.session();
+    List<LoginNames.Principal> principals = names.resolve(session, given.user);
+    PasswordChecks.Answer conclude = (verdict, found) -> done.accept(
+        verdict == PasswordChecks.Verdict.FITS
+            ? enter(connection, principals.get(found), given)
+            : error(verdict));
+    if (!LoginNames.mayPrecedeSelect(session, given.user)) {
+      check(connection, principals, given.password, conclude);
+      return;
+    }
+    passwords.checkTentatively(candidates(principals), given.password, Addresses.source(session.address()),
+        onLoop(connection, (verdict, found) -> {
+          if (verdict == PasswordChecks.Verdict.REFUSED) {
+            session.keep(given.password, given.user);
+            session.lock();
+            done.accept(null);
+          } else {
+            conclude.checked(verdict, found);
+          }
+        }));
+  }
+
+  private Reply.@Nullable Err enter(ClientConnection connection, LoginNames.Principal principal,
+      Credentials given) {
+    return switch (principal) {
+      case LoginNames.Owner owner ->
+        enterAsOwner(connection, Objects.requireNonNull(owner.tenant()), owner.table());
+      case LoginNames.TableUser user ->
+        enterTable(connection, Objects.requireNonNull(user.table()), user.user(), given);
+    };
+  }
+
+  /** As in Redis, logging in again keeps the selected database. */
+  private Reply.@Nullable Err enterAsOwner(ClientConnection connection, Tenant tenant,
+      @Nullable String table) {
+    Session session = connection.session();
+    if (table != null) {
+      Table named = access.find(tenant, table);
+      if (named == null) {
+        return SessionMoves.NO_NAME;
+      }
+      session.databaseZero(named.id());
+      return moves.enterAsOwner(connection, tenant, table);
+    }
+    boolean again = session.tenant() == tenant.id();
+    if (!again) {
+      session.databaseZero(Session.FIRST_TABLE);
+    }
+    return moves.enterAsOwner(connection, tenant, Integer.toString(again ? session.database() : 0));
+  }
+
+  private Reply.@Nullable Err enterTable(ClientConnection connection, Table table, @Nullable String user,
+      Credentials given) {
+    Session session = connection.session();
+    session.keep(given.password, user);
+    if (table.tenant() == Tenant.DEFAULT_ID) {
+      session.databaseZero(table.isServerless() ? table.id() : Session.FIRST_TABLE);
+    } else if (!given.user.equals(Objects.requireNonNullElse(user, TableUsers.DEFAULT))) {
+      // The user name has named the table.
+      session.databaseZero(table.id());
+    }
+    return moves.enter(connection, table, user);
+  }
+
+  public void select(ClientConnection connection, Request request, PendingReply reply) {
+    Consumer<Reply.@Nullable Err> done = error -> reply.complete(error == null ? Reply.OK : error);
+    Session session = connection.session();
+    String name = request.text(1);
+    Table table = access.selected(session, name);
+    byte[] password = session.keptPassword();
+    if (session.ownerHash() != null) {
+      done.accept(selectAsOwner(connection, table, name));
+    } else if (table != null && isProvenFor(session, table)) {
+      done.accept(null);
+    } else if (table != null && table.isOpen() && access.servesOpenTables(session)) {
+      done.accept(moves.enter(connection, table, null));
+    } else if (password == null) {
+      done.accept(Numbers.isLong(request.arg(1)) ? NO_INDEX : NO_TABLE);
+    } else {
+      LoginNames.TableUser user = names.selected(session, name);
+      check(connection, List.of(user), password, (verdict, _) -> done.accept(switch (verdict) {
+        case FITS -> moves.enter(connection, Objects.requireNonNull(user.table()), user.user());
+        case REFUSED -> NO_TABLE;
+        case RATIONED, BUSY -> error(verdict);
+      }));
+    }
+  }
+
+  private Reply.@Nullable Err selectAsOwner(ClientConnection connection, @Nullable Table table, String name) {
+    Session session = connection.session();
+    // Read before the check, so that the session cannot adopt a newer password.
+    Tenant tenant = access.tenant(session);
+    Reply.Err refusal = access.tenantRefusal(session);
+    if (refusal != null || tenant == null) {
+      return Objects.requireNonNullElse(refusal, TableAccess.NO_AUTH);
+    }
+    if (table == null && name.equals("0") && session.databaseZero() != Session.FIRST_TABLE) {
+      return SessionMoves.NO_NAME;
+    }
+    return moves.enterAsOwner(connection, tenant, table == null ? name : Integer.toString(table.database()));
+  }
+
+  /** It is on that table already, and stays who it is. */
+  private boolean isProvenFor(Session session, Table table) {
+    if (table.id() != session.table() || session.isUnproven()) {
+      return false;
+    }
+    return session.user() != null
+        ? !users.isGone(session)
+        : table.passwordHash().equals(session.provenHash());
+  }
+
+  private static Reply.Err error(PasswordChecks.Verdict verdict) {
+    return switch (verdict) {
+      case RATIONED -> RATIONED;
+      case BUSY -> BUSY;
+      case REFUSED, FITS -> WRONG_PASSWORD;
+    };
+  }
+
+  private void check(ClientConnection connection, List<LoginNames.Principal> principals, byte[] password,
+      PasswordChecks.Answer then) {
+    Session session = connection.session();
+    passwords.check(candidates(principals), password, Addresses.source(session.address()),
+        onLoop(connection, (verdict, found) -> {
+          if (verdict != PasswordChecks.Verdict.FITS) {
+            statistics.passwordsRefused.increment();
+          }
+          for (LoginNames.Principal principal : principals) {
+            if (verdict == PasswordChecks.Verdict.REFUSED && principal instanceof LoginNames.TableUser user
+                && user.table() != null) {
+              log.loginRefused(session, user.table(),
+                  Objects.requireNonNullElse(user.user(), TableUsers.DEFAULT));
+            }
+          }
+          then.checked(verdict, found);
+        }));
+  }
+
+  private static List<PasswordChecks.Candidate> candidates(List<LoginNames.Principal> principals) {
+    return principals.stream().map(LoginNames.Principal::candidate).toList();
+  }
+
+  private PasswordChecks.Answer onLoop(ClientConnection connection, PasswordChecks.Answer then) {
+    return (verdict, found) -> {
+      if (verdict == PasswordChecks.Verdict.RATIONED || verdict == PasswordChecks.Verdict.BUSY) {
+        throttled.increment();
+      }
+      connection.onLoop(() -> then.checked(verdict, found));
+    };
+  }
+
+  public long throttled() {
+    return throttled.sum();
+  }
+
+  /** HELLO [protocol [AUTH user password] [SETNAME name]], as helloCommand of Redis 7.0. */
+  public void hello(ClientConnection connection, Request request, PendingReply reply) {
+    Args args = new Args(request, 1);
+    int protocol = connection.session().protocol();
+    if (args.hasNext()) {
+      long asked = args.takeLong(Reply.error("ERR Protocol version is not an integer or out of range"));
+      if (asked != 2 && asked != 3) {
+        throw new RefusalException("NOPROTO unsupported protocol version");
+      }
+      protocol = (int) asked;
+    }
+    Credentials credentials = null;
+    String name = null;
+    while (args.hasNext()) {
+      String option = args.takeText();
+      if (option.equalsIgnoreCase("AUTH") && args.remaining() >= 2) {
+        credentials = new Credentials(args.takeText(), args.takeBytes());
+      } else if (option.equalsIgnoreCase("SETNAME") && args.remaining() >= 1) {
+        name = ClientNames.checked(args.takeBytes());
+      } else {
+        throw new RefusalException("ERR Syntax error in HELLO option '" + option + "'");
+      }
+    }
+    Greeting greeting = new Greeting(protocol, name);
+    if (credentials == null) {
+      greet(connection, greeting, access.refusal(connection.session()) == TableAccess.NO_AUTH, reply);
+      return;
+    }
+    if (regions.relay(connection, request, credentials.user, credentials.password, reply)) {
+      return;
+    }
+    login(connection, credentials, error -> {
+      if (error != null) {
+        reply.complete(error);
+      } else {
+        greet(connection, greeting, false, reply);
+      }
+    });
+  }
+
+  private record Greeting(int protocol, @Nullable String name) {}
+
+  private void greet(ClientConnection connection, Greeting greeting, boolean refused,
+      PendingReply reply) {
+    if (refused) {
+      reply.complete(HELLO_NEEDS_AUTH);
+      return;
+    }
+    Session session = connection.session();
+    session.protocol(greeting.protocol);
+    if (greeting.name != null) {
+      session.name(greeting.name);
+    }
+    List<Reply> fields = new ArrayList<>();
+    fields.addAll(List.of(Reply.bulk("server"), Reply.bulk("redis")));
+    fields.addAll(List.of(Reply.bulk("version"), Reply.bulk(RedisVersion.at(access.featureLevel()).text())));
+    fields.addAll(List.of(Reply.bulk("proto"), Reply.of(greeting.protocol)));
+    fields.addAll(List.of(Reply.bulk("id"), Reply.of(connection.id())));
+    fields.addAll(List.of(Reply.bulk("mode"), Reply.bulk("standalone")));
+    fields.addAll(List.of(Reply.bulk("role"), Reply.bulk("master")));
+    fields.addAll(List.of(Reply.bulk("modules"), Reply.EMPTY_ARRAY));
+    reply.complete(Reply.map(fields));
+  }
+
+  public void reset(ClientConnection connection, Request request, PendingReply reply) {
+    moves.reset(connection);
+    reply.complete(Reply.simple("RESET"));
+  }
+}

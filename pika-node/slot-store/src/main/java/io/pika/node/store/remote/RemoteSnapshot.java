@@ -1,0 +1,212 @@
+package io.pika.node.store.remote;
+
+import io.pika.node.storage.TableReads;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.EngineSnapshot;
+import io.pika.node.store.format.Layout;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One version of a slot. Every blocking read goes through one, which pins its WAL offset until it is closed. */
+final class RemoteSnapshot implements EngineSnapshot, PageSource {
+  /** Longer values are never read ahead. */
+  static final int MAX_SCANNED_VALUE_BYTES = 256 << 10;
+  private static final int MAX_KEYS_PER_GET = 1024;
+  /** A scan of keys counts each as this much, because the storage server still reads past the values. */
+  private static final int BYTES_PER_SCANNED_KEY = 256;
+
+  private final RemoteSlot slot;
+  private final long version;
+  private final TableReads.At at;
+  /** The last scans of keys and of anything else. The cache refuses them after a flush, but the next iterator often needs them. */
+  private volatile @Nullable Page lastKeys;
+  private volatile @Nullable Page lastElements;
+  /** Scans of keys leave out long strings until a reader asks for one. */
+  private volatile boolean wantsStrings;
+
+  RemoteSnapshot(RemoteSlot slot, long version, long offset) {
+    this.slot = slot;
+    this.version = version;
+    this.at = new TableReads.At(slot.id, offset);
+  }
+
+  static StoreException inconsistent() {
+    return new StoreException(StoreException.Kind.REMOTE,
+        "the storage server lacks a key that exists at this WAL offset");
+  }
+
+  long offset() {
+    return at.walOffset();
+  }
+
+  /** The values of the first keys, at least one. Makes at most one request for them. */
+  List<byte @Nullable []> get(List<byte[]> keys, int enoughBytes) {
+    List<byte @Nullable []> values = new ArrayList<>();
+    List<Integer> missing = new ArrayList<>();
+    long bytes = 0;
+    for (byte[] key : keys) {
+      Page page = slot.cache.covering(slot.id, key);
+      int row = page == null ? -1 : page.search(key);
+      byte[] value = null;
+      if (page == null || page.version > version || (row >= 0 && !page.hasValue(row, Integer.MAX_VALUE))) {
+        missing.add(values.size());
+      } else if (row >= 0) {
+        page.touch();
+        value = page.value(row, Integer.MAX_VALUE);
+        bytes += value.length;
+      }
+      values.add(value);
+      if (bytes >= enoughBytes || missing.size() == MAX_KEYS_PER_GET) {
+        break;
+      }
+    }
+    if (!missing.isEmpty()) {
+      List<byte @Nullable []> fetched = fetch(missing.stream().map(keys::get).toList(),
+          Math.max(1, enoughBytes));
+      for (int i = 0; i < fetched.size(); i++) {
+        values.set(missing.get(i), fetched.get(i));
+      }
+      if (fetched.size() < missing.size()) {
+        values.subList(missing.get(fetched.size()), values.size()).clear();
+      }
+    }
+    return values;
+  }
+
+  private List<byte @Nullable []> fetch(List<byte[]> keys, int enoughBytes) {
+    List<byte @Nullable []> values = new ArrayList<>();
+    byte[] absent = null;
+    int absentKeys = 0;
+    for (TableReads.Row row : slot.storage.get(at, keys, enoughBytes)) {
+      byte[] key = keys.get(values.size());
+      values.add(row == null ? null : row.value());
+      if (row == null) {
+        absent = key;
+        absentKeys += key[0] == Layout.META ? 1 : 0;
+      } else if (row.valueLength() <= slot.cache.maxValueBytes()) {
+        PageBuilder one = new PageBuilder(0);
+        one.add(key, row.value(), row.valueLength());
+        Page page = one.build(key, Layout.after(key), version);
+        page.hot = true;
+        slot.offer(page);
+      }
+    }
+    if (absent != null) {
+      learnGaps(absent, absentKeys);
+    }
+    return values;
+  }
+
+  /** Learns where the next key is, so that inserts in ascending order stop missing, and where the other keys are for the rest. */
+  private void learnGaps(byte[] absent, int absentKeys) {
+    try {
+      if (slot.isGapProbeDue()) {
+        scan(new TableReads.Range(absent, regionEnd(absent), TableReads.Direction.FORWARD),
+            new TableReads.Limits(1, 1, Page.SHORT_VALUE_BYTES));
+      }
+      slot.keyLoader.foundAbsent(absentKeys, this);
+    } catch (StoreException _) {
+      // The lookup itself succeeded, and the error is counted.
+    }
+  }
+
+  @Override
+  public Page page(TableReads.Range rest) {
+    Page last = isOfKeys(rest) ? lastKeys : lastElements;
+    if (last != null && startsIn(rest, last)) {
+      return last;
+    }
+    Page cached = slot.cached(rest);
+    return cached != null && cached.version <= version ? cached : readAhead(rest);
+  }
+
+  private static boolean startsIn(TableReads.Range range, Page page) {
+    return range.direction() == TableReads.Direction.FORWARD
+        ? page.covers(range.from())
+        : Layout.ORDER.compare(page.from, range.to()) < 0 && Layout.ORDER.compare(range.to(), page.to) <= 0;
+  }
+
+  private static boolean isOfKeys(TableReads.Range range) {
+    return range.from()[0] == Layout.META;
+  }
+
+  @Override
+  public Page pageWithValues(TableReads.Range rest) {
+    if (isOfKeys(rest)) {
+      wantsStrings = true;
+    }
+    return readAhead(rest);
+  }
+
+  /** A forward scan runs on into the next collections, which were created next and are often read next. */
+  private Page readAhead(TableReads.Range rest) {
+    boolean forward = rest.direction() == TableReads.Direction.FORWARD;
+    int window = slot.readAhead.windowBytes(forward ? rest.from() : rest.to());
+    byte[] end = regionEnd(rest.from());
+    Page page = scan(
+        forward && Layout.ORDER.compare(rest.to(), end) < 0
+            ? new TableReads.Range(rest.from(), end, rest.direction())
+            : rest,
+        isOfKeys(rest) && !wantsStrings
+            ? new TableReads.Limits(window / BYTES_PER_SCANNED_KEY, window, Page.SHORT_VALUE_BYTES)
+            : new TableReads.Limits(Integer.MAX_VALUE, window, MAX_SCANNED_VALUE_BYTES));
+    slot.readAhead.ended(forward ? page.to : page.from, window);
+    if (isOfKeys(rest)) {
+      lastKeys = page;
+    } else {
+      lastElements = page;
+    }
+    return page;
+  }
+
+  private static byte[] regionEnd(byte[] key) {
+    return new byte[]{(byte) (key[0] + 1)};
+  }
+
+  /** Reads the start of a range from a storage server, and offers it to the cache. */
+  Page scan(TableReads.Range range, TableReads.Limits limits) {
+    Page page = read(range, limits);
+    slot.offer(page);
+    return page;
+  }
+
+  /** Whether no flush has begun since this version. */
+  boolean isCacheable() { return slot.accepts(version); }
+
+  /** Caches the parts of a page that the cache lacks. Returns false if a flush has made the page outdated. */
+  boolean fill(Page page) {
+    return slot.fill(page);
+  }
+
+  Page read(TableReads.Range range, TableReads.Limits limits) {
+    TableReads.Page reply = slot.storage.scan(at, range, limits);
+    boolean forward = range.direction() == TableReads.Direction.FORWARD;
+    List<TableReads.Row> rows = forward ? reply.rows() : reply.rows().reversed();
+    PageBuilder builder = new PageBuilder(
+        rows.stream().mapToInt(row -> Page.ROW_HEADER_BYTES + row.key().length + row.value().length).sum());
+    rows.forEach(row -> builder.add(row.key(), row.value(), row.valueLength()));
+    return builder.build(reply.complete() || forward ? range.from() : rows.getFirst().key(),
+        reply.complete() || !forward ? range.to() : Layout.after(rows.getLast().key()), version);
+  }
+
+  @Override
+  public byte[] longValue(byte[] key) {
+    byte[] value = get(List.of(key), 1).getFirst();
+    if (value == null) {
+      throw inconsistent();
+    }
+    return value;
+  }
+
+  @Override
+  public EngineIterator iterate(byte[] from, byte[] to) {
+    return new PageIterator(this, from, to, () -> {});
+  }
+
+  @Override
+  public void close() {
+    slot.release(this);
+  }
+}

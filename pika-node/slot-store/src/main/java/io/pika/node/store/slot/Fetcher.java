@@ -1,0 +1,279 @@
+package io.pika.node.store.slot;
+
+import io.pika.core.bytes.Bytes;
+import io.pika.node.store.api.KeyRange;
+import io.pika.node.store.api.StoreException;
+import io.pika.node.store.engine.EngineIterator;
+import io.pika.node.store.engine.RemoteReader;
+import io.pika.node.store.format.Layout;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects the cache misses of an attempt, and fetches them in parallel with no lock held. What it has fetched stays until it is closed,
+ * so every attempt gets further, however small the caches are. Attempts and fetches alternate; they may use different threads.
+ */
+public final class Fetcher implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
+  private static final int PARALLEL_CALLS = 16;
+  private static final int KEYS_PER_CALL = 1024;
+  private static final int BYTES_PER_CALL = 1 << 20;
+  /** Above this size, only what the first command needs is fetched. */
+  private static final long LARGE_BYTES = 8 << 20;
+  private static final long MIN_RANGE_BYTES = 8 << 10;
+  private static final int MAX_READ_AHEAD_DOUBLINGS = 5;
+  /** A key and its elements take fewer fetches. A command that takes more probably loops over similar keys. */
+  private static final int FETCHES_BEFORE_READ_AHEAD = 4;
+
+  private final RemoteReader engine;
+  private final FetchLimits limits;
+  private final Map<Source, FetchedRows> sources = new HashMap<>();
+  private final AtomicLong bytes = new AtomicLong();
+  /** The first call is the one that the attempt stopped at. The others are predictions, which may fail or be skipped. */
+  private final List<Runnable> calls = new ArrayList<>();
+  private final Map<SlotState, Set<Bytes>> keyBatches = new HashMap<>();
+  private final Set<RangeStart> missedRanges = new HashSet<>();
+  private long deadlineNanos;
+  private long stopAtBytes;
+  private int fetches;
+  private @Nullable StoreException failure;
+
+  /** The rows of a slot, with values cut to a length. */
+  record Source(SlotState slot, int maxValueBytes) {
+    Source(SlotState slot) {
+      this(slot, Integer.MAX_VALUE);
+    }
+
+    byte[] value(EngineIterator iterator) {
+      return maxValueBytes == Integer.MAX_VALUE ? iterator.value() : iterator.value(maxValueBytes);
+    }
+  }
+
+  private record RangeStart(Source source, Bytes key, KeyRange.Order order) {}
+
+  public Fetcher(RemoteReader engine, FetchLimits limits) {
+    this.engine = engine;
+    this.limits = limits;
+    nextCommand();
+  }
+
+  /** Restarts the deadline and the read-ahead. */
+  public void nextCommand() {
+    deadlineNanos = System.nanoTime() + limits.timeout().toNanos();
+    fetches = 0;
+  }
+
+  /** For the current command. */
+  public int fetches() {
+    return fetches;
+  }
+
+  public boolean hasMisses() {
+    return !calls.isEmpty();
+  }
+
+  public boolean isLarge() { return bytes.get() > LARGE_BYTES || limits.usedBytes() > limits.maxBytes() / 2; }
+
+  public void forgetMisses() {
+    calls.clear();
+    keyBatches.clear();
+    missedRanges.clear();
+  }
+
+  /** The caller holds the slot's lock. */
+  FetchedRows rows(Source source) {
+    return sources.computeIfAbsent(source, _ -> {
+      FetchedRows rows = new FetchedRows(this::reserve);
+      source.slot.fetchedRows().add(rows);
+      return rows;
+    });
+  }
+
+  void missed(SlotState slot, byte[] key) {
+    throwIfFailed();
+    boolean readsAhead = calls.isEmpty() && fetches >= FETCHES_BEFORE_READ_AHEAD && !isLarge();
+    Set<Bytes> batch = keyBatches.get(slot);
+    if (batch == null || batch.size() == KEYS_PER_CALL) {
+      Set<Bytes> keys = new LinkedHashSet<>();
+      FetchedRows rows = rows(new Source(slot));
+      calls.add(() -> fetchKeys(slot, rows, keys.stream().map(Bytes::array).toList()));
+      keyBatches.put(slot, keys);
+      batch = keys;
+    }
+    batch.add(Bytes.of(key));
+    if (readsAhead) {
+      missed(new Source(slot), Span.up(key, new byte[]{(byte) (key[0] + 1)}), 0);
+      missed(new Source(slot), Span.down(new byte[]{key[0]}, key), 0);
+    }
+  }
+
+  /** Asks for at least the first {@code minBytes} of a span. */
+  void missed(Source source, Span span, long minBytes) {
+    throwIfFailed();
+    Bytes start = Bytes.of(span.ascends() ? span.from() : span.to());
+    if (!span.isEmpty() && missedRanges.add(new RangeStart(source, start, span.order()))) {
+      int doublings = isLarge() ? 0 : Math.min(fetches / 2, MAX_READ_AHEAD_DOUBLINGS);
+      long enough = minBytes + (MIN_RANGE_BYTES << doublings);
+      FetchedRows rows = rows(source);
+      calls.add(() -> rows.fetchRange(span, () -> readRange(source, span, enough)));
+    }
+  }
+
+  private void throwIfFailed() {
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  /** Blocks. After a failure, reads that would miss throw a {@link StoreException} of kind REMOTE. */
+  public void fetch() {
+    fetches++;
+    stopAtBytes = bytes.get() + Math.max(LARGE_BYTES / 2, bytes.get() / 2);
+    try {
+      if (calls.size() == 1) {
+        call(calls.getFirst());
+      } else {
+        callInParallel();
+      }
+    } catch (StoreException e) {
+      LOG.warn("A command's data cannot be fetched: {}", e.getMessage());
+      failure = new StoreException(StoreException.Kind.REMOTE, String.valueOf(e.getMessage()), e);
+    } catch (RuntimeException | OutOfMemoryError e) {
+      LOG.error("A command's data cannot be fetched", e);
+      failure = error("internal error, see the node's log");
+    } finally {
+      forgetMisses();
+    }
+  }
+
+  private void callInParallel() {
+    Queue<Runnable> predicted = new ConcurrentLinkedQueue<>(calls.subList(1, calls.size()));
+    try (ExecutorService helpers = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 1; i < Math.min(calls.size(), PARALLEL_CALLS); i++) {
+        helpers.execute(() -> fetchPredicted(predicted));
+      }
+      call(calls.getFirst());
+    }
+  }
+
+  private void fetchPredicted(Queue<Runnable> predicted) {
+    try {
+      for (Runnable next = predicted.poll(); next != null && hasRoom(); next = predicted.poll()) {
+        call(next);
+      }
+    } catch (StoreException e) {
+      LOG.debug("Read-ahead stops: {}", e.getMessage());
+      predicted.clear();
+    }
+  }
+
+  private boolean hasRoom() {
+    return bytes.get() < stopAtBytes && limits.hasRoomForPredictions();
+  }
+
+  private void call(Runnable call) {
+    try {
+      if (remainingNanos() <= 0 || !limits.calls().tryAcquire(remainingNanos(), TimeUnit.NANOSECONDS)) {
+        throw error("the command's data did not arrive within " + limits.timeout().toSeconds() + " s");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw error("the node is stopping");
+    }
+    try {
+      call.run();
+    } finally {
+      limits.calls().release();
+    }
+  }
+
+  private long remainingNanos() {
+    return deadlineNanos - System.nanoTime();
+  }
+
+  private void fetchKeys(SlotState slot, FetchedRows rows, List<byte[]> keys) {
+    int done = 0;
+    do {
+      List<byte[]> rest = keys.subList(done, keys.size());
+      done += rows.fetchKeys(rest, () -> readKeys(slot, rest));
+    } while (done < keys.size() && hasRoom() && remainingNanos() > 0);
+  }
+
+  private List<byte @Nullable []> readKeys(SlotState slot, List<byte[]> keys) {
+    List<byte @Nullable []> values = engine
+        .fetch(keys.stream().map(key -> Layout.key(slot.prefix(), key)).toList(), BYTES_PER_CALL);
+    int kept = 0;
+    while (kept < values.size() && (kept == 0 || limits.hasRoomForPredictions())
+        && reserve(FetchedRows.bytes(keys.get(kept), values.get(kept)))) {
+      kept++;
+    }
+    if (kept == 0) {
+      throw outOfMemory();
+    }
+    return values.subList(0, kept);
+  }
+
+  private FetchedRows.Page readRange(Source source, Span span, long enoughBytes) {
+    NavigableMap<byte[], byte[]> rows = new TreeMap<>(Layout.ORDER);
+    long read = 0;
+    try (EngineIterator iterator = engine.iterate(source.slot.prefix(), span.from(), span.to())) {
+      for (span.seekFirst(iterator); iterator.valid(); span.step(iterator)) {
+        byte[] key = iterator.key();
+        byte[] value = source.value(iterator);
+        if (!reserve(FetchedRows.bytes(key, value))) {
+          throw outOfMemory();
+        }
+        rows.put(key, value);
+        read += FetchedRows.bytes(key, value);
+        if (read >= enoughBytes || remainingNanos() <= 0) {
+          return new FetchedRows.Page(span.through(key), rows);
+        }
+      }
+    }
+    return new FetchedRows.Page(span, rows);
+  }
+
+  private StoreException outOfMemory() {
+    return error("commands need more than " + limits.maxBytes()
+        + " bytes of uncached data at once; read less in one command, or try again");
+  }
+
+  private static StoreException error(String message) {
+    return new StoreException(StoreException.Kind.REMOTE, message);
+  }
+
+  private boolean reserve(long more) {
+    boolean reserved = limits.reserve(more);
+    if (reserved) {
+      bytes.addAndGet(more);
+    }
+    return reserved;
+  }
+
+  @Override
+  public void close() {
+    sources.forEach((source, rows) -> {
+      source.slot.fetchedRows().remove(rows);
+      // A flush that has already found the rows must not reserve memory for them later.
+      rows.clear();
+    });
+    sources.clear();
+    limits.release(bytes.getAndSet(0));
+  }
+}

@@ -1,3 +1,0 @@
-/** A node's access to tenant keys, and the encryption of WAL appends and blocks (docs/internals/encryption.md). */
-@org.jspecify.annotations.NullMarked
-package io.pika.node.encryption;

@@ -1,5 +1,0 @@
-/** Exactly-once execution on compute nodes: stores replies with their effects, and answers replays. See docs/internals/replay.md. */
-@NullMarked
-package io.pika.node.engine.replay;
-
-import org.jspecify.annotations.NullMarked;

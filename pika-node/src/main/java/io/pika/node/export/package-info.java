@@ -1,3 +1,0 @@
-/** Streams a table to a client as an RDB file; see docs/export.md. */
-@org.jspecify.annotations.NullMarked
-package io.pika.node.export;

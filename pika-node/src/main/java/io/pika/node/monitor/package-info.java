@@ -1,3 +1,0 @@
-/** MONITOR: the commands of one table, from all nodes. */
-@org.jspecify.annotations.NullMarked
-package io.pika.node.monitor;

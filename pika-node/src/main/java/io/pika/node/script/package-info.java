@@ -1,6 +1,0 @@
-/**
- * Redis' scripts: the redis, bit and cjson libraries, what becomes of values between Redis and Lua, the cache of scripts, and the
- * threads that run them. See docs/internals/commands.md.
- */
-@org.jspecify.annotations.NullMarked
-package io.pika.node.script;

@@ -1,3 +1,0 @@
-/** A table's image: an LSM tree in the object store, read, folded and merged in bounded memory (docs/internals/object-format.md). */
-@org.jspecify.annotations.NullMarked
-package io.pika.node.storage.image;

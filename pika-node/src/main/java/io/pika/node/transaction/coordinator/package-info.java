@@ -1,3 +1,0 @@
-/** Runs transactions over several slots: locking, two-phase commit and recovery. See docs/internals/transactions.md. */
-@org.jspecify.annotations.NullMarked
-package io.pika.node.transaction.coordinator;

@@ -1,3 +1,0 @@
-/** The messages and stored rows of two-phase commit across slots. See docs/internals/transactions.md. */
-@org.jspecify.annotations.NullMarked
-package io.pika.node.transaction.protocol;

@@ -1,0 +1,343 @@
+package io.pika.node.storage.cache;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.pika.core.encryption.DataKey;
+import io.pika.core.rpc.StorageProto.BlockRef;
+import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.node.encryption.EncryptedBlock;
+import io.pika.node.encryption.KeySource;
+import io.pika.node.objectstore.ObjectStore;
+import io.pika.node.storage.ObjectStoreException;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.format.Block;
+import io.pika.node.storage.format.Spool;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The object store as tables use it: data is cached on write and on read, and verified wherever it comes from. Thread-safe. */
+public final class BlockStore {
+  private static final Logger LOG = LoggerFactory.getLogger(BlockStore.class);
+  private static final int NO_TABLE = -1;
+  private static final long DEFAULT_MEMORY_BYTES = 8 << 20;
+
+  private interface Request<T> {
+    T send() throws ObjectStoreException;
+  }
+
+  private record Shared(MemoryCache indexPages, MemoryCache chunks, Executor prefetch,
+      Map<Integer, TableUsage> tables, KeySource keys) {}
+
+  private final ObjectStore objects;
+  private final DiskCache cache;
+  private final Shared shared;
+  private final TableUsage usage;
+  /** The table whose key encrypts new blocks. */
+  private final int table;
+
+  /** Has small memory caches, and makes every request on the caller's thread. */
+  public BlockStore(ObjectStore objects, DiskCache cache) {
+    this(objects, cache, DEFAULT_MEMORY_BYTES, Runnable::run);
+  }
+
+  /**
+   * @param memoryBytes heap for index pages and decoded chunks
+   * @param prefetch runs the parallel requests of one read, at most one for each layer
+   */
+  public BlockStore(ObjectStore objects, DiskCache cache, long memoryBytes, Executor prefetch) {
+    this(objects, cache, new Shared(new MemoryCache(memoryBytes / 3 * 2), new MemoryCache(memoryBytes / 3),
+        prefetch, new ConcurrentHashMap<>(), KeySource.NONE), new TableUsage(), NO_TABLE);
+  }
+
+  private BlockStore(ObjectStore objects, DiskCache cache, Shared shared, TableUsage usage, int table) {
+    this.objects = objects;
+    this.cache = cache;
+    this.shared = shared;
+    this.usage = usage;
+    this.table = table;
+  }
+
+  /** A view that decrypts. While encryption is on, only the view of a table can write anything but {@link #putUnencrypted}. */
+  public BlockStore withKeys(KeySource keys) {
+    return new BlockStore(objects, cache,
+        new Shared(indexPages(), chunks(), shared.prefetch(), shared.tables(), keys), usage, table);
+  }
+
+  public KeySource keys() {
+    return shared.keys();
+  }
+
+  /** A view with the same caches that encrypts with a table's key, and whose work is counted for that table. */
+  public BlockStore forTable(int id) {
+    return new BlockStore(objects, cache, shared,
+        shared.tables().computeIfAbsent(id, absent -> new TableUsage()), id);
+  }
+
+  /** Like {@link #forTable}, but keeps no state for the table. */
+  public BlockStore encryptingFor(int id) {
+    return new BlockStore(objects, cache, shared, usage, id);
+  }
+
+  /** Appends a block to the content of an object, encrypted if encryption is on. */
+  public BlockRef encode(Block type, ByteBuffer raw, String object, Spool out) throws StorageException {
+    Optional<DataKey> key = keys().forWriting(table);
+    if (key.isEmpty()) {
+      return type.encode(raw, object, out);
+    }
+    try (Spool plain = newSpool()) {
+      plain.expect(Block.maxStoredBytes(raw.remaining()));
+      type.encode(raw, object, plain);
+      out.expect(key.get().encryptedSize(plain.size()) + Block.HEADER_BYTES + Block.TRAILER_BYTES);
+      return EncryptedBlock.encrypt(plain.content(), key.get(), object, out);
+    }
+  }
+
+  void decode(Block type, ByteBuffer stored, String object, long offset, Spool out) throws StorageException {
+    if (!type.isEncrypted(stored)) {
+      type.decode(stored, object, out);
+      return;
+    }
+    try (Spool plain = newSpool()) {
+      plain.expect(stored.limit());
+      EncryptedBlock.decrypt(stored, keys(), object, offset, plain);
+      type.decode(plain.content(), object, out);
+    }
+  }
+
+  public void forgetTable(int table) {
+    shared.tables().remove(table);
+  }
+
+  /** A live view, by table id. */
+  public Map<Integer, TableUsage> usage() {
+    return Collections.unmodifiableMap(shared.tables());
+  }
+
+  public MemoryCache indexPages() {
+    return shared.indexPages();
+  }
+
+  public MemoryCache chunks() {
+    return shared.chunks();
+  }
+
+  /** Whether a chunk can probably be read without a request. */
+  public boolean isCached(BlockRef chunk) {
+    return cache.contains(chunk.getObject(), chunk.getOffset())
+        || chunks().find(chunk, MemoryCache.Value.class) != null;
+  }
+
+  /** Counts a read that {@link #chunks} served. */
+  public void countHit() {
+    usage.hits.increment();
+  }
+
+  /** Runs reads in parallel to fill the caches. It ignores damage, which is reported to the reader that needs the block. */
+  public void prefetch(List<Callable<?>> reads) throws StorageException {
+    List<FutureTask<?>> tasks = new ArrayList<>();
+    reads.forEach(read -> tasks.add(new FutureTask<>(read)));
+    tasks.forEach(shared.prefetch()::execute);
+    for (FutureTask<?> task : tasks) {
+      try {
+        Tasks.await(task);
+      } catch (StorageException e) {
+        if (e.kind() != StorageException.Kind.BROKEN) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  public String location() {
+    return objects.location();
+  }
+
+  public Spool newSpool() {
+    return cache.newSpool();
+  }
+
+  /** For content that stays for long, and would keep a pooled buffer from uploads and folds. */
+  public Spool newUnpooledSpool() {
+    return cache.newUnpooledSpool();
+  }
+
+  /** Frees idle buffers. Call it about once a second. */
+  public void sweep() {
+    cache.buffers().sweep();
+  }
+
+  public BlockReader newReader() {
+    return new BlockReader(this, cache, usage);
+  }
+
+  /** Uploads a delta or pack. Its name is unique, so an existing object can only be an earlier attempt of this request. */
+  public void upload(String object, ByteBuffer content) throws StorageException {
+    put(object, content);
+    cache.write(object, 0, content, Access.SCAN, usage);
+  }
+
+  private boolean put(String object, ByteBuffer content) throws StorageException {
+    boolean created = send(usage.puts, () -> objects.putIfAbsent(object, content));
+    usage.uploadedBytes.add(content.remaining());
+    return created;
+  }
+
+  /** Appends a block's raw content. */
+  public void read(Block type, BlockRef block, Spool out) throws StorageException {
+    read(type, block, Access.SCAN, out);
+  }
+
+  public void read(Block type, BlockRef block, Access access, Spool out) throws StorageException {
+    newReader().read(type, block, BlockReader.Range.of(block), access, out);
+  }
+
+  ByteBuffer download(String object, long offset, int length) throws StorageException {
+    try {
+      return get(object, offset, length);
+    } catch (ObjectStoreException e) {
+      throw StorageException.of(e);
+    }
+  }
+
+  private ByteBuffer get(String object, long offset, int length) throws ObjectStoreException {
+    usage.gets.increment();
+    byte[] bytes = objects.get(object, offset, length);
+    usage.downloadedBytes.add(bytes.length);
+    return ByteBuffer.wrap(bytes);
+  }
+
+  /** Writes an object of one block, bypassing the cache. Returns false if the name is taken. */
+  public boolean putMessage(Block type, String object, MessageLite message) throws StorageException {
+    try (Spool stored = newSpool()) {
+      encode(type, ByteBuffer.wrap(message.toByteArray()), object, stored);
+      return put(object, stored.content());
+    }
+  }
+
+  /** Like {@link #putMessage}, for bookkeeping without user data that must stay readable after a key is destroyed. */
+  public boolean putUnencrypted(Block type, String object, MessageLite message) throws StorageException {
+    try (Spool stored = newSpool()) {
+      type.encode(ByteBuffer.wrap(message.toByteArray()), object, stored);
+      return put(object, stored.content());
+    }
+  }
+
+  public <T> T readMessage(Block type, String object, Parser<T> parser) throws StorageException {
+    try {
+      return type.parse(downloadBlock(type, object), object, parser);
+    } catch (ObjectStoreException e) {
+      throw StorageException.of(e);
+    }
+  }
+
+  private ByteString downloadBlock(Block type, String object) throws StorageException, ObjectStoreException {
+    try (Spool stored = newSpool(); Spool raw = newSpool()) {
+      for (long at = 0; stored.size() == at; at += BlockReader.MAX_GET_BYTES) {
+        stored.write(get(object, at, BlockReader.MAX_GET_BYTES));
+      }
+      decode(type, stored.content(), object, 0, raw);
+      return ByteString.copyFrom(raw.content());
+    }
+  }
+
+  /** Empty if there is no such object. */
+  public <T> Optional<T> findMessage(Block type, String object, Parser<T> parser) throws StorageException {
+    try {
+      return Optional.of(type.parse(downloadBlock(type, object), object, parser));
+    } catch (ObjectStoreException e) {
+      if (e.kind() == ObjectStoreException.Kind.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw StorageException.of(e);
+    }
+  }
+
+  /** Adds the table's keyring to those that the manifest lists. */
+  public boolean putManifest(String object, Manifest manifest) throws StorageException {
+    Manifest.Builder stored = manifest.toBuilder();
+    keys().forWriting(table).map(key -> key.id().keyring().toString())
+        .filter(id -> !manifest.getKeyringsList().contains(id)).ifPresent(stored::addKeyrings);
+    return putMessage(Block.MANIFEST, object, stored.build());
+  }
+
+  public Manifest readManifest(String object) throws StorageException {
+    return readMessage(Block.MANIFEST, object, Manifest.parser());
+  }
+
+  /** Keeps bytes in the disk cache only, unless they cannot be encrypted now. The name must not be an object's key. */
+  public void putLocal(String name, byte[] bytes) {
+    cache.evict(name);
+    try (Spool stored = newSpool()) {
+      encode(Block.LOCAL, ByteBuffer.wrap(bytes), name, stored);
+      cache.write(name, 0, stored.content(), Access.POINT, new TableUsage());
+    } catch (StorageException | UncheckedIOException e) {
+      LOG.debug("{} was not saved", name, e);
+    }
+  }
+
+  /** Null if the bytes were evicted or damaged. */
+  public byte @Nullable [] getLocal(String name) {
+    ByteString stored = ByteString.EMPTY;
+    byte[] piece;
+    while ((piece = cache.read(name, stored.size(), Integer.MAX_VALUE, Access.POINT)) != null) {
+      stored = stored.concat(ByteString.copyFrom(piece));
+    }
+    try (Spool raw = newSpool()) {
+      decode(Block.LOCAL, stored.asReadOnlyByteBuffer(), name, 0, raw);
+      return ByteString.copyFrom(raw.content()).toByteArray();
+    } catch (StorageException | UncheckedIOException unreadable) {
+      return null;
+    }
+  }
+
+  /** Removes an object or local bytes from the disk cache. */
+  public void evict(String name) {
+    cache.evict(name);
+  }
+
+  public List<String> listKeys(String prefix) throws StorageException {
+    return send(usage.lists, () -> objects.list(prefix));
+  }
+
+  public List<String> listKeys(String prefix, String after, int limit) throws StorageException {
+    return send(usage.lists, () -> objects.list(prefix, after, limit));
+  }
+
+  public List<String> listDirectories(String prefix) throws StorageException {
+    return send(usage.lists, () -> objects.listDirectories(prefix));
+  }
+
+  public void delete(String object) throws StorageException {
+    cache.evict(object);
+    usage.deletes.increment();
+    try {
+      objects.delete(object);
+    } catch (ObjectStoreException e) {
+      throw StorageException.of(e);
+    }
+  }
+
+  private static <T> T send(LongAdder counter, Request<T> request) throws StorageException {
+    counter.increment();
+    try {
+      return request.send();
+    } catch (ObjectStoreException e) {
+      throw StorageException.of(e);
+    }
+  }
+
+}

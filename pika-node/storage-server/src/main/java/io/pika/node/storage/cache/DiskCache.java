@@ -1,0 +1,276 @@
+package io.pika.node.storage.cache;
+
+import io.pika.node.storage.format.BufferPool;
+import io.pika.node.storage.format.Spool;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Byte ranges of objects, one file each, in a segmented LRU: uploads and scans enter on probation, and lookups join the hot set.
+ * Temporary files count against the same capacity and evict cached data.
+ *
+ * <p>It is best effort: a file that is missing or cannot be written is a miss, and readers verify what they get. It starts empty, so it
+ * never hides a changed object-store setting. Thread-safe.
+ */
+public final class DiskCache {
+  private static final int MAX_EXTENT_BYTES = 256 << 10;
+  private static final int FILE_SYSTEM_BLOCK_BYTES = 4 << 10;
+  /** Bounds the number of files and their index on the heap. */
+  private static final long MAX_EXTENTS = Runtime.getRuntime().maxMemory() / 4096;
+  private static final Logger LOG = LoggerFactory.getLogger(DiskCache.class);
+
+  private record Extent(long id, String object, long offset, int length, TableUsage owner) {
+    long end() {
+      return offset + length;
+    }
+
+    long charge() {
+      return (long) Math.ceilDiv(length, FILE_SYSTEM_BLOCK_BYTES) * FILE_SYSTEM_BLOCK_BYTES;
+    }
+  }
+
+  private final Path directory;
+  private final long capacityBytes;
+  private final BufferPool buffers;
+  /** The extents of an object by offset. They do not overlap. */
+  private final Map<String, NavigableMap<Long, Extent>> objects = new HashMap<>();
+  private final SequencedSet<Extent> probation = new LinkedHashSet<>();
+  private final SequencedSet<Extent> hot = new LinkedHashSet<>();
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder misses = new LongAdder();
+  /** Of extents, including those being written, and of temporary files. */
+  private long usedBytes;
+  private long hotBytes;
+  private long lastId;
+
+  public DiskCache(Path directory, long capacityBytes) {
+    this.directory = directory;
+    this.capacityBytes = capacityBytes;
+    this.buffers = new BufferPool(Math.min(capacityBytes, Runtime.getRuntime().maxMemory()) / 8);
+    try (DirectoryStream<Path> old = Files.newDirectoryStream(Files.createDirectories(directory),
+        "*.{page,spool}")) {
+      old.forEach(DiskCache::delete);
+    } catch (IOException | DirectoryIteratorException e) {
+      LOG.warn("Cannot clear the storage cache {}: {}", directory, e.toString());
+    }
+  }
+
+  /** Its file is never refused, even with nothing left to evict: a record larger than the cache must still be uploaded. */
+  Spool newSpool() {
+    return new Spool(directory, this::charge, buffers);
+  }
+
+  Spool newUnpooledSpool() {
+    return new Spool(directory, this::charge, BufferPool.NONE);
+  }
+
+  BufferPool buffers() {
+    return buffers;
+  }
+
+  /** The cached bytes from an offset on, which may be fewer than asked for. Null on a miss. */
+  byte @Nullable [] read(String object, long offset, int maxLength, Access access) {
+    Extent extent = touch(object, offset, access);
+    if (extent != null) {
+      try (RandomAccessFile file = new RandomAccessFile(path(extent).toFile(), "r")) {
+        byte[] bytes = new byte[(int) Math.min(maxLength, extent.end() - offset)];
+        file.seek(offset - extent.offset());
+        file.readFully(bytes);
+        hits.increment();
+        return bytes;
+      } catch (IOException e) {
+        LOG.debug("Cannot read cache file {}", path(extent), e);
+        remove(extent);
+      }
+    }
+    misses.increment();
+    return null;
+  }
+
+  private synchronized @Nullable Extent touch(String object, long offset, Access access) {
+    Extent extent = overlapping(object, offset, offset + 1);
+    if (extent != null && access.fillsCache()) {
+      if (hot.contains(extent)) {
+        hot.addLast(extent);
+      } else if (access == Access.POINT) {
+        promote(extent);
+      } else {
+        probation.addLast(extent);
+      }
+    }
+    return extent;
+  }
+
+  boolean contains(String object, long offset) {
+    return overlapping(object, offset, offset + 1) != null;
+  }
+
+  /** The first extent with a byte in [from, to). */
+  private synchronized @Nullable Extent overlapping(String object, long from, long to) {
+    NavigableMap<Long, Extent> extents = objects.getOrDefault(object, Collections.emptyNavigableMap());
+    Map.Entry<Long, Extent> found = extents.floorEntry(from);
+    if (found == null || found.getValue().end() <= from) {
+      found = extents.higherEntry(from);
+    }
+    return found != null && found.getKey() < to ? found.getValue() : null;
+  }
+
+  /** The hot set leaves a quarter of the cache to new data and temporary files. */
+  private void promote(Extent extent) {
+    probation.remove(extent);
+    hot.addLast(extent);
+    hotBytes += extent.charge();
+    while (hotBytes > capacityBytes / 4 * 3 || hot.size() > MAX_EXTENTS / 4 * 3) {
+      Extent oldest = hot.removeFirst();
+      hotBytes -= oldest.charge();
+      probation.addLast(oldest);
+    }
+  }
+
+  /** Caches the parts of a range that are not cached yet. */
+  void write(String object, long offset, ByteBuffer content, Access access, TableUsage owner) {
+    for (long at = offset; at < offset + content.limit();) {
+      long end = Math.min(offset + content.limit(), at + MAX_EXTENT_BYTES);
+      Extent cached = overlapping(object, at, end);
+      int length = (int) ((cached == null ? end : cached.offset()) - at);
+      if (length > 0) {
+        write(new Extent(nextId(), object, at, length, owner), content.slice((int) (at - offset), length),
+            access);
+      }
+      at = cached == null ? end : cached.end();
+    }
+  }
+
+  private void write(Extent extent, ByteBuffer content, Access access) {
+    if (!reserve(extent, access)) {
+      return;
+    }
+    try {
+      if (!Files.isDirectory(directory)) {
+        Files.createDirectories(directory);
+      }
+      try (FileChannel file = FileChannel.open(path(extent), StandardOpenOption.CREATE_NEW,
+          StandardOpenOption.WRITE)) {
+        while (content.hasRemaining()) {
+          file.write(content);
+        }
+      }
+      add(extent, access);
+    } catch (IOException e) {
+      LOG.debug("Cannot write cache file {}", path(extent), e);
+      release(extent);
+    }
+  }
+
+  private synchronized long nextId() {
+    return ++lastId;
+  }
+
+  private synchronized boolean reserve(Extent extent, Access access) {
+    usedBytes += extent.charge();
+    shrink(probation);
+    if (access.isHot()) {
+      shrink(hot);
+    }
+    if (usedBytes > capacityBytes) {
+      usedBytes -= extent.charge();
+      return false;
+    }
+    return true;
+  }
+
+  private synchronized void charge(long bytes) {
+    usedBytes += bytes;
+    shrink(probation);
+    shrink(hot);
+  }
+
+  private void shrink(SequencedSet<Extent> segment) {
+    while (!segment.isEmpty() && (usedBytes > capacityBytes || probation.size() + hot.size() > MAX_EXTENTS)) {
+      remove(segment.getFirst());
+    }
+  }
+
+  private synchronized void add(Extent extent, Access access) {
+    if (overlapping(extent.object(), extent.offset(), extent.end()) != null) {
+      release(extent);
+      return;
+    }
+    objects.computeIfAbsent(extent.object(), absent -> new TreeMap<>()).put(extent.offset(), extent);
+    extent.owner().hotBytes.add(extent.length());
+    if (access.isHot()) {
+      promote(extent);
+    } else {
+      probation.addLast(extent);
+    }
+  }
+
+  synchronized void evict(String object) {
+    List.copyOf(objects.getOrDefault(object, Collections.emptyNavigableMap()).values()).forEach(this::remove);
+  }
+
+  private synchronized void remove(Extent extent) {
+    NavigableMap<Long, Extent> extents = objects.get(extent.object());
+    if (extents == null || !extents.remove(extent.offset(), extent)) {
+      return;
+    }
+    if (extents.isEmpty()) {
+      objects.remove(extent.object());
+    }
+    if (hot.remove(extent)) {
+      hotBytes -= extent.charge();
+    }
+    probation.remove(extent);
+    extent.owner().hotBytes.add(-extent.length());
+    release(extent);
+  }
+
+  private synchronized void release(Extent extent) {
+    delete(path(extent));
+    usedBytes -= extent.charge();
+  }
+
+  private Path path(Extent extent) {
+    return directory.resolve(extent.id() + ".page");
+  }
+
+  private static void delete(Path path) {
+    try {
+      Files.deleteIfExists(path);
+    } catch (IOException e) {
+      LOG.debug("Cannot delete cache file {}", path, e);
+    }
+  }
+
+  /** Cached data and temporary files. */
+  public synchronized long usedBytes() {
+    return usedBytes;
+  }
+
+  public long hits() {
+    return hits.sum();
+  }
+
+  public long misses() {
+    return misses.sum();
+  }
+}

@@ -1,0 +1,112 @@
+package io.pika.node.storage.image;
+
+import io.pika.core.rpc.StorageProto.ChunkRef;
+import io.pika.core.rpc.StorageProto.IndexPageRef;
+import io.pika.core.rpc.StorageProto.Layer;
+import io.pika.core.rpc.StorageProto.Pack;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.format.Spool;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Cuts sorted entries into chunks, indexes them and uploads them as one layer. Reused chunks stay where they are. */
+final class LayerWriter implements AutoCloseable {
+  /** Tombstones are needed only while there is an older layer. */
+  enum Tombstones {
+    KEEP, DROP
+  }
+
+  /** A smaller chunk is joined with its neighbors, so that appends and deletes do not fragment the image. */
+  private static final int MIN_REUSED_BYTES = Chunk.TARGET_BYTES / 4;
+  private static final int KEYS_PER_CHECK = 256;
+
+  private final BlockStore blocks;
+  private final PackWriter packs;
+  private final IndexWriter index;
+  private ChunkWriter chunk;
+  private boolean hasTombstones;
+
+  LayerWriter(BlockStore blocks, List<Pack> reusable, Supplier<String> names) {
+    this.blocks = blocks;
+    packs = new PackWriter(blocks, reusable, names);
+    index = new IndexWriter(packs);
+    chunk = new ChunkWriter(blocks.newSpool());
+  }
+
+  /** Merges sources, newest first, and closes them. */
+  void addAll(List<? extends EntrySource> sources, Tombstones tombstones, Cancellation cancellation)
+      throws StorageException {
+    Predicate<IndexEntry> reusable = old -> old.rawBytes() >= MIN_REUSED_BYTES && packs.canReuse(old.block())
+        && (tombstones == Tombstones.KEEP || !old.hasTombstones());
+    try (MergingIterator input = new MergingIterator(sources, Scan.ALL)) {
+      for (long keys = 0; input.next(); keys++) {
+        if (chunk.size() == 0 || keys % KEYS_PER_CHECK == 0) {
+          cancellation.check();
+        }
+        IndexEntry unchanged = input.takeChunk(reusable);
+        if (unchanged != null) {
+          reuse(unchanged);
+        } else if (tombstones == Tombstones.KEEP) {
+          add(input.merged());
+        } else if (input.newest().kind() == EntryKind.PUT) {
+          add(Entry.put(input.key(), input.newest().value()));
+        }
+      }
+    }
+  }
+
+  void add(Entry entry) throws StorageException {
+    if (entry.isRedundant()) {
+      return;
+    }
+    // A large entry gets its own chunk, so that its neighbors are read and rewritten without it.
+    if (entry.key().slot() != chunk.slot()
+        || entry.key().key().limit() + entry.value().limit() >= Chunk.TARGET_BYTES) {
+      endChunk();
+    }
+    chunk.add(entry);
+    if (chunk.size() >= Chunk.TARGET_BYTES) {
+      endChunk();
+    }
+  }
+
+  void reuse(IndexEntry old) throws StorageException {
+    endChunk();
+    packs.use(old.block());
+    index(old.toChunkRef());
+  }
+
+  private void endChunk() throws StorageException {
+    if (chunk.size() > 0) {
+      index(chunk.finish(packs));
+      chunk.close();
+      Spool next = blocks.newSpool();
+      next.expect(Chunk.TARGET_BYTES + Chunk.TARGET_BYTES / 8);
+      chunk = new ChunkWriter(next);
+    }
+  }
+
+  private void index(ChunkRef finished) throws StorageException {
+    hasTombstones |= finished.getHasTombstones();
+    index.add(finished);
+  }
+
+  /** Uploads the rest. Returns one layer, or none if nothing was added. */
+  List<Layer> finish() throws StorageException {
+    endChunk();
+    if (index.isEmpty()) {
+      return List.of();
+    }
+    IndexPageRef root = index.finish();
+    return List.of(packs.finish().setRoot(root.getBlock()).setRawBytes(root.getRawBytes())
+        .setHasTombstones(hasTombstones).build());
+  }
+
+  @Override
+  public void close() {
+    chunk.close();
+    packs.close();
+  }
+}

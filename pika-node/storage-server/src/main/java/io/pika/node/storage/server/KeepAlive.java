@@ -1,0 +1,56 @@
+package io.pika.node.storage.server;
+
+import io.pika.core.rpc.ReadsProto.ReadReply;
+import java.lang.management.ManagementFactory;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+
+/** Tells the client that its read is queued, waits for the object store, or makes progress. */
+final class KeepAlive {
+  /** A thread that waits uses less CPU time between two keep-alives. */
+  private static final long WORKING_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  final ReadStream stream;
+  private final IntSupplier table;
+  /** 0 while the read is queued. */
+  private volatile long threadId;
+  private long cpuNanos = Long.MAX_VALUE;
+
+  KeepAlive(ReadStream stream, IntSupplier table) {
+    this.table = table;
+    this.stream = stream;
+  }
+
+  void bindToCurrentThread() {
+    threadId = Thread.currentThread().threadId();
+  }
+
+  /**
+   * From one thread. A read also counts as working while another of its table is, because it may wait for that one to index a large
+   * record.
+   */
+  static void sendAll(List<KeepAlive> reads) {
+    Set<Integer> workingTables = new HashSet<>();
+    for (KeepAlive read : reads) {
+      if (read.hasWorked()) {
+        workingTables.add(read.table.getAsInt());
+      }
+    }
+    for (KeepAlive read : reads) {
+      boolean _ = read.stream
+          .trySend(ReadReply.newBuilder().setWorking(workingTables.contains(read.table.getAsInt())).build());
+    }
+  }
+
+  /** CPU time shows progress in every step of a read: download, checksum, decompression and sorting. */
+  private boolean hasWorked() {
+    long before = cpuNanos;
+    if (threadId != 0) {
+      cpuNanos = ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);
+    }
+    return cpuNanos - WORKING_NANOS >= before;
+  }
+}

@@ -1,0 +1,174 @@
+package io.pika.node.storage.server;
+
+import io.grpc.BindableService;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.pika.core.model.Table;
+import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.core.rpc.StorageStatus;
+import io.pika.core.rpc.TableUpload;
+import io.pika.core.rpc.TieringStatus;
+import io.pika.core.topology.Topology;
+import io.pika.node.encryption.KeySource;
+import io.pika.node.objectstore.ObjectStore;
+import io.pika.node.service.Role;
+import io.pika.node.storage.StorageMeter;
+import io.pika.node.storage.cache.BlockStore;
+import io.pika.node.storage.cache.DiskCache;
+import io.pika.node.storage.table.ManifestCache;
+import io.pika.node.storage.table.StoredTable;
+import io.pika.node.wal.Wal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/**
+ * The storage role: moves the committed log of its tables into the object store, and serves the reads of compute nodes. It keeps
+ * nothing durable, so any other storage server can take over.
+ */
+public final class StorageServer implements Role {
+  private static final int MAX_REPORTED_TABLES = 100;
+  private static final int MAX_PROBLEMS = 10;
+  private static final int PREFETCH_THREADS = 32;
+
+  /**
+   * The settings and dependencies of a storage server.
+   *
+   * @param self this node's id
+   * @param directory for the cache and temporary files; may be deleted at any time
+   * @param wal the client of a WAL group; must not block
+   * @param objects closed with the server
+   */
+  public record Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
+      ObjectStore objects,
+      Duration uploadInterval, long cacheBytes, KeySource keys) {}
+
+  private final Topology topology;
+  private final MeteredObjectStore objects;
+  private final DiskCache cache;
+  private final StoreProbe probe;
+  private final ExecutorService probing = Pools.create("storage-probe", 1, 1);
+  private final TableScheduler tables;
+  private final ExecutorService prefetch = Pools.elastic("storage-prefetch", PREFETCH_THREADS);
+  private final ReadService reads;
+  private final TieringReport tiering;
+  private final HistoryService history;
+
+  private StorageServer(Options options, StorageMeter meter) {
+    topology = options.topology();
+    Semaphore failures = new Semaphore(0);
+    objects = new MeteredObjectStore(options.objects(), failures::release);
+    probe = new StoreProbe(objects, "probe-" + options.clusterId() + "-" + options.self() + "/", failures);
+    cache = new DiskCache(options.directory(), options.cacheBytes());
+    var context = new StoredTable.Context(options.clusterId(),
+        new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
+            prefetch).withKeys(options.keys()),
+        new ManifestCache());
+    tables = new TableScheduler(options, context, probe, meter);
+    history = new HistoryService(options, context, tables);
+    reads = new ReadService(options, context, tables);
+    tiering = new TieringReport(options, context);
+  }
+
+  /** Waits for neither the object store nor the WAL. */
+  public static StorageServer start(Options options) {
+    return start(options, new StorageMeter.None());
+  }
+
+  public static StorageServer start(Options options, StorageMeter meter) {
+    StorageServer server = new StorageServer(options, meter);
+    server.probing.execute(server.probe);
+    server.tables.start();
+    server.reads.start();
+    return server;
+  }
+
+  @Override
+  public List<BindableService> services() {
+    return List.of(reads, history);
+  }
+
+  public HistoryService history() {
+    return history;
+  }
+
+  @Override
+  public void report(HeartbeatRequest.Builder heartbeat) {
+    // The limit never cuts off a dropping table: the manager takes its absence to mean that its objects are deleted.
+    Map<Integer, TableUpload> reported = new LinkedHashMap<>();
+    for (TableUpload table : tables.dropping()) {
+      reported.put(table.getTable(),
+          reported.size() < MAX_REPORTED_TABLES ? table : table.toBuilder().clearError().build());
+    }
+    for (TableUpload table : tables.lagging()) {
+      if (reported.size() < MAX_REPORTED_TABLES) {
+        reported.putIfAbsent(table.getTable(), table);
+      }
+    }
+    TieringStatus.Builder usage = TieringStatus.newBuilder().setCacheBytes(cache.usedBytes());
+    objects.addTo(usage);
+    tiering.addTo(usage, tables.polled());
+    heartbeat.setStorage(StorageStatus.newBuilder().setTiering(usage).setObjectStore(objects.location())
+        .setError(probe.error())
+        .addAllTables(reported.values()));
+  }
+
+  @Override
+  public List<String> problems() {
+    String storeError = probe.error();
+    if (!storeError.isEmpty()) {
+      return List.of(storeError);
+    }
+    return failingTables().limit(MAX_PROBLEMS).map(status -> {
+      Table table = topology.table(status.getTable());
+      return "table " + (table == null ? status.getTable() : "'" + table.name() + "'") + ": "
+          + status.getError();
+    }).toList();
+  }
+
+  private Stream<TableUpload> failingTables() {
+    return tables.lagging().stream().filter(status -> !status.getError().isEmpty());
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    objects.bindTo(registry);
+    reads.bindTo(registry);
+    Gauge.builder("pika_object_store_up", () -> probe.passedOnce() && probe.error().isEmpty() ? 1 : 0)
+        .description("1 if the last probe of the object store succeeded").register(registry);
+    Gauge
+        .builder("pika_storage_upload_lag_bytes",
+            () -> tables.lagging().stream().mapToLong(TableUpload::getLagBytes).sum())
+        .description("Committed bytes that wait for upload").register(registry);
+    Gauge
+        .builder("pika_storage_upload_lag_seconds",
+            () -> tables.lagging().stream().mapToLong(TableUpload::getLagMs).max().orElse(0) / 1000.0)
+        .description("Longest time that a table has been waiting for upload").register(registry);
+    Gauge.builder("pika_storage_failing_tables", () -> failingTables().count())
+        .description("Tables with an upload or read error").register(registry);
+    Gauge.builder("pika_storage_polled_tables", () -> tables.polled().count())
+        .description("Tables that are active or have work; the others cost nothing").register(registry);
+    Gauge.builder("pika_storage_cache_bytes", cache::usedBytes).description("Space charged to the disk cache")
+        .register(registry);
+    FunctionCounter.builder("pika_storage_cache_hits", cache, DiskCache::hits)
+        .description("Reads served by the disk cache").register(registry);
+    FunctionCounter.builder("pika_storage_cache_misses", cache, DiskCache::misses)
+        .description("Reads that went to the object store").register(registry);
+  }
+
+  @Override
+  public void close() {
+    Pools.stop(probing);
+    reads.close();
+    Pools.stop(prefetch);
+    tables.close();
+    objects.close();
+  }
+}

@@ -1,0 +1,302 @@
+package io.pika.node.storage.server;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pika.core.model.Serverless;
+import io.pika.core.model.Table;
+import io.pika.core.model.TableState;
+import io.pika.core.rpc.TableUpload;
+import io.pika.core.topology.TopologyChange;
+import io.pika.node.fairness.FairExecutor;
+import io.pika.node.fairness.Share;
+import io.pika.node.storage.StorageMeter;
+import io.pika.node.storage.table.StoredTable;
+import io.pika.node.storage.table.TableUploader;
+import io.pika.node.wal.Wal;
+import io.pika.node.wal.WalException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the topology and the WAL backlog, and gives each table's due work to shared pools. Each WAL group has its own polling thread, so
+ * a group without a quorum delays no other. Polls and reports visit only the tables that are active or have work.
+ */
+final class TableScheduler implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TableScheduler.class);
+  private static final long BUSY_POLL_MS = 250;
+  private static final long IDLE_POLL_MS = 3000;
+  private static final int UPLOAD_THREADS = 4;
+  private static final int FOLD_THREADS = 2;
+  private static final int MERGE_THREADS = 3;
+  /** Per WAL group. After a start or takeover, each idle table is read once to learn when its history expires. */
+  private static final int MAX_INSPECTIONS = 2;
+  private static final int MAX_QUEUED_JOBS = 16_384;
+
+  private final StorageServer.Options options;
+  private final StoredTable.Context context;
+  private final StoreProbe probe;
+  private final StorageMeter meter;
+  private final Map<Integer, TableWorker> workers = new ConcurrentHashMap<>();
+  private final Map<Integer, Group> groups = new ConcurrentHashMap<>();
+  private final ExecutorService pollers = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService uploadThreads = Pools.elastic("storage-upload", Integer.MAX_VALUE);
+  private final ExecutorService foldThreads = Pools.elastic("storage-fold", Integer.MAX_VALUE);
+  private final ExecutorService mergeThreads = Pools.elastic("storage-merge", Integer.MAX_VALUE);
+  private final FairExecutor uploads = new FairExecutor(uploadThreads, UPLOAD_THREADS, MAX_QUEUED_JOBS);
+  private final FairExecutor folds = new FairExecutor(foldThreads, FOLD_THREADS, MAX_QUEUED_JOBS);
+  private final FairExecutor merges = new FairExecutor(mergeThreads, MERGE_THREADS, MAX_QUEUED_JOBS);
+
+  /**
+   * The tables of one WAL group.
+   *
+   * @param wakeUp a permit makes the group's thread poll now
+   * @param uninspected parked tables that wait for their inspection; used by that thread only
+   */
+  private record Group(int id, Semaphore wakeUp, PollSet tables, NavigableSet<Integer> uninspected) {}
+
+  TableScheduler(StorageServer.Options options, StoredTable.Context context, StoreProbe probe,
+      StorageMeter meter) {
+    this.meter = meter;
+    this.options = options;
+    this.context = context;
+    this.probe = probe;
+  }
+
+  void start() {
+    options.topology().listen(this::topologyChanged);
+    options.topology().tables().forEach(this::tableChanged);
+  }
+
+  private synchronized void topologyChanged(TopologyChange change) {
+    (change.snapshot() ? workers.keySet() : change.removedTables()).forEach(this::retireIfMoved);
+    change.tables().forEach(this::tableChanged);
+  }
+
+  private synchronized void tableChanged(Table table) {
+    retireIfMoved(table.id());
+    if (isAssigned(table) && !pollers.isShutdown()) {
+      Group group = groups.computeIfAbsent(serverless(table).walGroup(), this::startPolling);
+      group.tables.touch(table.id());
+      // A waking table has nothing new to upload, and its client is waiting for the same WAL servers.
+      if (serverless(table).phase() != Serverless.Phase.WAKING) {
+        group.wakeUp.release();
+      }
+    }
+  }
+
+  private void retireIfMoved(int id) {
+    TableWorker worker = workers.get(id);
+    if (worker != null && assigned(id)
+        .filter(table -> serverless(table).storage().equals(worker.stored().storage())).isEmpty()) {
+      workers.remove(id);
+      worker.stored().retire();
+    }
+  }
+
+  private Optional<Table> assigned(int id) {
+    return Optional.ofNullable(options.topology().table(id)).filter(this::isAssigned);
+  }
+
+  private boolean isAssigned(Table table) {
+    return table.isServerless() && serverless(table).storage().node() == options.self();
+  }
+
+  private static Serverless serverless(Table table) {
+    return requireNonNull(table.serverless());
+  }
+
+  /** Empty unless the table is assigned to this server. Workers are created on first use. */
+  synchronized Optional<TableWorker> worker(int id) {
+    return assigned(id).map(table -> workers.computeIfAbsent(id, absent -> newWorker(table)));
+  }
+
+  private TableWorker newWorker(Table table) {
+    int group = serverless(table).walGroup();
+    return new TableWorker(table.id(), new StoredTable(context, table, options.wal().apply(group)),
+        new TableUploader.Executors(thenPoll(folds, table), thenPoll(merges, table)),
+        options.uploadInterval(), meter);
+  }
+
+  /** Schedules a table's due work without waiting for the next poll. */
+  void pollNow(int id) {
+    assigned(id).map(table -> groups.get(serverless(table).walGroup())).ifPresent(group -> {
+      group.tables.touch(id);
+      group.wakeUp.release();
+    });
+  }
+
+  private Executor thenPoll(FairExecutor pool, Table table) {
+    int id = table.id();
+    Share share = Share.of(table);
+    return task -> {
+      boolean queued = pool.offer(share, () -> {
+        task.run();
+        pollNow(id);
+      });
+      if (!queued) {
+        throw new RejectedExecutionException("too many storage jobs are queued");
+      }
+    };
+  }
+
+  private Group startPolling(int id) {
+    Group group = new Group(id, new Semaphore(0), new PollSet(), new TreeSet<>());
+    pollers.execute(() -> {
+      try {
+        for (long pauseMs = BUSY_POLL_MS; !pollers.isShutdown(); pauseMs = poll(group)) {
+          boolean _ = group.wakeUp.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
+          group.wakeUp.drainPermits();
+        }
+      } catch (InterruptedException stopping) {
+        Thread.currentThread().interrupt();
+      }
+    });
+    return group;
+  }
+
+  /** Returns the milliseconds until the next poll. */
+  private long poll(Group group) {
+    try {
+      readBacklog(group);
+      if (!probe.passedOnce()) {
+        return BUSY_POLL_MS;
+      }
+      boolean busy = false;
+      for (PollSet.Due due : group.tables.due(System.currentTimeMillis())) {
+        busy |= visit(group, due);
+      }
+      if (!group.uninspected.isEmpty() && probe.error().isEmpty()) {
+        startInspections(group);
+      }
+      return busy ? BUSY_POLL_MS : IDLE_POLL_MS;
+    } catch (RuntimeException e) {
+      LOG.error("Cannot schedule the uploads of WAL group {}", group.id, e);
+      return IDLE_POLL_MS;
+    }
+  }
+
+  /** Schedules a table's work, or parks the table. Returns whether it needs frequent polls. */
+  private boolean visit(Group group, PollSet.Due due) {
+    Table table = assigned(due.table()).orElse(null);
+    if (table == null) {
+      group.tables.park(due, PollSet.NEVER);
+      return false;
+    }
+    boolean active = serverless(table).phase() != Serverless.Phase.SUSPENDED;
+    boolean mayPark = !active && table.state() != TableState.DROPPING;
+    TableWorker worker = mayPark ? workers.get(table.id()) : worker(table.id()).orElse(null);
+    if (worker == null) {
+      if (TableWorker.needsInspection(table)) {
+        group.uninspected.add(table.id());
+      }
+      group.tables.park(due, PollSet.NEVER);
+      return false;
+    }
+    try {
+      worker.schedule(table, thenPoll(uploads, table));
+    } catch (RejectedExecutionException queueFull) {
+      return true;
+    }
+    if (mayPark && worker.isIdle(table)) {
+      group.tables.park(due, worker.nextCollectionMs(serverless(table).retentionMs()));
+    }
+    return active || worker.isBusy();
+  }
+
+  /** A table is inspected at its first visit with a worker. */
+  private void startInspections(Group group) {
+    long running = workersOf(polled(group)).filter(worker -> worker.isBusy() && !worker.isInspected())
+        .count();
+    while (running < MAX_INSPECTIONS && !group.uninspected.isEmpty()) {
+      int id = group.uninspected.removeFirst();
+      if (worker(id).isPresent()) {
+        pollNow(id);
+        running++;
+      }
+    }
+  }
+
+  private void readBacklog(Group group) {
+    try {
+      for (Wal.Extent extent : options.wal().apply(group.id).backlog()) {
+        worker(extent.table()).ifPresent(worker -> {
+          worker.observe(extent);
+          group.tables.touch(extent.table());
+        });
+      }
+    } catch (WalException e) {
+      // The WAL role reports its own state, and drops and folds go on without it.
+      LOG.debug("Cannot read the backlog of WAL group {}", group.id, e);
+    }
+  }
+
+  /** Ids of the tables that are not parked. */
+  Stream<Integer> polled() {
+    return groups.values().stream().flatMap(TableScheduler::polled);
+  }
+
+  private static Stream<Integer> polled(Group group) {
+    return group.tables.due(System.currentTimeMillis()).stream().map(PollSet.Due::table);
+  }
+
+  private Stream<TableWorker> workersOf(Stream<Integer> tables) {
+    return tables.flatMap(id -> Stream.ofNullable(workers.get(id)));
+  }
+
+  /** Dropped tables that may still have objects. A table is listed before the node reports the topology version of its drop. */
+  List<TableUpload> dropping() {
+    List<TableUpload> pending = new ArrayList<>();
+    for (Table table : polled().flatMap(id -> assigned(id).stream()).toList()) {
+      if (table.state() == TableState.DROPPING) {
+        TableWorker worker = workers.get(table.id());
+        if (worker == null) {
+          pending.add(withProbeError(TableUpload.newBuilder().setTable(table.id()).build()));
+        } else if (!worker.isDropped()) {
+          pending.add(withProbeError(worker.status()));
+        }
+      }
+    }
+    return pending;
+  }
+
+  /** Tables with an error, then those with records to upload, the largest lag first. */
+  List<TableUpload> lagging() {
+    return workersOf(polled()).filter(worker -> !worker.isDropped()).map(TableWorker::status)
+        .filter(status -> status.getLagBytes() > 0 || !status.getError().isEmpty()).map(this::withProbeError)
+        .sorted(Comparator.comparing((TableUpload status) -> status.getError().isEmpty())
+            .thenComparingLong(status -> -status.getLagBytes()))
+        .toList();
+  }
+
+  /** No job runs until the probe has passed, so a table that waits for one has no error of its own. */
+  private TableUpload withProbeError(TableUpload waiting) {
+    return probe.passedOnce() || !waiting.getError().isEmpty()
+        ? waiting
+        : waiting.toBuilder().setError(probe.error()).build();
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      pollers.shutdownNow();
+      workers.values().forEach(worker -> worker.stored().retire());
+    }
+    List.of(uploads, folds, merges).forEach(FairExecutor::stop);
+    List.of(pollers, uploadThreads, foldThreads, mergeThreads).forEach(Pools::stop);
+  }
+}

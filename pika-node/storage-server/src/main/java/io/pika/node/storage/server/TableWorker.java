@@ -1,0 +1,288 @@
+package io.pika.node.storage.server;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pika.core.model.Serverless;
+import io.pika.core.model.Table;
+import io.pika.core.model.TableState;
+import io.pika.core.rpc.ReadsProto.PinRequest;
+import io.pika.core.rpc.TableUpload;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.StorageMeter;
+import io.pika.node.storage.table.FoldPolicy;
+import io.pika.node.storage.table.StoredTable;
+import io.pika.node.storage.table.TableUploader;
+import io.pika.node.wal.Wal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides when a table's uploader runs, and keeps its lag and errors. It has no thread or timer; the monitor is never held over I/O. */
+final class TableWorker {
+  private static final Logger LOG = LoggerFactory.getLogger(TableWorker.class);
+  private static final long UPLOAD_AT_BYTES = 8 << 20;
+  /** The retention window moves in steps, so that one collection covers many manifests. */
+  private static final int COLLECTIONS_PER_WINDOW = 24;
+  private static final long MIN_COLLECTION_INTERVAL_MS = 1000;
+  private static final long MAX_COLLECTION_INTERVAL_MS = 300_000;
+
+  private interface Job {
+    /** Returns false if it made no progress and should not be repeated at once. */
+    boolean run() throws StorageException;
+  }
+
+  private final int id;
+  private final StoredTable stored;
+  private final TableUploader uploader;
+  private final Duration uploadInterval;
+  private final StorageMeter meter;
+  private final NodePins pins = new NodePins();
+  /** Failed jobs since the last success. */
+  private int retries;
+  private long walStart;
+  private long walEnd;
+  /** A branch or backup waits for the upload up to this offset. */
+  private long urgentEnd;
+  private long uploadAtBytes = UPLOAD_AT_BYTES;
+  /** The end of the deltas that were last folded because of the storage quota. */
+  private long quotaFoldEnd;
+  private long laggingSinceNanos;
+  private long retryAtNanos = System.nanoTime();
+  private boolean running;
+  private boolean failed;
+  private boolean inspected;
+  private String error = "";
+  private volatile String readError = "";
+  private volatile boolean dropped;
+
+  TableWorker(int id, StoredTable stored, TableUploader.Executors executors, Duration uploadInterval,
+      StorageMeter meter) {
+    this.meter = meter;
+    this.id = id;
+    this.stored = stored;
+    this.uploader = new TableUploader(stored, executors);
+    this.uploadInterval = uploadInterval;
+  }
+
+  StoredTable stored() {
+    return stored;
+  }
+
+  void pin(Table table, PinRequest request) {
+    int node = request.getNode() == 0 ? table.range(0).leader() : request.getNode();
+    pins.update(node, request.getWalOffset(), table.computeNodes(), System.nanoTime()).ifPresent(stored::pin);
+  }
+
+  boolean isDropped() { return dropped; }
+
+  void readSucceeded() {
+    readError = "";
+  }
+
+  /** Damage stays in the table's status until a read succeeds. */
+  void readFailed(StorageException failure) {
+    if (failure.kind() == StorageException.Kind.BROKEN && !readError.equals(failure.getMessage())) {
+      readError = String.valueOf(failure.getMessage());
+      LOG.error("Cannot read table {}: {}", id, readError);
+    }
+  }
+
+  /** The offset after every write that was acknowledged before this call. */
+  long committedEnd() throws StorageException {
+    Wal.Extent extent = stored.extent();
+    observe(extent);
+    return extent.end();
+  }
+
+  /** Has the log uploaded up to a committed offset without waiting for the upload interval. */
+  synchronized void awaitUpload(long offset, Duration timeout, Runnable wakeScheduler)
+      throws StorageException {
+    urgentEnd = Math.max(urgentEnd, offset);
+    wakeScheduler.run();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try {
+      while (walStart < offset) {
+        stored.checkNotRetired();
+        long leftNanos = deadline - System.nanoTime();
+        if (leftNanos <= 0 || failed) {
+          throw StorageException
+              .unavailable(
+                  "the table's newest writes are not uploaded yet" + (error.isEmpty() ? "" : ": " + error));
+        }
+        TimeUnit.NANOSECONDS.timedWait(this, Math.min(leftNanos, TimeUnit.SECONDS.toNanos(1)));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw StorageException.unavailable("the wait for an upload was interrupted");
+    }
+  }
+
+  /** The extent may be stale. */
+  synchronized void observe(Wal.Extent extent) {
+    if (lagBytes() == 0) {
+      laggingSinceNanos = System.nanoTime();
+    }
+    walStart = Math.max(walStart, extent.start());
+    walEnd = Math.max(walEnd, extent.end());
+    uploadAtBytes = Math.min(UPLOAD_AT_BYTES, extent.limitBytes() / 4);
+  }
+
+  private long lagBytes() {
+    return Math.max(0, walEnd - walStart);
+  }
+
+  private Duration lag() {
+    return lagBytes() == 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - laggingSinceNanos);
+  }
+
+  synchronized boolean isBusy() { return !dropped && (running || failed || lagBytes() > 0); }
+
+  synchronized TableUpload status() {
+    return TableUpload.newBuilder().setTable(id).setLagBytes(lagBytes()).setLagMs(lag().toMillis())
+        .setError(error.isEmpty() ? readError : error).build();
+  }
+
+  /** Whether a job has run, which picks up what a previous server or process left unfinished. */
+  synchronized boolean isInspected() {
+    return inspected;
+  }
+
+  /** Submits the job that is due, if any. At most one is queued or running. */
+  synchronized void schedule(Table table, Executor uploads) {
+    if (table.state() == TableState.DROPPING) {
+      stored.retire();
+    }
+    Job job = running || dropped || System.nanoTime() - retryAtNanos < 0 ? null : nextJob(table);
+    if (job != null) {
+      uploads.execute(() -> run(job));
+      running = true;
+    }
+  }
+
+  /** After {@link #schedule}: whether a suspended table has nothing to do or report until {@link #nextCollectionMs}. */
+  synchronized boolean isIdle(Table table) {
+    return !isBusy() && error.isEmpty() && readError.isEmpty() && !uploader.isFolding()
+        && nextJob(table) == null;
+  }
+
+  /** The wall-clock time at which the retention window passes the oldest history of an idle table. */
+  synchronized long nextCollectionMs(long retentionMs) {
+    long stepMs = stepMs(retentionMs);
+    return uploader.oldestHistoryMs().stream()
+        .map(oldestMs -> Math.ceilDiv(oldestMs, stepMs) * stepMs + retentionMs).findFirst()
+        .orElse(PollSet.NEVER);
+  }
+
+  private @Nullable Job nextJob(Table table) {
+    if (table.state() == TableState.DROPPING) {
+      return uploader.isFolding() ? null : this::drop;
+    }
+    if (table.state() == TableState.CREATING) {
+      return null;
+    }
+    Serverless serverless = requireNonNull(table.serverless());
+    boolean suspended = serverless.phase() == Serverless.Phase.SUSPENDED;
+    if (suspended) {
+      stored.markSuspended(table.maxEpoch());
+    }
+    FoldPolicy policy = suspended ? FoldPolicy.SUSPENDED : FoldPolicy.ACTIVE;
+    long windowStartMs = windowStartMs(serverless.retentionMs());
+    if (lagBytes() > 0 && !uploader.isStalled() && (suspended || walStart < urgentEnd
+        || lagBytes() >= uploadAtBytes || lag().compareTo(uploadInterval) >= 0)) {
+      return () -> upload(policy, windowStartMs);
+    }
+    boolean due = failed || (!inspected && needsInspection(table))
+        || uploader.needsMaintenance(policy, windowStartMs);
+    if (!due && uploader.unfoldedEnd() > quotaFoldEnd && !uploader.isFolding() && meter.isOverQuota(table)) {
+      return () -> {
+        quotaFoldEnd = uploader.unfoldedEnd();
+        return maintain(FoldPolicy.OVER_QUOTA, windowStartMs);
+      };
+    }
+    return due ? () -> maintain(policy, windowStartMs) : null;
+  }
+
+  /** A table in its first epoch has never been written, and a waking one has a client waiting. */
+  static boolean needsInspection(Table table) {
+    return table.state() == TableState.READY && table.maxEpoch() > 1
+        && requireNonNull(table.serverless()).phase() != Serverless.Phase.WAKING;
+  }
+
+  private static long stepMs(long retentionMs) {
+    return Math.clamp(retentionMs / COLLECTIONS_PER_WINDOW, MIN_COLLECTION_INTERVAL_MS,
+        MAX_COLLECTION_INTERVAL_MS);
+  }
+
+  private static long windowStartMs(long retentionMs) {
+    long stepMs = stepMs(retentionMs);
+    return (System.currentTimeMillis() - retentionMs) / stepMs * stepMs;
+  }
+
+  private boolean upload(FoldPolicy policy, long windowStartMs) throws StorageException {
+    long startedNanos = System.nanoTime();
+    long wanted = knownEnd();
+    long trimmed = uploader.upload();
+    boolean progressed;
+    synchronized (this) {
+      progressed = trimmed > walStart || trimmed >= wanted;
+      walStart = Math.max(walStart, trimmed);
+      notifyAll();
+      if (trimmed >= wanted) {
+        laggingSinceNanos = startedNanos;
+      }
+    }
+    maintain(policy, windowStartMs);
+    return progressed;
+  }
+
+  private synchronized long knownEnd() {
+    return walEnd;
+  }
+
+  private boolean maintain(FoldPolicy policy, long windowStartMs) throws StorageException {
+    uploader.maintain(policy, windowStartMs);
+    meter.stored(id, uploader.liveBytes());
+    return true;
+  }
+
+  private boolean drop() throws StorageException {
+    dropped = uploader.drop();
+    return true;
+  }
+
+  private void run(Job job) {
+    try {
+      if (!job.run()) {
+        delay();
+      } else if (uploader.foldError().isEmpty()) {
+        retries = 0;
+      }
+      finish(null);
+    } catch (StorageException | RuntimeException e) {
+      delay();
+      finish(StorageException.from(e));
+    }
+  }
+
+  private synchronized void delay() {
+    retryAtNanos = System.nanoTime() + StoreProbe.retryDelay(retries++).toNanos();
+  }
+
+  private synchronized void finish(@Nullable StorageException failure) {
+    String current = Optional.ofNullable(failure).or(uploader::foldError).map(StorageException::getMessage)
+        .orElse("");
+    if (failure != null && error.isEmpty()) {
+      LOG.warn("Cannot update the objects of table {}, retrying: {}", id, current, failure.getCause());
+    } else if (current.isEmpty() && !error.isEmpty()) {
+      LOG.info("Uploads of table {} have resumed", id);
+    }
+    error = current;
+    failed = failure != null;
+    inspected = true;
+    running = false;
+  }
+}

@@ -1,0 +1,121 @@
+package io.pika.node.storage.table;
+
+import io.pika.core.rpc.StorageProto.Image;
+import io.pika.core.rpc.StorageProto.Layer;
+import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.node.storage.image.Images;
+import io.pika.node.storage.image.LayerMerge;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * When to fold deltas into a new layer, and which layers to merge. Filters make layers cheap to read, so merges are as late and as wide
+ * as possible, which keeps write amplification low (docs/internals/formats.md).
+ */
+public enum FoldPolicy {
+  /** Keeps write amplification low. */
+  ACTIVE(8 << 20, 32 << 20, 32, 3),
+  /** Keeps the next wake short and the stored size small. */
+  SUSPENDED(64 << 10, 2 << 20, 8, 2),
+  /** Folds every delta, because deletes and overwrites lower the metered size only in a fold. */
+  OVER_QUOTA(1, 1, 1, 3);
+
+  /** Uploads wait for the fold when the deltas reach this size. */
+  public static final long MAX_TAIL_BYTES = 64 << 20;
+  private static final int IMAGE_TO_TAIL_RATIO = 8;
+  private static final long BUSY_BYTES_PER_MS = 1000;
+  private static final int TOLERATED_WASTE_BYTES = 1 << 20;
+  private static final int MIN_LAYER_LIMIT = 8;
+  private static final int MAX_LAYER_LIMIT = 24;
+
+  private final int minTailBytes;
+  private final int maxTailBytes;
+  private final int maxDeltas;
+  private final int maxSpaceAmplification;
+
+  FoldPolicy(int minTailBytes, int maxTailBytes, int maxDeltas, int maxSpaceAmplification) {
+    this.minTailBytes = minTailBytes;
+    this.maxTailBytes = maxTailBytes;
+    this.maxDeltas = maxDeltas;
+    this.maxSpaceAmplification = maxSpaceAmplification;
+  }
+
+  public boolean isDue(Manifest manifest) {
+    Image image = manifest.getImage();
+    long tailBytes = manifest.getWalEnd() - image.getWalEnd();
+    long dueBytes = isBusy(manifest, tailBytes)
+        ? maxTailBytes
+        : Math.clamp(Images.liveBytes(image) / IMAGE_TO_TAIL_RATIO, minTailBytes, maxTailBytes);
+    return tailBytes >= dueBytes
+        || manifest.getDeltasCount() >= maxDeltas
+        || 2 * Images.keys(manifest.getSlotsList()) < Images.keys(image.getSlotsList());
+  }
+
+  /**
+   * A table that fills its tail within seconds gains little from a short one, and a long one saves it layers and merges. A huge record
+   * is folded at once, because each read from the tail would fetch all of it.
+   */
+  private boolean isBusy(Manifest manifest, long tailBytes) {
+    return this == ACTIVE && manifest.getDeltasCount() > 1
+        && tailBytes >= BUSY_BYTES_PER_MS * (manifest.getTimeMs() - manifest.getDeltas(0).getTimeMs())
+        && manifest.getDeltasList().stream()
+            .allMatch(delta -> delta.getWalEnd() - delta.getWalStart() < minTailBytes);
+  }
+
+  /**
+   * The merge to start now, if any. A second one may run on the layers that folds add during a long first one.
+   *
+   * @param running the merges that were started and are not yet applied to this image
+   */
+  public Optional<LayerMerge> nextMerge(Image image, List<LayerMerge> running) {
+    List<Layer> layers = Images.layers(image);
+    if (layers.isEmpty() || running.size() > 1) {
+      return Optional.empty();
+    }
+    if (!running.isEmpty()) {
+      int newer = layers.indexOf(running.getFirst().inputs().getFirst());
+      return newer > layerLimit(image) ? Optional.of(cheapestMerge(image, newer)) : Optional.empty();
+    }
+    boolean mayHaveGarbage = layers.size() > 1 || layers.getFirst().getHasTombstones();
+    if (mayHaveGarbage && image.getRawBytes() > maxSpaceAmplification * Images.liveBytes(image)) {
+      return Optional.of(new LayerMerge(image, 0, layers.size()));
+    }
+    if (layers.size() > layerLimit(image)) {
+      return Optional.of(cheapestMerge(image, layers.size()));
+    }
+    return IntStream.range(0, layers.size()).filter(at -> isSparse(layers.get(at)))
+        .mapToObj(at -> new LayerMerge(image, at, at + 1)).findFirst();
+  }
+
+  /** With k layers, about k * k / 2 folds fit before any byte is merged twice. */
+  private static int layerLimit(Image image) {
+    return Math.clamp((long) Math.sqrt((double) image.getRawBytes() / ACTIVE.minTailBytes), MIN_LAYER_LIMIT,
+        MAX_LAYER_LIMIT);
+  }
+
+  /** Chooses among the newest layers. Removing n layers makes room for about n * n / 2 folds, so that is weighed against the bytes. */
+  private static LayerMerge cheapestMerge(Image image, int newest) {
+    List<Layer> layers = Images.layers(image);
+    double lowestCost = Double.MAX_VALUE;
+    int bestFrom = 0;
+    int bestLast = 1;
+    for (int from = 0; from < newest; from++) {
+      double bytes = layers.get(from).getRawBytes();
+      for (int last = from + 1; last < newest; last++) {
+        bytes += layers.get(last).getRawBytes();
+        double cost = bytes / ((last - from) * (last - from));
+        if (cost < lowestCost) {
+          lowestCost = cost;
+          bestFrom = from;
+          bestLast = last;
+        }
+      }
+    }
+    return new LayerMerge(image, bestFrom, bestLast + 1);
+  }
+
+  private static boolean isSparse(Layer layer) {
+    return 2 * layer.getUnusedBytes() > layer.getStoredBytes() + TOLERATED_WASTE_BYTES;
+  }
+}

@@ -1,0 +1,155 @@
+package io.pika.node.storage.table;
+
+import io.pika.core.rpc.StorageProto.BlockRef;
+import io.pika.core.rpc.StorageProto.Delta;
+import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.core.rpc.StorageProto.ManifestOrBuilder;
+import io.pika.node.encryption.WalRecords;
+import io.pika.node.storage.StorageException;
+import io.pika.node.storage.format.Block;
+import io.pika.node.storage.format.ObjectName;
+import io.pika.node.storage.format.Spool;
+import io.pika.node.storage.history.GarbageCollector;
+import io.pika.node.storage.image.Images;
+import io.pika.node.wal.Wal;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Everything that changes a table's objects or trims its WAL. One thread at a time; any call may be repeated after a failure. */
+public final class TableUploader {
+  /** Bounds one call, so that tables take turns. */
+  private static final int MAX_DELTAS_PER_CALL = 4;
+
+  /** Separate, so that a long merge never delays a fold. */
+  public record Executors(Executor folds, Executor merges) {}
+
+  private final StoredTable table;
+  private final ManifestPublisher publisher;
+  private final ImageJobs jobs;
+  private final Retention retention;
+  private boolean stalled;
+  private long liveBytes;
+  private long unfoldedEnd;
+
+  public TableUploader(StoredTable table, Executors executors) {
+    this.table = table;
+    this.publisher = new ManifestPublisher(table);
+    this.jobs = new ImageJobs(table, publisher, executors);
+    this.retention = new Retention(table, publisher, jobs);
+  }
+
+  /** Uploads committed records, publishes them and trims the WAL. Returns the offset at which the WAL now starts. */
+  public long upload() throws StorageException {
+    Manifest base = publisher.current();
+    Wal.Extent extent = table.log.extent();
+    table.checkWalReaches(base, extent);
+    if (base.getWalEnd() < extent.start()) {
+      publisher.reset();
+      base = publisher.current();
+    }
+    if (jobs.error().filter(error -> error.kind() == StorageException.Kind.BROKEN).isPresent()) {
+      return extent.start();
+    }
+    if (base.getWalEnd() < extent.end() && !isTailFull(base)) {
+      Manifest source = base;
+      publisher
+          .publish(Staging.run(table.blocks, () -> ObjectName.newDelta(table.storage, source.getNumber() + 1),
+              names -> uploadDeltas(source, extent.end(), names)));
+    }
+    long uploaded = publisher.current().getWalEnd();
+    if (uploaded == extent.start()) {
+      return extent.start();
+    }
+    table.log.trim(uploaded);
+    return uploaded;
+  }
+
+  private Manifest.Builder uploadDeltas(Manifest base, long walEnd, Supplier<String> names)
+      throws StorageException {
+    Manifest.Builder draft = base.toBuilder().setStagingFrom(jobs.stagingFrom());
+    RecordChain chain = new RecordChain(base.getSlotsList());
+    WalRecords reader = table.log.read(base.getWalEnd(), walEnd);
+    for (int i = 0; i < MAX_DELTAS_PER_CALL && reader.hasNext() && !isTailFull(draft); i++) {
+      try (Spool records = table.blocks.newSpool(); Spool object = table.blocks.newSpool()) {
+        reader.next(records);
+        chain.extend(records.content(), "the WAL");
+        BlockRef block = table.blocks.encode(Block.DELTA, records.content(), names.get(), object);
+        table.checkNotRetired();
+        table.blocks.upload(block.getObject(), object.content());
+        // Times never decrease along the log, even if a clock does.
+        draft.setTimeMs(Math.max(draft.getTimeMs(), chain.timeMs()));
+        draft.addDeltas(Delta.newBuilder().setBlock(block).setWalStart(draft.getWalEnd())
+            .setWalEnd(reader.offset()).setTimeMs(draft.getTimeMs()));
+        draft.setWalEnd(reader.offset());
+      }
+    }
+    return draft.clearSlots().addAllSlots(chain.checkpoints());
+  }
+
+  private static boolean isTailFull(ManifestOrBuilder manifest) {
+    return manifest.getWalEnd() - manifest.getImage().getWalEnd() >= FoldPolicy.MAX_TAIL_BYTES;
+  }
+
+  /** Whether uploads wait for a fold or merge. The WAL then grows until its limit slows the writer. */
+  public boolean isStalled() {
+    return stalled && !jobs.isEmpty();
+  }
+
+  /** Whether {@link #maintain} has work although nothing new was uploaded. Makes no request. */
+  public boolean needsMaintenance(FoldPolicy policy, long windowStartMs) {
+    return jobs.needsAttention() || retention.isDue(windowStartMs)
+        || (policy == FoldPolicy.SUSPENDED && jobs.isEmpty() && publisher.isOpen());
+  }
+
+  /** As of the last {@link #maintain}: the live data of the image and all deltas, before compression. */
+  public long liveBytes() {
+    return liveBytes;
+  }
+
+  /** As of the last {@link #maintain}: the WAL offset at which the deltas end; 0 if there are none. */
+  public long unfoldedEnd() {
+    return unfoldedEnd;
+  }
+
+  /** The time of the history that expires next, as far as {@link #maintain} has read it. Makes no request. */
+  public OptionalLong oldestHistoryMs() {
+    return retention.oldestTimeMs();
+  }
+
+  public boolean isFolding() { return jobs.isRunning(); }
+
+  /** Why the last fold or merge failed, until one succeeds. If it found damage, uploads and trims pause. */
+  public Optional<StorageException> foldError() {
+    return jobs.error();
+  }
+
+  /** Publishes finished folds and merges, starts those that are due, and collects the history before the retention window. */
+  public void maintain(FoldPolicy policy, long windowStartMs) throws StorageException {
+    stalled = false;
+    jobs.publishFinished();
+    Manifest head = publisher.current();
+    if (head.getNumber() > 0 && head.getGeneration() < table.storage.generation()) {
+      // Fences the previous server, even if the table is never written again.
+      publisher.publish(head.toBuilder().setStagingFrom(jobs.stagingFrom()));
+    }
+    // A branch takes no space until it is written.
+    if (head.getNumber() > 1 || head.getOriginPrefix().isEmpty() || isTailFull(head)) {
+      jobs.startDue(policy);
+    }
+    stalled = isTailFull(head);
+    liveBytes = Images.dataBytes(head.getImage()) + head.getWalEnd() - head.getImage().getWalEnd();
+    unfoldedEnd = head.getDeltasCount() == 0 ? 0 : head.getWalEnd();
+    table.pinIfSuspended(head);
+    retention.advance(windowStartMs);
+    if (policy == FoldPolicy.SUSPENDED && jobs.isEmpty() && !retention.isDue(windowStartMs)) {
+      publisher.reset();
+    }
+  }
+
+  /** Deletes some objects of a dropped table, and returns true when only shared ones are left. No fold or merge may be running. */
+  public boolean drop() throws StorageException {
+    return new GarbageCollector(table.blocks).drop(table.storage.prefix());
+  }
+}

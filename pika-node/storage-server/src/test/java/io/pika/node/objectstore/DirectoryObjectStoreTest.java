@@ -1,0 +1,41 @@
+package io.pika.node.objectstore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pika.node.storage.ObjectStoreException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DirectoryObjectStoreTest extends ObjectStoreContract {
+  @TempDir Path directory;
+
+  @Override
+  ObjectStore openEmpty() {
+    return ObjectStores.open(directory.resolve("objects").toString(), "", "");
+  }
+
+  @Test
+  void fileInPlaceOfTheDirectoryIsAnError() throws Exception {
+    Files.createFile(directory.resolve("objects"));
+    assertThatThrownBy(() -> openEmpty().putIfAbsent("a", text("x")))
+        .hasMessageContaining("is not a directory");
+    assertThatThrownBy(() -> openEmpty().list("a/")).isInstanceOf(ObjectStoreException.class);
+  }
+
+  @Test
+  void removesOnlyOldUnfinishedUploads() throws Exception {
+    Path incoming = Files.createDirectories(directory.resolve("objects/.incoming"));
+    Path old = Files.setLastModifiedTime(Files.createFile(incoming.resolve("old")),
+        FileTime.fromMillis(1000));
+    Path running = Files.createFile(incoming.resolve("running"));
+    ObjectStore store = openEmpty();
+    store.putIfAbsent("a", text("x"));
+    assertThat(old).doesNotExist();
+    assertThat(running).exists();
+    assertThat(store.list("")).containsExactly("a");
+  }
+}
