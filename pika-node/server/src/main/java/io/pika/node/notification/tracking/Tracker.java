@@ -7,9 +7,10 @@ import io.pika.proxy.protocol.KeyFinder;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -33,12 +34,13 @@ public final class Tracker {
   private final Runnable wakeUp;
   /** The last request that read each key, least recently read first. */
   private final SequencedMap<Bytes, Long> keys = new LinkedHashMap<>();
-  /** By the request whose reply must leave first. */
-  private final NavigableMap<Long, Set<Bytes>> unsent = new TreeMap<>();
+  /** By the request whose reply must leave first. Each key has the number of its change. */
+  private final NavigableMap<Long, Map<Bytes, Long>> unsent = new TreeMap<>();
   private final OwnWrites ownWrites = new OwnWrites();
   private TrackingOptions options;
   private long keyBytes;
   private long unsentBytes;
+  private long changes;
   private long lastRead;
   private long lastNonBlockingRead;
   private boolean mayHaveCache = true;
@@ -139,8 +141,8 @@ public final class Tracker {
     } else if (!options.broadcasts(key)) {
       return;
     }
-    if (unsent.computeIfAbsent(read == null ? lastNonBlockingRead : read, _ -> new LinkedHashSet<>())
-        .add(key)) {
+    if (unsent.computeIfAbsent(read == null ? lastNonBlockingRead : read, _ -> new HashMap<>())
+        .putIfAbsent(key, ++changes) == null) {
       unsentBytes += size(key);
     }
     if (unsentBytes > MAX_UNSENT_BYTES) {
@@ -172,11 +174,9 @@ public final class Tracker {
         tracking.flushes.increment();
         due.add(Reply.NIL);
       }
-      while (!unsent.isEmpty() && unsent.firstKey() <= answered) {
-        Set<Bytes> batch = unsent.pollFirstEntry().getValue();
-        unsentBytes -= batch.stream().mapToLong(Tracker::size).sum();
-        tracking.invalidations.add(batch.size());
-        List<Reply.Bulk> names = batch.stream().map(key -> Reply.bulk(key.array())).toList();
+      if (!unsent.isEmpty() && unsent.firstKey() <= answered) {
+        List<Reply.Bulk> names = takeKeys(answered);
+        tracking.invalidations.add(names.size());
         if (options.has(TrackingOptions.Option.BCAST)) {
           due.add(Reply.array(names));
         } else {
@@ -185,6 +185,16 @@ public final class Tracker {
       }
     }
     return due;
+  }
+
+  /** In the order of their changes, as Redis sends them, whichever requests they waited for. */
+  private List<Reply.Bulk> takeKeys(long answered) {
+    Map<Long, Map<Bytes, Long>> released = unsent.headMap(answered, true);
+    List<Bytes> changed = released.values().stream().flatMap(batch -> batch.entrySet().stream())
+        .sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).toList();
+    released.clear();
+    unsentBytes -= changed.stream().mapToLong(Tracker::size).sum();
+    return changed.stream().map(key -> Reply.bulk(key.array())).toList();
   }
 
   /** Call once. */

@@ -74,6 +74,16 @@ class TrackerTest {
   }
 
   @Test
+  void invalidationsAreInTheOrderOfTheChangesNotOfTheReads() {
+    Tracker tracker = start();
+    tracker.read(1, Request.of("GET", "a"));
+    tracker.read(2, Request.of("GET", "b"));
+    change("b");
+    change("a");
+    assertThat(tracker.take(2)).containsExactly(Reply.array(Reply.bulk("b")), Reply.array(Reply.bulk("a")));
+  }
+
+  @Test
   void theOldestKeyIsInvalidatedAtTheBudgetAndCloseFreesEverything() {
     Tracker tracker = start();
     tracker.read(1, Request.of("MGET", "a", "b", "a", "c"));
