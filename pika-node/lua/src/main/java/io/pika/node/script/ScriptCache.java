@@ -1,75 +1,123 @@
 package io.pika.node.script;
 
 import io.pika.proxy.protocol.RefusalException;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The scripts of each table that were loaded or run at this node; the one that was not used for longest goes. Any thread. */
+/**
+ * The scripts of each table at this node. Clients that pipeline EVALSHA cannot recover from NOSCRIPT, so sources are kept apart from
+ * compiled forms, which are 32 times larger and can be made again. Sources of SCRIPT LOAD stay; those of EVAL are evicted. Any thread.
+ */
 public final class ScriptCache {
   private static final int MAX_SCRIPTS = 1000;
-  private static final long MAX_BYTES = 4L << 20;
-  private static final long MAX_BYTES_OF_ALL = 32L << 20;
+  private static final long MAX_EVALUATED_TABLE_BYTES = 4L << 20;
+  private static final long MAX_COMPILED_TABLE_BYTES = 16L << 20;
+  private static final long MAX_COMPILED_BYTES = 32L << 20;
+  /** Of loaded sources, and again of evaluated ones. */
+  private static final int HEAP_SHARE = 16;
 
-  private final Map<Integer, Scripts> tables = new HashMap<>();
-  private long bytesOfAll;
+  private final LoadedScripts loaded;
+  private final TableLru<ScriptSource> evaluated;
+  private final TableLru<Script> compiled = new TableLru<>(
+      new TableLru.Bounds(MAX_SCRIPTS, MAX_COMPILED_TABLE_BYTES, MAX_COMPILED_BYTES),
+      script -> script.chunk().bytes());
 
-  private static final class Scripts {
-    final LinkedHashMap<String, Script> bySha = new LinkedHashMap<>(16, 0.75f, true);
-    long bytes;
+  /** What the cache asks its node. The methods take no lock. */
+  public interface Tables {
+    /** Tables with the same owner share one limit for loaded scripts. */
+    int owner(int table);
+
+    Set<Integer> withClients();
   }
 
-  public synchronized @Nullable Script find(int table, String sha) {
-    Scripts scripts = tables.get(table);
-    return scripts == null ? null : scripts.bySha.get(sha);
+  public ScriptCache(Tables tables, long heapBytes) {
+    loaded = new LoadedScripts(tables, heapBytes / HEAP_SHARE);
+    evaluated = new TableLru<>(
+        new TableLru.Bounds(MAX_SCRIPTS, MAX_EVALUATED_TABLE_BYTES, heapBytes / HEAP_SHARE),
+        ScriptSource::bytes);
+  }
+
+  /** For an engine without a server: each table is its own owner, and has no client. */
+  public ScriptCache() {
+    this(new Tables() {
+      @Override
+      public int owner(int table) {
+        return table;
+      }
+
+      @Override
+      public Set<Integer> withClients() {
+        return Set.of();
+      }
+    }, Runtime.getRuntime().maxMemory());
+  }
+
+  /** Null if the script is unknown. Compiles nothing. */
+  public synchronized @Nullable ScriptSource source(int table, String sha) {
+    ScriptSource source = loaded.get(table, sha);
+    return source == null ? evaluated.get(table, sha) : source;
+  }
+
+  /** Null if the script is unknown, or has to be compiled again. */
+  public synchronized @Nullable Script compiled(int table, String sha) {
+    return source(table, sha) == null ? null : compiled.get(table, sha);
   }
 
   /**
    * The script with this text, which is known from now on.
    *
-   * @throws RefusalException it is none
+   * @throws RefusalException it does not compile
    */
-  public Script findOrCompile(int table, byte[] source) {
-    String sha = Sha1.of(source);
-    Script known = find(table, sha);
-    if (known == null) {
-      known = Script.compile(source, sha);
-      add(table, known);
+  public Script findOrCompile(int table, byte[] text) {
+    String sha = Sha1.of(text);
+    Script script = compiled(table, sha);
+    if (script == null) {
+      script = Script.compile(text, sha);
+      add(table, script);
     }
-    return known;
+    return script;
+  }
+
+  /**
+   * Like {@link #findOrCompile}, for a node that only forwards the script. Returns its SHA-1.
+   *
+   * @throws RefusalException it does not compile
+   */
+  public String remember(int table, byte[] text) {
+    String sha = Sha1.of(text);
+    if (source(table, sha) == null) {
+      add(table, Script.compile(text, sha));
+    }
+    return sha;
+  }
+
+  /**
+   * Keeps a script until {@link #clear}, and returns its SHA-1.
+   *
+   * @throws RefusalException it does not compile, or there is no room
+   */
+  public String load(int table, byte[] text) {
+    String sha = Sha1.of(text);
+    ScriptSource known = source(table, sha);
+    keep(table, sha, known == null ? new ScriptSource(Script.compile(text, sha)) : known);
+    return sha;
+  }
+
+  private synchronized void keep(int table, String sha, ScriptSource source) {
+    loaded.add(table, sha, source);
+    evaluated.remove(table, sha);
   }
 
   private synchronized void add(int table, Script script) {
-    Scripts scripts = tables.computeIfAbsent(table, id -> new Scripts());
-    if (scripts.bySha.putIfAbsent(script.sha(), script) != null) {
-      return;
+    if (loaded.get(table, script.sha()) == null) {
+      evaluated.add(table, script.sha(), new ScriptSource(script));
     }
-    count(scripts, script.chunk().bytes());
-    while (scripts.bySha.size() > 1 && (scripts.bySha.size() > MAX_SCRIPTS || scripts.bytes > MAX_BYTES)) {
-      dropOldest(scripts);
-    }
-    // Who has most gives way, and not who came last.
-    while (bytesOfAll > MAX_BYTES_OF_ALL && bytesOfAll > script.chunk().bytes()) {
-      tables.values().stream().filter(each -> each != scripts || each.bySha.size() > 1)
-          .max(Comparator.comparingLong(each -> each.bytes)).ifPresent(this::dropOldest);
-    }
-  }
-
-  private void dropOldest(Scripts scripts) {
-    count(scripts, -scripts.bySha.pollFirstEntry().getValue().chunk().bytes());
-  }
-
-  private void count(Scripts scripts, long bytes) {
-    scripts.bytes += bytes;
-    bytesOfAll += bytes;
+    compiled.add(table, script.sha(), script);
   }
 
   public synchronized void clear(int table) {
-    Scripts gone = tables.remove(table);
-    if (gone != null) {
-      bytesOfAll -= gone.bytes;
-    }
+    loaded.clear(table);
+    evaluated.clear(table);
+    compiled.clear(table);
   }
 }

@@ -105,6 +105,24 @@ class ScriptClusterTest {
   }
 
   @Test
+  void aLoadedScriptStaysAtEveryNodeHoweverManyFollow() throws Exception {
+    RespConnection third = client(3, "one");
+    third.call("SCRIPT", "LOAD", "return 1");
+    for (int i = 0; i < 30; i++) {
+      String large = "return " + i + " --" + "x".repeat(20_000);
+      assertThat(third.call("EVALSHA", third.call("SCRIPT", "LOAD", large).text(), "1", FIRST).number())
+          .isEqualTo(i);
+    }
+    for (int i = 2; i < 1202; i++) {
+      assertThat(third.call("EVAL", "return " + i, "1", FIRST).number()).isEqualTo(i);
+    }
+    for (int node = 1; node <= 3; node++) {
+      assertThat(answer(client(node, "one"), "EVALSHA", SHA, "1", FIRST)).isEqualTo(":1\r\n");
+    }
+    assertThat(answer(third, "SCRIPT", "LOAD", "return 1", "EVICTABLE")).startsWith("-ERR wrong number");
+  }
+
+  @Test
   void aScriptThatTheClientsNodeKnowsIsSentAlongToALeaderThatDoesNot() throws Exception {
     RespConnection third = client(3, "one");
     assertThat(answer(third, "EVAL", "return 1", "1", FIRST)).isEqualTo(":1\r\n");

@@ -79,6 +79,7 @@ import io.pika.node.server.local.LocalBlockedRequests;
 import io.pika.node.server.local.LocalWork;
 import io.pika.node.server.local.RangeCommands;
 import io.pika.node.server.local.RangeRunner;
+import io.pika.node.server.local.ScriptOwners;
 import io.pika.node.server.local.SlotJobs;
 import io.pika.node.server.local.TableLibraries;
 import io.pika.node.server.local.ThreadPools;
@@ -155,7 +156,7 @@ public final class NodeServer implements AutoCloseable {
   private final KeyCounts keyCounts;
   private final KeyCountsByType keyCountsByType;
   private final TableLibraries libraries;
-  private final ScriptCache scriptCache = new ScriptCache();
+  private final ScriptCache scriptCache;
   private final ScriptingCommands scripting;
   private final FollowerReads copyReads;
   private final ReplicaServer replicas;
@@ -187,6 +188,8 @@ public final class NodeServer implements AutoCloseable {
     this.keyEvents = new KeyEvents(pubSub, eventSettings);
     ScriptRunner runner = scriptRunner(settings);
     this.libraries = new TableLibraries(parts.topology(), runner.libraries());
+    this.scriptCache = new ScriptCache(new ScriptOwners(parts.topology(), connections::tables),
+        Runtime.getRuntime().maxMemory());
     Scripts scripts = new Scripts(scriptCache, runner, this::slots, libraries,
         new ScriptAuthorizer(users, accessLog, statistics));
     this.scripting = scriptingCommands(runner);

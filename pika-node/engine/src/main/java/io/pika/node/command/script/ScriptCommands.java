@@ -9,6 +9,7 @@ import io.pika.node.script.Program;
 import io.pika.node.script.Script;
 import io.pika.node.script.ScriptFlag;
 import io.pika.node.script.ScriptRunner;
+import io.pika.node.script.ScriptSource;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.proxy.protocol.Args;
@@ -121,9 +122,12 @@ public final class ScriptCommands {
   private Reply eval(Args args, Slot slot) {
     byte[] source = args.takeBytes();
     int keyCount = keyCount(args, args.takeLong());
+    return run(compile(source, slot), keyCount, args, slot);
+  }
+
+  private Script compile(byte[] source, Slot slot) {
     slot.keys.work(source.length / TEXT_BYTES_OF_WORK);
-    Script script = scripts.cache().findOrCompile(slot.table(), source);
-    return run(script, keyCount, args, slot);
+    return scripts.cache().findOrCompile(slot.table(), source);
   }
 
   private Reply evalSha(Args args, Slot slot) {
@@ -132,9 +136,13 @@ public final class ScriptCommands {
       throw new RefusalException(NO_SCRIPT);
     }
     int keyCount = keyCount(args, args.takeLong());
-    Script script = scripts.cache().find(slot.table(), sha);
+    Script script = scripts.cache().compiled(slot.table(), sha);
     if (script == null) {
-      throw new RefusalException(NO_SCRIPT);
+      ScriptSource source = scripts.cache().source(slot.table(), sha);
+      if (source == null) {
+        throw new RefusalException(NO_SCRIPT);
+      }
+      script = compile(source.text(), slot);
     }
     return run(script, keyCount, args, slot);
   }

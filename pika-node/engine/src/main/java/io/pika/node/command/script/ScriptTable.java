@@ -1,5 +1,6 @@
 package io.pika.node.command.script;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.node.script.ScriptCache;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
@@ -12,6 +13,7 @@ import java.util.Locale;
 
 /** SCRIPT, but for KILL: the scripts that one node knows of a table. Any thread. */
 public final class ScriptTable {
+  private static final String EVICTABLE = "EVICTABLE";
   private static final List<String> HELP = List.of(
       "SCRIPT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
       "DEBUG (YES|SYNC|NO)",
@@ -42,7 +44,7 @@ public final class ScriptTable {
     SubCommand subCommand = request.subCommand();
     Args args = new Args(request, 2);
     return switch (subCommand) {
-      case SCRIPT_LOAD -> load(table, args.takeBytes());
+      case SCRIPT_LOAD -> load(table, args);
       case SCRIPT_EXISTS -> exists(table, args);
       case SCRIPT_FLUSH -> flush(table, args);
       case SCRIPT_HELP -> Reply.array(HELP.stream().map(Reply::simple).toList());
@@ -50,14 +52,22 @@ public final class ScriptTable {
     };
   }
 
-  private Reply load(int table, byte[] source) {
-    return Reply.bulk(cache.findOrCompile(table, source).sha());
+  /** Tells another node of a script that EVAL brought. No client can send the third argument, and earlier releases ignore it. */
+  public static Request evictableLoad(byte[] source) {
+    return Request.of(Bytes.of("SCRIPT").array(), Bytes.of("LOAD").array(), source,
+        Bytes.of(EVICTABLE).array());
+  }
+
+  private Reply load(int table, Args args) {
+    byte[] source = args.takeBytes();
+    return Reply.bulk(args.takeIf(EVICTABLE) ? cache.remember(table, source) : cache.load(table, source));
   }
 
   private Reply exists(int table, Args args) {
     List<Reply> found = new ArrayList<>();
     while (args.hasNext()) {
-      found.add(cache.find(table, args.takeText().toLowerCase(Locale.ROOT)) == null ? Reply.ZERO : Reply.ONE);
+      found.add(
+          cache.source(table, args.takeText().toLowerCase(Locale.ROOT)) == null ? Reply.ZERO : Reply.ONE);
     }
     return Reply.array(found);
   }

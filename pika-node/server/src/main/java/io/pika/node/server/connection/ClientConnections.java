@@ -6,10 +6,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +95,11 @@ public final class ClientConnections {
 
   public Stream<OutputBudget.Holder> holders() {
     return byId.values().stream().map(ClientConnection::outputWatch);
+  }
+
+  /** The tables that clients are on. */
+  public Set<Integer> tables() {
+    return byId.values().stream().map(connection -> connection.session().table()).collect(Collectors.toSet());
   }
 
   /** Those that are on a table, the oldest first. */

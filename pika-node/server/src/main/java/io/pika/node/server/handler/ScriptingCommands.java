@@ -9,8 +9,8 @@ import io.pika.node.engine.executor.Workers;
 import io.pika.node.engine.task.Transaction;
 import io.pika.node.notification.pubsub.OtherNodes;
 import io.pika.node.script.RunningScripts;
-import io.pika.node.script.Script;
 import io.pika.node.script.ScriptCache;
+import io.pika.node.script.ScriptSource;
 import io.pika.node.script.Sha1;
 import io.pika.node.server.connection.ClientConnection;
 import io.pika.node.server.connection.PendingReply;
@@ -141,7 +141,7 @@ public final class ScriptingCommands {
       if (command == Command.EVAL || command == Command.EVAL_RO) {
         remember(table, request.arg(1));
       } else if (command == Command.EVALSHA || command == Command.EVALSHA_RO) {
-        Script script = cache.find(table.id(), request.text(1).toLowerCase(Locale.ROOT));
+        ScriptSource script = cache.source(table.id(), request.text(1).toLowerCase(Locale.ROOT));
         if (script != null) {
           return withText(request, script, command == Command.EVALSHA ? Command.EVAL : Command.EVAL_RO);
         }
@@ -186,7 +186,7 @@ public final class ScriptingCommands {
       if (source.length <= MAX_REMEMBERED) {
         compile(table.id(), source);
       }
-    } else if (cache.find(table.id(), Sha1.of(source)) == null && compile(table.id(), source)) {
+    } else if (cache.source(table.id(), Sha1.of(source)) == null && compile(table.id(), source)) {
       broadcast(table.id(), source);
     }
   }
@@ -194,7 +194,7 @@ public final class ScriptingCommands {
   private void broadcast(int table, byte[] source) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     broadcasts.put(table, done);
-    others.ask(table, Request.of(Bytes.of("SCRIPT").array(), Bytes.of("LOAD").array(), source), replies -> {
+    others.ask(table, ScriptTable.evictableLoad(source), replies -> {
       replies.forEach(Reply::release);
       broadcasts.remove(table, done);
       done.complete(true);
@@ -204,20 +204,20 @@ public final class ScriptingCommands {
   /** Returns false for a source that does not compile. The command that brought it reports why. */
   private boolean compile(int table, byte[] source) {
     try {
-      cache.findOrCompile(table, source);
+      cache.remember(table, source);
       return true;
     } catch (RefusalException notAScript) {
       return false;
     }
   }
 
-  private static Request withText(Request request, Script script, Command command) {
+  private static Request withText(Request request, ScriptSource script, Command command) {
     byte[][] words = new byte[request.size()][];
     for (int i = 2; i < words.length; i++) {
       words[i] = request.arg(i);
     }
     words[0] = command.redisName().getBytes(StandardCharsets.US_ASCII);
-    words[1] = script.source();
+    words[1] = script.text();
     return Request.of(words);
   }
 }

@@ -7,7 +7,7 @@ import io.pika.node.command.script.UserScript;
 import io.pika.node.engine.executor.Workers;
 import io.pika.node.script.KeyUse;
 import io.pika.node.script.LibrarySet;
-import io.pika.node.script.Script;
+import io.pika.node.script.ScriptSource;
 import io.pika.node.script.Sha1;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.KeyFinder;
@@ -65,7 +65,7 @@ final class KeyReach {
   }
 
   private KeyUse ofScript(int table, String sha) {
-    Script script = scripts.cache().find(table, sha);
+    ScriptSource script = scripts.cache().source(table, sha);
     return script == null ? KeyUse.ANY : script.keyUse();
   }
 
