@@ -52,6 +52,7 @@ import io.pika.core.text.SecretText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -80,53 +81,77 @@ public final class PikaCommand implements Runnable {
 
   private PikaCommand() {}
 
+  /** Runs one command line. Building all commands by reflection takes longer than most of them run, so it builds only the named one. */
+  public static int execute(Surroundings surroundings, String... arguments) {
+    List<Object> all = commands(surroundings);
+    List<Object> named = all.stream()
+        .filter(command -> arguments.length > 0 && runsAlone(command, arguments[0])).toList();
+    return create(surroundings, named.isEmpty() ? all : named).execute(arguments);
+  }
+
+  private static boolean runsAlone(Object command, String name) {
+    return !(command instanceof CompletionCommand)
+        && Objects.requireNonNull(command.getClass().getAnnotation(Command.class)).name().equals(name);
+  }
+
   /** The whole command line, ready to execute. */
   public static CommandLine create(Surroundings surroundings) {
+    return create(surroundings, commands(surroundings));
+  }
+
+  private static List<Object> commands(Surroundings surroundings) {
+    return List.of(
+        new UpCommand(surroundings),
+        new DownCommand(surroundings),
+        new RestartCommand(surroundings),
+        new ServerCommand(surroundings),
+        new ComputeTicketCommand(surroundings),
+        new StatusCommand(surroundings),
+        new TopCommand(surroundings),
+        new DoctorCommand(surroundings),
+        new LogsCommand(surroundings),
+        new TableCommands(surroundings),
+        new UserCommands(surroundings),
+        new TenantCommands(surroundings),
+        new UsageCommand(surroundings),
+        new EncryptionCommands(surroundings),
+        new RevisionCommands(surroundings),
+        new RegionCommands(surroundings),
+        new NodeCommands(surroundings),
+        new ServerlessCommand(surroundings),
+        new RaftCommand(surroundings),
+        new RecoverCommand(surroundings),
+        new UpgradeCommands(surroundings),
+        new FailoverCommands(surroundings),
+        new SlotCommands(surroundings),
+        new KeyRangeCommands(surroundings),
+        new BalancingCommand(surroundings),
+        new RebalanceCommand(surroundings),
+        new JobCommands(surroundings),
+        new BackupCommands(surroundings),
+        new TokenCommands(surroundings),
+        new AccountCommands(surroundings),
+        new AuditCommand(surroundings),
+        new TimelineCommand(surroundings),
+        new HistoryCommand(surroundings),
+        new ShellCommand(surroundings),
+        new ImportCommand(surroundings),
+        new ExportCommand(surroundings),
+        new MetaCommands(surroundings),
+        new WatchCommand(surroundings, PikaCommand::create),
+        new CompletionCommand(surroundings),
+        new VersionCommand(surroundings));
+  }
+
+  private static CommandLine create(Surroundings surroundings, List<Object> commands) {
     CommandLine root = new CommandLine(new PikaCommand());
-    root.addSubcommand(new UpCommand(surroundings));
-    root.addSubcommand(new DownCommand(surroundings));
-    root.addSubcommand(new RestartCommand(surroundings));
-    root.addSubcommand(new ServerCommand(surroundings));
-    root.addSubcommand(new ComputeTicketCommand(surroundings));
-    root.addSubcommand(new StatusCommand(surroundings));
-    root.addSubcommand(new TopCommand(surroundings));
-    root.addSubcommand(new DoctorCommand(surroundings));
-    root.addSubcommand(new LogsCommand(surroundings));
-    root.addSubcommand(new TableCommands(surroundings));
-    Objects.requireNonNull(root.getSubcommands().get("table"))
-        .addSubcommand(new RelocateCommand(surroundings))
-        .addSubcommand(new ReadConsistencyCommand(surroundings))
-        .addSubcommand(new ScaleCommand(surroundings));
-    root.addSubcommand(new UserCommands(surroundings));
-    root.addSubcommand(new TenantCommands(surroundings));
-    root.addSubcommand(new UsageCommand(surroundings));
-    root.addSubcommand(new EncryptionCommands(surroundings));
-    root.addSubcommand(new RevisionCommands(surroundings));
-    root.addSubcommand(new RegionCommands(surroundings));
-    root.addSubcommand(new NodeCommands(surroundings));
-    root.addSubcommand(new ServerlessCommand(surroundings));
-    root.addSubcommand(new RaftCommand(surroundings));
-    root.addSubcommand(new RecoverCommand(surroundings));
-    root.addSubcommand(new UpgradeCommands(surroundings));
-    root.addSubcommand(new FailoverCommands(surroundings));
-    root.addSubcommand(new SlotCommands(surroundings));
-    root.addSubcommand(new KeyRangeCommands(surroundings));
-    root.addSubcommand(new BalancingCommand(surroundings));
-    root.addSubcommand(new RebalanceCommand(surroundings));
-    root.addSubcommand(new JobCommands(surroundings));
-    root.addSubcommand(new BackupCommands(surroundings));
-    root.addSubcommand(new TokenCommands(surroundings));
-    root.addSubcommand(new AccountCommands(surroundings));
-    root.addSubcommand(new AuditCommand(surroundings));
-    root.addSubcommand(new TimelineCommand(surroundings));
-    root.addSubcommand(new HistoryCommand(surroundings));
-    root.addSubcommand(new ShellCommand(surroundings));
-    root.addSubcommand(new ImportCommand(surroundings));
-    root.addSubcommand(new ExportCommand(surroundings));
-    root.addSubcommand(new MetaCommands(surroundings));
-    root.addSubcommand(new WatchCommand(surroundings, PikaCommand::create));
-    root.addSubcommand(new CompletionCommand(surroundings));
-    root.addSubcommand(new VersionCommand(surroundings));
+    commands.forEach(root::addSubcommand);
+    CommandLine table = root.getSubcommands().get("table");
+    if (table != null) {
+      table.addSubcommand(new RelocateCommand(surroundings))
+          .addSubcommand(new ReadConsistencyCommand(surroundings))
+          .addSubcommand(new ScaleCommand(surroundings));
+    }
     root.getCommandSpec().version("pika " + surroundings.version());
     Screen screen = surroundings.screen();
     root.setOut(screen.out());

@@ -33,7 +33,7 @@ public final class PikaMain {
     Surroundings surroundings = new Surroundings(screen, environment, home, java, System.in, System.out,
         PikaMain::ask,
         version());
-    System.exit(PikaCommand.create(surroundings).execute(arguments));
+    System.exit(PikaCommand.execute(surroundings, arguments));
   }
 
   private static Charset charset() {

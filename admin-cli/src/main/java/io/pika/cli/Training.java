@@ -143,7 +143,7 @@ final class Training {
     if (!command.contains("--help")) {
       whole.addAll(List.of("--dir", directory.toString()));
     }
-    PikaCommand.create(surroundings).execute(whole.toArray(String[]::new));
+    PikaCommand.execute(surroundings, whole.toArray(String[]::new));
   }
 
   /** Without haste: each writes its cache before it ends. Compute goes last, because a running manager would kill or replace it. */

@@ -67,17 +67,21 @@ class PikaCommandTest {
   }
 
   private CommandLine commandLine() {
+    return PikaCommand.create(surroundings());
+  }
+
+  private Surroundings surroundings() {
     Screen screen = new Screen(new PrintWriter(out), new PrintWriter(err), Screen.TerminalTraits.NONE);
-    return PikaCommand.create(new Surroundings(screen, environment, temporary, Path.of("/java"),
+    return new Surroundings(screen, environment, temporary, Path.of("/java"),
         new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), OutputStream.nullOutputStream(),
         question -> typedSecrets.poll(),
-        "1.2"));
+        "1.2");
   }
 
   private int run(String... arguments) {
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
-    return commandLine().execute(arguments);
+    return PikaCommand.execute(surroundings(), arguments);
   }
 
   @Test

@@ -39,7 +39,7 @@ final class UrlLoginTest {
       String line = "shell " + arguments.replace("HOST", "acme.localhost:" + node.address().port())
           + " GET k";
 
-      assertThat(PikaCommand.create(surroundings).execute(line.split(" "))).isZero();
+      assertThat(PikaCommand.execute(surroundings, line.split(" "))).isZero();
       assertThat(String.join(", ", node.asked).replace("ACL WHOAMI, ", "")).isEqualTo(login + ", GET k");
     }
   }

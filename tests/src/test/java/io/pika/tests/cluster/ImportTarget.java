@@ -69,10 +69,10 @@ final class ImportTarget {
   private String run(int exitCode, InputStream input, String... arguments) {
     StringWriter output = new StringWriter();
     Screen screen = new Screen(new PrintWriter(output), new PrintWriter(output), Screen.TerminalTraits.NONE);
-    int actual = PikaCommand
-        .create(new Surroundings(screen, Map.of(), directory, Path.of("java"), input,
-            OutputStream.nullOutputStream(), question -> null, "test"))
-        .execute(command(arguments).toArray(String[]::new));
+    int actual = PikaCommand.execute(
+        new Surroundings(screen, Map.of(), directory, Path.of("java"), input,
+            OutputStream.nullOutputStream(), question -> null, "test"),
+        command(arguments).toArray(String[]::new));
     assertThat(actual).as("%s", output).isEqualTo(exitCode);
     return output.toString();
   }

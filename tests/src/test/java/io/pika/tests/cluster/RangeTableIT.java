@@ -230,9 +230,8 @@ final class RangeTableIT {
     Map<String, String> environment = Map.of("PIKA_MANAGER",
         "http://127.0.0.1:" + cluster.manager().setting("port"),
         "PIKA_TOKEN", cluster.adminToken());
-    int exitCode = PikaCommand.create(new Surroundings(screen, environment, directory, Path.of("java"),
-        InputStream.nullInputStream(), OutputStream.nullOutputStream(), _ -> null, "test"))
-        .execute(arguments);
+    int exitCode = PikaCommand.execute(new Surroundings(screen, environment, directory, Path.of("java"),
+        InputStream.nullInputStream(), OutputStream.nullOutputStream(), _ -> null, "test"), arguments);
     assertThat(exitCode).as("%s", output).isZero();
     return output.toString();
   }

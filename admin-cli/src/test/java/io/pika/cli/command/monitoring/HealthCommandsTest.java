@@ -91,8 +91,8 @@ final class HealthCommandsTest {
   private int run(String line) {
     output.getBuffer().setLength(0);
     PrintWriter writer = new PrintWriter(output);
-    return PikaCommand.create(new Surroundings(new Screen(writer, writer, Screen.TerminalTraits.NONE),
+    return PikaCommand.execute(new Surroundings(new Screen(writer, writer, Screen.TerminalTraits.NONE),
         Map.of("PIKA_MANAGER", url), checkout, Path.of("/java"), InputStream.nullInputStream(),
-        OutputStream.nullOutputStream(), _ -> null, "1.2")).execute(line.split(" "));
+        OutputStream.nullOutputStream(), _ -> null, "1.2"), line.split(" "));
   }
 }

@@ -132,8 +132,8 @@ class StartCommandsTest {
   private int run(String... arguments) {
     output.getBuffer().setLength(0);
     PrintWriter writer = new PrintWriter(output);
-    return PikaCommand.create(new Surroundings(new Screen(writer, writer, Screen.TerminalTraits.NONE),
+    return PikaCommand.execute(new Surroundings(new Screen(writer, writer, Screen.TerminalTraits.NONE),
         Map.of("MALLOC_ARENA_MAX", "7"), home, Path.of("/java"), InputStream.nullInputStream(),
-        OutputStream.nullOutputStream(), _ -> null, "1")).execute(arguments);
+        OutputStream.nullOutputStream(), _ -> null, "1"), arguments);
   }
 }

@@ -249,9 +249,9 @@ final class ServerlessCommandsTest {
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
     Screen screen = new Screen(new PrintWriter(out), new PrintWriter(err), Screen.TerminalTraits.NONE);
-    return PikaCommand
-        .create(new Surroundings(screen, Map.of("PIKA_MANAGER", manager.url()), checkout, Path.of("/java"),
-            InputStream.nullInputStream(), OutputStream.nullOutputStream(), question -> null, "1.2"))
-        .execute(line.split(" "));
+    return PikaCommand.execute(
+        new Surroundings(screen, Map.of("PIKA_MANAGER", manager.url()), checkout, Path.of("/java"),
+            InputStream.nullInputStream(), OutputStream.nullOutputStream(), question -> null, "1.2"),
+        line.split(" "));
   }
 }

@@ -96,9 +96,9 @@ final class TenantCommandsTest {
   private int run(String line) {
     out.getBuffer().setLength(0);
     Screen screen = new Screen(new PrintWriter(out), new PrintWriter(err), Screen.TerminalTraits.NONE);
-    return PikaCommand
-        .create(new Surroundings(screen, Map.of("PIKA_MANAGER", manager.url()), checkout, Path.of("/java"),
-            InputStream.nullInputStream(), OutputStream.nullOutputStream(), _ -> null, "1.2"))
-        .execute(line.split(" "));
+    return PikaCommand.execute(
+        new Surroundings(screen, Map.of("PIKA_MANAGER", manager.url()), checkout, Path.of("/java"),
+            InputStream.nullInputStream(), OutputStream.nullOutputStream(), _ -> null, "1.2"),
+        line.split(" "));
   }
 }
