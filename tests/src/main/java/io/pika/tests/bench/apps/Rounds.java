@@ -4,6 +4,7 @@ import io.pika.tests.bench.load.Distribution;
 import io.pika.tests.bench.load.Extent;
 import io.pika.tests.bench.load.SequentialDraw;
 import io.pika.tests.bench.run.Median;
+import io.pika.tests.bench.run.Turns;
 import io.pika.tests.bench.server.ProcessFigures;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,7 +15,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Runs cases on all sides in alternating turns, and prints a Markdown row for each. */
+/** Runs cases on all sides in {@link Turns}, and prints a Markdown row for each. */
 public final class Rounds {
   private static final Duration WARM_UP_TURN = Duration.ofSeconds(2);
   /** A side is warm once its JIT compiler uses less CPU time than this during a warm-up turn. */
@@ -74,7 +75,7 @@ public final class Rounds {
 
   /** One turn of each side, without a warm-up. */
   public Rates once(String title, Run run) throws IOException, InterruptedException {
-    return print(title, new Rates(List.of(round(run, 0))));
+    return print(title, new Rates(Turns.alternate(sides, 1, (side, _) -> turn(run, side, 0))));
   }
 
   public void measure(String title, Traffic traffic, int keys, int members)
@@ -95,33 +96,25 @@ public final class Rounds {
         warmUp(side, run);
       }
     }
-    List<List<Double>> rates = new ArrayList<>();
-    for (int round = 1; round <= timing.rounds(); round++) {
-      rates.add(round(run, round));
-    }
-    return print(title, new Rates(rates));
+    return print(title,
+        new Rates(Turns.alternate(sides, timing.rounds(), (side, round) -> turn(run, side, round))));
   }
 
   private void warmUp(Side side, Run run) throws IOException, InterruptedException {
     List<Long> pids = side.target().pids();
-    for (int turn = 0; WARM_UP_TURN.multipliedBy(turn).compareTo(timing.warmUp()) < 0; turn++) {
+    Turns.warmUp(Math.ceilDiv(timing.warmUp().toMillis(), WARM_UP_TURN.toMillis()), turn -> {
       double before = ProcessFigures.compilerSeconds(pids);
       run.rate(side, WARM_UP_TURN, -turn);
-      if (turn > 0 && ProcessFigures.compilerSeconds(pids) - before < WARM_COMPILER_SECONDS) {
-        break;
-      }
-    }
+      return ProcessFigures.compilerSeconds(pids) - before;
+    }, compiling -> compiling.size() > 1 && compiling.getLast() < WARM_COMPILER_SECONDS);
     side.rest();
   }
 
-  private List<Double> round(Run run, int round) throws IOException, InterruptedException {
-    List<Double> rates = new ArrayList<>();
-    for (Side side : sides) {
-      rates.add(run.rate(side, timing.turn(), round));
-      side.rest();
-      run.rested(side);
-    }
-    return rates;
+  private double turn(Run run, Side side, int round) throws IOException, InterruptedException {
+    double rate = run.rate(side, timing.turn(), round);
+    side.rest();
+    run.rested(side);
+    return rate;
   }
 
   public void memory() throws IOException {

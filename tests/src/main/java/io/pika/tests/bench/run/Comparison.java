@@ -3,13 +3,9 @@ package io.pika.tests.bench.run;
 import io.pika.tests.bench.load.Pace;
 import io.pika.tests.bench.server.Target;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Two servers at the same things, in turn. What disturbs the machine for longer than a round disturbs both; what does so for
- * shorter makes one ratio of several wrong, and the median does not see it.
- */
+/** Runs the cases of a plan on two servers, in {@link Turns}. */
 public final class Comparison implements AutoCloseable {
   private static final int WARM_UP_TURNS_LEAST = 6;
   /** As long as turns get faster by this, the compiler is still at work. */
@@ -72,10 +68,8 @@ public final class Comparison implements AutoCloseable {
   /** With each pipeline anew: requests that come singly take other ways than those that come together. */
   private void warmUp(Case subject) throws IOException, InterruptedException {
     for (Contestant each : List.of(ours, theirs)) {
-      List<Double> rates = new ArrayList<>();
-      while (rates.size() < plan.warmUpTurns() && isGettingFaster(rates)) {
-        rates.add(each.warmUp(subject, -1 - rates.size()));
-      }
+      Turns.warmUp(plan.warmUpTurns(), turn -> each.warmUp(subject, -1 - turn),
+          rates -> !isGettingFaster(rates));
       each.rest();
     }
   }
@@ -92,18 +86,15 @@ public final class Comparison implements AutoCloseable {
 
   private Measurement measure(Case subject, double rate) throws IOException, InterruptedException {
     Pace pace = rate == 0 ? Pace.CLOSED : Pace.rate(rate, subject.pipeline());
-    List<Turn> ourTurns = new ArrayList<>();
-    List<Turn> theirTurns = new ArrayList<>();
     // A round that does not count: at another pace, or after a rest, other code runs, in a server and in the load, and is compiled first.
     if (plan.warmUpTurns() > 0) {
       ours.turn(subject, pace, RunPlan.WARM_UP_TURN, 0);
       theirs.turn(subject, pace, RunPlan.WARM_UP_TURN, 0);
     }
-    for (int round = 1; round <= plan.rounds(); round++) {
-      ourTurns.add(ours.turn(subject, pace, plan.turn(), round));
-      theirTurns.add(theirs.turn(subject, pace, plan.turn(), round));
-    }
-    return new Measurement(subject, rate, Figures.of(ourTurns), Figures.of(theirTurns));
+    List<List<Turn>> rounds = Turns.alternate(List.of(ours, theirs), plan.rounds(),
+        (side, round) -> side.turn(subject, pace, plan.turn(), round));
+    return new Measurement(subject, rate, Figures.of(rounds.stream().map(List::getFirst).toList()),
+        Figures.of(rounds.stream().map(List::getLast).toList()));
   }
 
   @Override
