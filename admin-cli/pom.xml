@@ -10,6 +10,11 @@
   <artifactId>admin-cli</artifactId>
   <description>The command line, and the local cluster behind ./pika up.</description>
 
+  <properties>
+    <!-- No other module can be built while these tests run. -->
+    <test.processes>2</test.processes>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.pika</groupId><artifactId>pika-core</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.pika</groupId><artifactId>pika-manager</artifactId><version>${project.version}</version></dependency>

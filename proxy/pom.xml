@@ -10,6 +10,11 @@
   <artifactId>proxy</artifactId>
   <description>RESP, the command table, slot hashing, routing; the gateway grows from it.</description>
 
+  <properties>
+    <!-- No other module can be built while these tests run. -->
+    <test.processes>2</test.processes>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.pika</groupId><artifactId>pika-core</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,6 +28,10 @@ final class RolloutAndRegions {
 
   void run() throws Exception {
     Walkthrough revisions = new Walkthrough("docs/upgrading.md", pika, base);
+    revisions.runThrough("./pika up");
+    // A dozen compute processes start here. The quick start's test covers their rehearsal.
+    Files.writeString(pika.dir().resolve("etc/compute.yaml"), "compute-rehearsal: 0s\n",
+        StandardOpenOption.APPEND);
     revisions.runUntil("revision add");
     pika.succeed("tenant", "create", "canary-18", "--password", "canary-18-secret");
     try (RespConnection acme = logIn("acme");
