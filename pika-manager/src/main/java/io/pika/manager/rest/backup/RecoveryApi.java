@@ -78,7 +78,7 @@ public final class RecoveryApi {
     for (Entry entry : chosen) {
       ObjectNode view = view(after, entry);
       Optional.ofNullable(jobs.get(entry.prefix())).map(term.state()::job)
-          .ifPresent(job -> view.set("job", Views.job(term, job)));
+          .ifPresent(job -> view.set("job", Call.tree(Views.job(term, job))));
       tables.add(view);
     }
     call.answer(done ? 200 : 202, json);

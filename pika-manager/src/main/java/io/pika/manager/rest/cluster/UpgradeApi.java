@@ -41,7 +41,8 @@ public final class UpgradeApi {
     ObjectNode json = Call.object().put("featureLevel", level).put("maxFeatureLevel", FeatureLevel.MAX)
         .put("finalized", finalized).put("canFinalize", !finalized && reason.isEmpty()).put("reason", reason);
     term.state().nodes().stream()
-        .map(node -> Views.node(term, node).retain("id", "name", "state", "softwareVersion", "featureLevel"))
+        .map(node -> Call.tree(Views.node(term, node))
+            .retain("id", "name", "state", "softwareVersion", "featureLevel"))
         .forEach(json.putArray("nodes")::add);
     return json;
   }

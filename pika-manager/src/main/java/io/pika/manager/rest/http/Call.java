@@ -1,5 +1,6 @@
 package io.pika.manager.rest.http;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.javalin.http.Context;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.request.Expected;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -23,7 +25,9 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Call {
   public static final JsonMapper JSON = JsonMapper.builder()
       .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-      .build();
+      .changeDefaultPropertyInclusion(all -> all.withValueInclusion(JsonInclude.Include.NON_NULL))
+      .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
+      .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY).build();
   private static final int MAX_BODY_BYTES = 64 << 10;
   private static final int MAX_WAIT_SECONDS = 60;
 
@@ -207,8 +211,13 @@ public final class Call {
     LoginCookie.remove(exchange.context(), term);
   }
 
-  public void answer(int status, JsonNode body) {
-    exchange.answer(status, body);
+  /** The body is JSON, or records that may be in lists and maps. */
+  public void answer(int status, Object body) {
+    exchange.answer(status, body instanceof JsonNode json ? json : tree(body));
+  }
+
+  public static ObjectNode tree(Object body) {
+    return JSON.valueToTree(body);
   }
 
   public void answerCsv(String fileName, String text) {

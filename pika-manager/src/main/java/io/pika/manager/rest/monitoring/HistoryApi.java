@@ -7,6 +7,7 @@ import io.pika.manager.history.Recorder;
 import io.pika.manager.history.Series;
 import io.pika.manager.history.Subject;
 import io.pika.manager.plan.Alert;
+import io.pika.manager.rest.body.ClusterBody;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.Route;
@@ -21,6 +22,7 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.DoubleStream;
@@ -185,25 +187,16 @@ public final class HistoryApi {
   }
 
   ObjectNode alerts(CallerViews views) {
-    ObjectNode json = Call.object();
-    ArrayNode list = json.putArray("alerts");
-    for (AlertBook.Standing standing : views.caller().isTenant()
-        ? alertsOfTenant(views)
-        : recorder.alerts()) {
-      Alert alert = standing.alert();
-      ObjectNode one = list.addObject().put("code", Views.word(alert.code()))
-          .put("severity", Views.word(alert.code().severity())).put("text", alert.text())
-          .put("hint", alert.hint())
-          .put("since", Instant.ofEpochMilli(standing.sinceMs()).toString());
-      if (alert.node() != 0) {
-        one.put("node", alert.node());
-      }
-      TableRecord table = views.term().state().table(alert.table());
-      if (table != null) {
-        one.put("table", views.caller().visibleName(table.name()));
-      }
-    }
-    return json;
+    List<AlertBook.Standing> all = views.caller().isTenant() ? alertsOfTenant(views) : recorder.alerts();
+    return Call.tree(Map.of("alerts", all.stream().map(standing -> view(views, standing)).toList()));
+  }
+
+  private static ClusterBody.Alert view(CallerViews views, AlertBook.Standing standing) {
+    Alert alert = standing.alert();
+    TableRecord table = views.term().state().table(alert.table());
+    return new ClusterBody.Alert(Views.word(alert.code()), Views.word(alert.code().severity()), alert.text(),
+        alert.hint(), Views.time(standing.sinceMs()), alert.node() == 0 ? null : alert.node(),
+        table == null ? null : views.caller().visibleName(table.name()));
   }
 
   /** The recorder's list is bounded and may lack them; such an alert is dated to the current hour. */

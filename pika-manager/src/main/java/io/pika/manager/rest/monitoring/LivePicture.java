@@ -2,6 +2,7 @@ package io.pika.manager.rest.monitoring;
 
 import io.pika.manager.control.Term;
 import io.pika.manager.history.Occurrence;
+import io.pika.manager.rest.body.ClusterBody;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.view.CallerViews;
 import io.pika.manager.rest.view.Views;
@@ -34,7 +35,7 @@ final class LivePicture {
 
   private final Term term;
   private final CallerViews views;
-  private final Function<Term, ObjectNode> cluster;
+  private final Function<Term, ClusterBody> cluster;
   private final HistoryApi history;
   private long toldUpTo;
   /** Of what was shown, by kind and id. */
@@ -56,7 +57,7 @@ final class LivePicture {
   record Event(String name, String data, long id) {}
 
   /** @param toldUpTo id of the newest occurrence that the reader knows */
-  LivePicture(CallerViews views, Function<Term, ObjectNode> cluster, HistoryApi history, long toldUpTo) {
+  LivePicture(CallerViews views, Function<Term, ClusterBody> cluster, HistoryApi history, long toldUpTo) {
     this.term = views.term();
     this.views = views;
     this.cluster = cluster;
@@ -78,7 +79,8 @@ final class LivePicture {
     return events;
   }
 
-  private void add(List<Event> events, String kind, long id, ObjectNode json) {
+  private void add(List<Event> events, String kind, long id, Object body) {
+    ObjectNode json = Call.tree(body);
     String data = json.toString();
     // How long a node is silent grows by itself: that alone is no news.
     String compared = kind.equals("node") ? json.without("silentMs").toString() : data;

@@ -22,6 +22,7 @@ import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.NodeChannels;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
@@ -82,9 +83,7 @@ public final class BranchesApi {
 
   private static void tree(Call call) {
     call.allowQuery();
-    call.answer(200,
-        Call.object().set("tables",
-            CallerViews.of(call).branches(LineageViews.family(call.term().state(), Lookup.table(call)))));
+    call.answer(200, Map.of("tables", LineageViews.family(CallerViews.of(call), Lookup.table(call))));
   }
 
   private void timeline(Call call) {
@@ -102,9 +101,8 @@ public final class BranchesApi {
     ArrayNode points = json.putArray("points");
     window.getTimelineList().forEach(point -> points.addObject().put("at", Views.time(point.getTimeMs()))
         .put("writtenBytes", point.getWrittenBytes()));
-    call.answer(200,
-        json.set("branches",
-            CallerViews.of(call).branches(LineageViews.children(call.term().state(), table))));
+    json.set("branches", Call.JSON.valueToTree(LineageViews.children(CallerViews.of(call), table)));
+    call.answer(200, json);
   }
 
   private static TableRecord source(Call call) {

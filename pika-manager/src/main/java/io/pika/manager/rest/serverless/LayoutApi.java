@@ -7,7 +7,7 @@ import io.pika.manager.rest.http.JsonFields;
 import io.pika.manager.rest.http.Route;
 import io.pika.manager.rest.input.Lookup;
 import io.pika.manager.rest.job.StateChanges;
-import io.pika.manager.rest.view.LayoutViews;
+import io.pika.manager.rest.view.ServerlessViews;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.TableRecord;
@@ -32,8 +32,8 @@ public final class LayoutApi {
     Duration timeout = call.patience();
     int id = Lookup.table(call).id();
     StateChanges.decide(call, new Request.Relocate(id, from, to, "requested by an operator"));
-    TableRecord table = ServerlessApi.await(call, id, now -> !LayoutViews.isRelocating(now), timeout);
-    ServerlessApi.answer(call, table, LayoutViews.isRelocating(table)
+    TableRecord table = ServerlessApi.await(call, id, now -> !ServerlessViews.isRelocating(now), timeout);
+    ServerlessApi.answer(call, table, ServerlessViews.isRelocating(table)
         ? call.term().serverless().layouts().waiting().getOrDefault(id,
             "waiting for the new node to take over")
         : "");

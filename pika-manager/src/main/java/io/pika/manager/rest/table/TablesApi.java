@@ -39,7 +39,6 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Tables: what there is, and orders about them, each of which becomes a job. */
@@ -101,14 +100,9 @@ public final class TablesApi {
         page.add(table);
       }
     }
-    ObjectNode json = Call.object();
-    ArrayNode tables = json.putArray("tables");
-    page.stream().limit(limit).forEach(table -> tables.add(CallerViews.of(call).table(table)));
-    if (page.size() > limit) {
-      TableRecord last = page.get(limit - 1);
-      json.put("next", wanted == TableState.DROPPING ? Integer.toString(last.id()) : last.name());
-    }
-    call.answer(200, json);
+    Pages.answer(call, "tables", page,
+        table -> wanted == TableState.DROPPING ? Integer.toString(table.id()) : table.name(),
+        CallerViews.of(call)::table);
   }
 
   /** Here prefix and after may be local or qualified names. */
@@ -157,9 +151,8 @@ public final class TablesApi {
         .map(table -> state.table(table.getKey())).filter(Objects::nonNull);
     Stream<TableRecord> others = state.tablesByName().values().stream()
         .filter(table -> !activities.containsKey(table.id()));
-    ArrayNode tables = Call.object().putArray("tables");
-    Stream.concat(used, others).limit(limit).forEach(table -> tables.add(CallerViews.of(call).table(table)));
-    call.answer(200, Call.object().set("tables", tables));
+    call.answer(200,
+        Map.of("tables", Stream.concat(used, others).limit(limit).map(CallerViews.of(call)::table).toList()));
   }
 
   private void create(Call call) throws InterruptedException {
@@ -222,12 +215,9 @@ public final class TablesApi {
     int slot = call.query("slot", -1, 0, table.slots() - 1);
     ObjectNode json = Call.object().put("table", table.name()).put("tableId", table.id()).put("slots",
         table.slots());
-    ArrayNode ranges = json.putArray("ranges");
-    Views.ranges(call.term(), table).forEach(range -> {
-      if (slot < 0 || range.path("from").asInt() <= slot && slot <= range.path("to").asInt()) {
-        ranges.add(range);
-      }
-    });
+    table.ranges().stream().filter(range -> slot < 0 || (range.from() <= slot && slot <= range.to()))
+        .map(range -> Call.tree(Views.range(call.term(), table, range)))
+        .forEach(json.putArray("ranges")::add);
     call.answer(200, json);
   }
 

@@ -3,6 +3,8 @@ package io.pika.manager.rest.view;
 import io.pika.core.model.TableState;
 import io.pika.core.model.TenantNames;
 import io.pika.manager.control.Term;
+import io.pika.manager.rest.body.JobBody;
+import io.pika.manager.rest.body.TableBody;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.Caller;
 import io.pika.manager.state.job.JobRecord;
@@ -10,7 +12,6 @@ import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import java.util.Set;
 import java.util.stream.Stream;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -32,7 +33,7 @@ public record CallerViews(Term term, Caller caller) {
   }
 
   public ObjectNode table(TableRecord table) {
-    ObjectNode json = Views.table(term, table);
+    ObjectNode json = Call.tree(Views.table(term, table, null));
     if (!caller.isTenant()) {
       return json;
     }
@@ -43,14 +44,14 @@ public record CallerViews(Term term, Caller caller) {
     }
     Lineage lineage = table.details().lineage();
     if (lineage != null && TenantNames.tenantOf(lineage.sourceName()).equals(caller.tenantName())) {
-      json.set("lineage", localize(LineageViews.lineage(term.state(), lineage)));
+      json.set("lineage", Call.tree(localize(LineageViews.lineage(term.state(), lineage))));
     }
     return json;
   }
 
   public ObjectNode wholeTable(TableRecord table) {
     if (!caller.isTenant()) {
-      return Views.wholeTable(term, table);
+      return Call.tree(Views.wholeTable(term, table));
     }
     ObjectNode json = table(table);
     json.putArray("ranges");
@@ -58,18 +59,10 @@ public record CallerViews(Term term, Caller caller) {
     return job == null ? json : json.set("job", job(job));
   }
 
-  public ArrayNode branches(ArrayNode tables) {
-    tables.forEach(table -> localize((ObjectNode) table));
-    return tables;
-  }
-
-  /** Translates the table ids and names in one of the {@link LineageViews}. */
-  private ObjectNode localize(ObjectNode json) {
-    Stream.of("id", "parentId", "sourceId").filter(json::has)
-        .forEach(field -> json.put(field, tableId(json.get(field).asInt())));
-    Stream.of("name", "source").filter(json::has)
-        .forEach(field -> json.put(field, caller.visibleName(json.get(field).asString())));
-    return json;
+  private TableBody.Lineage localize(TableBody.Lineage lineage) {
+    return new TableBody.Lineage(lineage.kind(), caller.visibleName(lineage.source()),
+        lineage.sourceId() == null ? null : tableId(lineage.sourceId()), lineage.sourceDropped(),
+        lineage.at());
   }
 
   /** For a tenant, the database number, or -1 if the table was dropped. */
@@ -101,16 +94,16 @@ public record CallerViews(Term term, Caller caller) {
   }
 
   public ObjectNode job(JobRecord job) {
-    ObjectNode json = Views.job(term, job);
+    JobBody body = Views.job(term, job);
+    ObjectNode json = Call.tree(body);
     if (!caller.isTenant()) {
       return json;
     }
-    String waiting = waiting(json.path("waiting").asString());
     String by = job.origin().by();
     return json.retain(JOB_FIELDS).put("id", jobId(job)).put("table", caller.visibleName(job.name()))
         .put("tableId", subject(job))
         .put("by", TenantNames.isQualified(by) ? caller.visibleName(by) : "manager")
-        .put("error", error(job.error())).put("waiting", waiting);
+        .put("error", error(job.error())).put("waiting", waiting(body.waiting()));
   }
 
   /** Errors from nodes name hosts, objects and cluster-wide ids. */

@@ -1,18 +1,18 @@
 package io.pika.manager.rest.view;
 
 import io.pika.core.model.TableState;
-import io.pika.manager.rest.http.Call;
+import io.pika.manager.rest.body.TableBody;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.rules.TenantTables;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The JSON of a table's origin and of its branch tree. A dropped table is known only from the lineage of its branches. */
 public final class LineageViews {
@@ -20,19 +20,17 @@ public final class LineageViews {
 
   private LineageViews() {}
 
-  static ObjectNode lineage(ClusterState state, Lineage lineage) {
-    ObjectNode json = Call.object().put("kind", Views.word(lineage.kind())).put("source",
-        lineage.sourceName());
-    if (lineage.kind() == Lineage.Kind.BRANCH) {
-      Optional<TableRecord> source = live(state, lineage.sourceId());
-      json.put("sourceId", lineage.sourceId()).put("sourceDropped", source.isEmpty());
-      source.ifPresent(table -> json.put("source", table.name()));
-    }
-    return lineage.atMs() == 0 ? json : json.put("at", Views.time(lineage.atMs()));
+  static TableBody.Lineage lineage(ClusterState state, Lineage lineage) {
+    boolean branch = lineage.kind() == Lineage.Kind.BRANCH;
+    Optional<TableRecord> source = branch ? live(state, lineage.sourceId()) : Optional.empty();
+    return new TableBody.Lineage(Views.word(lineage.kind()),
+        source.map(TableRecord::name).orElse(lineage.sourceName()), branch ? lineage.sourceId() : null,
+        branch ? source.isEmpty() : null, Views.timeUnlessZero(lineage.atMs()));
   }
 
   /** The tree that contains a table. A branch has a higher id than its parent, so one ascending pass finds all of it. */
-  public static ArrayNode family(ClusterState state, TableRecord member) {
+  public static List<TableBody.Branch> family(CallerViews views, TableRecord member) {
+    ClusterState state = views.term().state();
     TableRecord oldest = member;
     Optional<TableRecord> parent = live(state, parentId(oldest));
     while (parent.isPresent()) {
@@ -40,33 +38,34 @@ public final class LineageViews {
       parent = live(state, parentId(oldest));
     }
     int rootId = parentId(oldest) == NO_PARENT ? oldest.id() : parentId(oldest);
-    ArrayNode tables = Call.object().arrayNode().add(rootId == oldest.id()
-        ? node(oldest)
-        : Call.object().put("id", rootId).put("name", lineageOf(oldest).sourceName()).put("dropped", true));
+    List<TableBody.Branch> tables = new ArrayList<>();
+    tables.add(rootId == oldest.id()
+        ? node(views, oldest)
+        : new TableBody.Branch(views.tableId(rootId),
+            views.caller().visibleName(lineageOf(oldest).sourceName()),
+            true, null, null, null, null));
     Set<Integer> ids = new HashSet<>(Set.of(rootId));
     for (TableRecord table : state.tablesOf(member.tenant())) {
       if (table.state() != TableState.DROPPING && ids.contains(parentId(table))) {
         ids.add(table.id());
-        tables.add(node(table));
+        tables.add(node(views, table));
       }
     }
     return tables;
   }
 
-  public static ArrayNode children(ClusterState state, TableRecord parent) {
-    return Call.object().arrayNode().addAll(TenantTables.live(state, parent.tenant()).stream()
+  public static List<TableBody.Branch> children(CallerViews views, TableRecord parent) {
+    return TenantTables.live(views.term().state(), parent.tenant()).stream()
         .filter(table -> parentId(table) == parent.id()).sorted(Comparator.comparing(TableRecord::name))
-        .map(LineageViews::node).toList());
+        .map(table -> node(views, table)).toList();
   }
 
-  private static ObjectNode node(TableRecord table) {
-    ObjectNode json = Call.object().put("id", table.id()).put("name", table.name()).put("dropped", false)
-        .put("state", Views.word(table.state())).put("createdAt", Views.time(table.createdAtMs()));
-    if (parentId(table) != NO_PARENT) {
-      long atMs = lineageOf(table).atMs();
-      json.put("parentId", parentId(table)).put("at", Views.time(atMs == 0 ? table.createdAtMs() : atMs));
-    }
-    return json;
+  private static TableBody.Branch node(CallerViews views, TableRecord table) {
+    boolean root = parentId(table) == NO_PARENT;
+    long atMs = root || lineageOf(table).atMs() == 0 ? table.createdAtMs() : lineageOf(table).atMs();
+    return new TableBody.Branch(views.tableId(table.id()), views.caller().visibleName(table.name()), false,
+        Views.word(table.state()), Views.time(table.createdAtMs()),
+        root ? null : views.tableId(parentId(table)), root ? null : Views.time(atMs));
   }
 
   private static int parentId(TableRecord table) {

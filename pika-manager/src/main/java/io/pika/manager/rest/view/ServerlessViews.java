@@ -1,58 +1,107 @@
 package io.pika.manager.rest.view;
 
+import io.pika.core.model.ComputeLayout;
+import io.pika.core.model.Handover;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.Serverless;
+import io.pika.core.model.Serverless.Phase;
+import io.pika.core.model.SlotRange;
 import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.TableTiering;
 import io.pika.core.rpc.TieringStatus;
 import io.pika.core.settings.HostPort;
+import io.pika.manager.control.LayoutControl;
 import io.pika.manager.control.Term;
-import io.pika.manager.rest.http.Call;
+import io.pika.manager.rest.body.NodeBody;
+import io.pika.manager.rest.body.ServerlessBody;
+import io.pika.manager.rest.body.TableBody;
 import io.pika.manager.rest.input.Durations;
 import io.pika.manager.rest.input.SuspendAfter;
+import io.pika.manager.state.Revisions;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.status.Backlog;
 import io.pika.manager.status.PoolStatus;
+import io.pika.manager.status.PoolStatus.State;
 import io.pika.manager.status.ServerlessStatus;
 import io.pika.manager.status.StorageHealth;
 import io.pika.manager.status.Tiering;
 import io.pika.manager.status.WalGroupHealth;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
+import org.jspecify.annotations.Nullable;
 
 /** The JSON of serverless tables and services. */
 public final class ServerlessViews {
+  private enum Duty {
+    WRITER, READER, TARGET, DEPARTING
+  }
+
   private ServerlessViews() {}
 
-  static ObjectNode table(Term term, TableRecord table, Serverless serverless) {
-    ObjectNode json = Call.object().put("state", Views.word(serverless.phase())).put("epoch", table.epoch())
-        .put("error", serverless.activation().error());
+  static TableBody.Serverless table(Term term, TableRecord table) {
+    Serverless serverless = table.asServerless();
     NodeRecord compute = term.state().node(table.computeNode());
-    if (compute != null) {
-      String name = compute.info().profile().name();
-      json.put("computeNode", compute.id()).put("computeName",
-          name.isEmpty() ? "node " + compute.id() : name);
-    }
     Backlog backlog = Backlog.of(term, table.id(), serverless);
-    json.put("storageNode", serverless.storage().node()).put("walGroup", serverless.walGroup())
-        .put("objectPrefix", serverless.storage().prefix())
-        .put("suspendAfter", SuspendAfter.format(serverless.suspendAfterMs()))
-        .put("suspendAfterMs", serverless.suspendAfterMs())
-        .put("retention", Durations.format(serverless.retentionMs()))
-        .put("retentionMs", serverless.retentionMs())
-        .put("descriptorCurrent", table.details().unpublishedVersion() == 0)
-        .put("retainedWalBytes", backlog.retainedWalBytes())
-        .put("uploadLagBytes", backlog.upload().getLagBytes()).put("uploadLagMs", backlog.upload().getLagMs())
-        .put("uploadError", backlog.upload().getError());
-    new LayoutViews(term, table).addTo(json);
-    endpoint(term).ifPresent(node -> json.put("url", url(node, table)));
-    return json;
+    LayoutControl layouts = term.serverless().layouts();
+    Handover handover = table.layout().handover();
+    return new TableBody.Serverless(Views.word(serverless.phase()), table.epoch(),
+        serverless.activation().error(), compute == null ? null : compute.id(),
+        compute == null ? null : NodeBody.label(compute.info().profile().name(), compute.id()),
+        serverless.storage().node(), serverless.walGroup(), serverless.storage().prefix(),
+        SuspendAfter.format(serverless.suspendAfterMs()), serverless.suspendAfterMs(),
+        Durations.format(serverless.retentionMs()), serverless.retentionMs(),
+        table.details().unpublishedVersion() == 0, backlog.retainedWalBytes(), backlog.upload().getLagBytes(),
+        backlog.upload().getLagMs(), backlog.upload().getError(), table.details().readConsistency().word(),
+        isRelocating(table), layouts.waiting().getOrDefault(table.id(), ""),
+        layouts.error(table.id()), compute(term, table),
+        handover == null ? null : new TableBody.Handover(Views.word(handover.stage()), handover.reason()),
+        endpoint(term).map(node -> url(node, table)).orElse(null),
+        Tiering.ofTable(term, table.id()).map(ServerlessViews::tiering).orElse(null));
+  }
+
+  /** Whether a requested move is outstanding, or a new writer of the active table does not serve yet. */
+  public static boolean isRelocating(TableRecord table) {
+    return !table.layout().evictions().isEmpty()
+        || (table.asServerless().phase() == Phase.ACTIVE && !table.layout().pending().isEmpty());
+  }
+
+  private static List<TableBody.Compute> compute(Term term, TableRecord table) {
+    ComputeLayout layout = table.layout();
+    List<TableBody.Compute> nodes = new ArrayList<>();
+    table.ranges().stream().filter(range -> range.leader() != SlotRange.NO_LEADER)
+        .forEach(range -> nodes.add(node(term, table, range.leader(), Duty.WRITER, range)));
+    layout.readers().forEach(reader -> nodes.add(node(term, table, reader.node(), Duty.READER, null)));
+    layout.targets().forEach(range -> nodes.add(node(term, table, range.leader(), Duty.TARGET, range)));
+    layout.departing().forEach(range -> nodes.add(node(term, table, range.leader(), Duty.DEPARTING, range)));
+    return nodes;
+  }
+
+  private static TableBody.Compute node(Term term, TableRecord table, int id, Duty duty,
+      @Nullable SlotRange range) {
+    boolean ready = switch (duty) {
+      case WRITER -> table.asServerless().phase() == Phase.ACTIVE && !table.layout().pending().contains(id);
+      case READER -> table.layout().readers().stream().anyMatch(each -> each.node() == id && each.ready());
+      case TARGET, DEPARTING -> false;
+    };
+    NodeRecord node = term.state().node(id);
+    TableBody.Lag lag = term.serverless().computeReports().progress(table.id(), id)
+        .filter(_ -> table.layout().followers().contains(id))
+        .map(last -> new TableBody.Lag(last.lagBytes(), last.lagMs(), last.reads())).orElse(null);
+    return new TableBody.Compute(id, Views.word(duty), ready,
+        node == null ? null : node.info().profile().name(), labels(node), lag,
+        range == null ? null : new TableBody.Slots(range.from(), range.to(), range.epoch()));
+  }
+
+  /** Null for a node that was removed a moment ago. */
+  private static ServerlessBody.@Nullable Labels labels(@Nullable NodeRecord node) {
+    return node == null
+        ? null
+        : new ServerlessBody.Labels(node.info().machine(), Revisions.of(node), node.draining());
   }
 
   /** A gateway, preferably a live one. Data nodes also route to serverless tables, so they are the fallback. */
@@ -83,83 +132,64 @@ public final class ServerlessViews {
         + new HostPort(node.host(), tls ? node.tlsPort() : node.clientPort());
   }
 
-  public static ObjectNode status(Term term) {
+  public static ServerlessBody status(Term term) {
     ServerlessStatus status = ServerlessStatus.of(term);
-    ObjectNode json = Call.object();
-    ObjectNode tables = json.putObject("tables");
-    for (Serverless.Phase phase : Serverless.Phase.values()) {
-      tables.put(Views.word(phase), status.count(phase));
-    }
-    json.set("pool", pool(term, status.pool()));
-    json.set("tiering", tiering(Tiering.total(status.storage())));
-    status.walGroups().stream().map(ServerlessViews::walGroup).forEach(json.putArray("walGroups")::add);
-    status.storage().stream().map(server -> storage(term, server)).forEach(json.putArray("storage")::add);
-    term.state().nodes().stream().filter(node -> node.info().has(NodeRole.GATEWAY))
-        .map(node -> Views.node(term, node).retain("id", "name", "state", "host", "clientPort", "tlsPort",
-            "connections"))
-        .forEach(json.putArray("gateways")::add);
-    return json;
+    PoolStatus pool = status.pool();
+    return new ServerlessBody(
+        new ServerlessBody.Phases(status.count(Phase.SUSPENDED), status.count(Phase.WAKING),
+            status.count(Phase.ACTIVE), status.count(Phase.SUSPENDING)),
+        new ServerlessBody.Pool(pool.target(), pool.max(), pool.error(), pool.count(State.IDLE),
+            pool.count(State.STARTING), pool.count(State.ASSIGNED), pool.count(State.SILENT),
+            pool.members().stream().map(member -> member(term, member)).toList()),
+        tiering(Tiering.total(status.storage())),
+        status.walGroups().stream().map(ServerlessViews::walGroup).toList(),
+        status.storage().stream().map(server -> storage(term, server)).toList(),
+        term.state().nodes().stream().filter(node -> node.info().has(NodeRole.GATEWAY))
+            .map(node -> gateway(Views.node(term, node))).toList());
   }
 
-  private static ObjectNode pool(Term term, PoolStatus pool) {
-    ObjectNode json = Call.object().put("target", pool.target()).put("max", pool.max()).put("error",
-        pool.error());
-    for (PoolStatus.State state : PoolStatus.State.values()) {
-      json.put(Views.word(state), pool.count(state));
-    }
-    ArrayNode nodes = json.putArray("nodes");
-    for (PoolStatus.Member member : pool.members()) {
-      ObjectNode node = nodes.addObject().put("id", member.node().id())
-          .put("name", member.node().profile().name())
-          .put("state", Views.word(member.state()));
-      LayoutViews.addLabels(node, term.state().node(member.node().id()));
-      if (!member.tables().isEmpty()) {
-        node.put("table", member.tables().getFirst().name()).put("tenant",
-            TenantNames.tenantOf(member.tables().getFirst().name()));
-        member.tables().stream().map(TableRecord::name).forEach(node.putArray("tables")::add);
-      }
-    }
-    return json;
+  private static ServerlessBody.Member member(Term term, PoolStatus.Member member) {
+    List<String> tables = member.tables().stream().map(TableRecord::name).toList();
+    String first = tables.isEmpty() ? null : tables.getFirst();
+    return new ServerlessBody.Member(member.node().id(), member.node().profile().name(),
+        Views.word(member.state()), labels(term.state().node(member.node().id())), first,
+        first == null ? null : TenantNames.tenantOf(first), first == null ? null : tables);
   }
 
-  private static ObjectNode walGroup(WalGroupHealth health) {
-    ObjectNode json = Call.object().put("id", health.group().id()).put("state", Views.word(health.state()));
-    if (health.leader() != 0) {
-      json.put("leader", health.leader());
-    }
-    health.group().members().forEach(json.putArray("members")::add);
-    health.voters().forEach(json.putArray("voters")::add);
-    return json.put("retainedBytes", health.retainedBytes()).put("tables", health.tables()).put("error",
-        health.error());
+  private static ServerlessBody.WalGroup walGroup(WalGroupHealth health) {
+    return new ServerlessBody.WalGroup(health.group().id(), Views.word(health.state()),
+        health.leader() == 0 ? null : health.leader(), health.group().members(), health.voters(),
+        health.retainedBytes(), health.tables(), health.error());
   }
 
-  private static ObjectNode storage(Term term, StorageHealth server) {
-    return Call.object().put("id", server.node().id()).put("name", server.node().profile().name())
-        .put("state", Views.word(term.reports().of(server.node().id()).health()))
-        .put("objectStore", server.report().getObjectStore()).put("error", server.report().getError())
-        .put("tables", server.tables()).put("uploadLagBytes", server.uploadLagBytes())
-        .put("uploadLagMs", server.uploadLagMs()).set("tiering", tiering(server.report().getTiering()));
+  private static ServerlessBody.Storage storage(Term term, StorageHealth server) {
+    return new ServerlessBody.Storage(server.node().id(), server.node().profile().name(),
+        Views.word(term.reports().of(server.node().id()).health()), server.report().getObjectStore(),
+        server.report().getError(), server.tables(), server.uploadLagBytes(), server.uploadLagMs(),
+        tiering(server.report().getTiering()));
   }
 
-  static ObjectNode tiering(TableTiering table) {
-    return cacheReads(table.getCacheHits(), table.getCacheMisses()).put("hotBytes", table.getCachedBytes())
-        .put("coldBytes", table.getStoredBytes()).put("requestCount", table.getRequests());
+  private static ServerlessBody.Gateway gateway(NodeBody node) {
+    return new ServerlessBody.Gateway(node.id(), node.host(), node.clientPort(), node.tlsPort(), node.state(),
+        node.name(), node.report() == null ? null : node.report().connections());
   }
 
-  private static ObjectNode tiering(TieringStatus status) {
-    ObjectNode json = cacheReads(status.getCacheHits(), status.getCacheMisses())
-        .put("hotBytes", status.getCacheBytes()).put("cacheCapacityBytes", status.getCacheCapacityBytes())
-        .put("coldBytes", status.getStoredBytes()).put("uploadedBytes", status.getUploadedBytes())
-        .put("downloadedBytes", status.getDownloadedBytes())
-        .put("requestCount", status.getRequestsMap().values().stream().mapToLong(Long::longValue).sum());
-    ObjectNode requests = json.putObject("requests");
-    List.of("get", "put", "list", "delete")
-        .forEach(operation -> requests.put(operation, status.getRequestsOrDefault(operation, 0)));
-    return json;
+  private static ServerlessBody.Tiering tiering(TableTiering table) {
+    return new ServerlessBody.Tiering(table.getCacheHits(), table.getCacheMisses(),
+        hitRate(table.getCacheHits(), table.getCacheMisses()), table.getCachedBytes(), null,
+        table.getStoredBytes(), null, null, table.getRequests(), null);
   }
 
-  private static ObjectNode cacheReads(long hits, long misses) {
-    ObjectNode json = Call.object().put("cacheHits", hits).put("cacheMisses", misses);
-    return hits + misses == 0 ? json : json.put("cacheHitRate", (double) hits / (hits + misses));
+  private static ServerlessBody.Tiering tiering(TieringStatus all) {
+    return new ServerlessBody.Tiering(all.getCacheHits(), all.getCacheMisses(),
+        hitRate(all.getCacheHits(), all.getCacheMisses()), all.getCacheBytes(), all.getCacheCapacityBytes(),
+        all.getStoredBytes(), all.getUploadedBytes(), all.getDownloadedBytes(),
+        all.getRequestsMap().values().stream().mapToLong(Long::longValue).sum(),
+        new ServerlessBody.Requests(all.getRequestsOrDefault("get", 0), all.getRequestsOrDefault("put", 0),
+            all.getRequestsOrDefault("list", 0), all.getRequestsOrDefault("delete", 0)));
+  }
+
+  private static @Nullable Double hitRate(long hits, long misses) {
+    return hits + misses == 0 ? null : (double) hits / (hits + misses);
   }
 }
