@@ -1,5 +1,6 @@
 package io.pika.cli.api;
 
+import io.pika.manager.rest.body.NodeBody;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -76,6 +77,14 @@ public final class ManagerApi {
   /** A CSV response is returned as one string node. */
   public JsonNode get(String path) throws ApiException, InterruptedException {
     return call(new Order("GET", path, null, ""));
+  }
+
+  public <T> T get(String path, Class<T> record) throws ApiException, InterruptedException {
+    return Bodies.read(get(path), record);
+  }
+
+  public List<NodeBody> nodes() throws ApiException, InterruptedException {
+    return Bodies.list(get("/nodes").path("nodes"), NodeBody.class);
   }
 
   /** All pages of a list, as one answer with one list in it. */

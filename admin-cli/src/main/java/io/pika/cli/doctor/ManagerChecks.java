@@ -1,11 +1,15 @@
 package io.pika.cli.doctor;
 
 import io.pika.cli.api.ApiException;
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.show.Cells;
+import io.pika.manager.rest.body.ClusterBody;
+import io.pika.manager.rest.body.NodeBody;
+import io.pika.manager.rest.body.TableBody;
 import java.util.ArrayList;
 import java.util.List;
-import tools.jackson.databind.JsonNode;
+import java.util.Objects;
 
 /** What the manager knows: leases of the nodes, its alerts, tables that are not served. */
 public final class ManagerChecks {
@@ -18,17 +22,18 @@ public final class ManagerChecks {
   public List<Finding> look() throws InterruptedException {
     List<Finding> findings = new ArrayList<>();
     try {
-      JsonNode nodes = api.get("/nodes").path("nodes");
+      List<NodeBody> nodes = api.nodes();
       findings.add(Finding.ok("manager", "answers at " + api.base()));
-      nodes.forEach(node -> {
-        if (node.path("state").asString("").equals("alive") && node.path("trouble").asString("").isEmpty()) {
-          findings.add(Finding.ok("node " + node.path("id").asString(),
-              "is alive and holds " + Cells.count(node.path("keys").asLong(0), "keys"))
-              .labelled(Cells.nodeName(node)));
+      for (NodeBody node : nodes) {
+        NodeBody.Report report = node.report();
+        if (node.isAlive() && (report == null || report.trouble().isEmpty())) {
+          String keys = Cells.count(report == null ? 0 : report.keys(), "keys");
+          findings.add(Finding.ok("node " + node.id(), "is alive and holds " + keys).labelled(node.label()));
         }
-      });
-      api.get("/alerts").path("alerts").forEach(alert -> findings.add(named(finding(alert), alert, nodes)));
-      findings.addAll(tables(api.list("/tables", "tables").path("tables")));
+      }
+      Bodies.list(api.get("/alerts").path("alerts"), ClusterBody.Alert.class)
+          .forEach(alert -> findings.add(finding(alert, nodes)));
+      findings.addAll(tables(Bodies.list(api.list("/tables", "tables").path("tables"), TableBody.class)));
     } catch (ApiException trouble) {
       findings.add(Finding.fail("manager", String.valueOf(trouble.getMessage()), switch (trouble.kind()) {
         case UNREACHABLE, BROKEN -> "if it should be running, see ./pika logs manager";
@@ -40,31 +45,25 @@ public final class ManagerChecks {
   }
 
   /** What the manager finds wrong is judged there, for the console and for alarms, too. */
-  private static Finding finding(JsonNode alert) {
-    String subject = alert.has("node")
-        ? "node " + alert.path("node").asString()
-        : alert.has("table") ? "table " + alert.path("table").asString() : "cluster";
-    String text = alert.path("text").asString("");
-    String hint = alert.path("hint").asString("");
-    return alert.path("severity").asString("").equals("error")
-        ? Finding.fail(subject, text, hint)
-        : Finding.warn(subject, text, hint);
+  private static Finding finding(ClusterBody.Alert alert, List<NodeBody> nodes) {
+    String subject = alert.node() != null
+        ? "node " + alert.node()
+        : alert.table() != null ? "table " + alert.table() : "cluster";
+    Finding finding = alert.isError()
+        ? Finding.fail(subject, alert.text(), alert.hint())
+        : Finding.warn(subject, alert.text(), alert.hint());
+    return nodes.stream().filter(node -> Objects.equals(node.id(), alert.node())).findFirst()
+        .map(node -> finding.labelled(node.label())).orElse(finding);
   }
 
-  private static Finding named(Finding finding, JsonNode alert, JsonNode nodes) {
-    return nodes.valueStream().filter(node -> node.path("id").equals(alert.path("node"))).findFirst()
-        .map(node -> finding.labelled(Cells.nodeName(node))).orElse(finding);
-  }
-
-  private static List<Finding> tables(JsonNode tables) {
+  private static List<Finding> tables(List<TableBody> tables) {
     List<Finding> findings = new ArrayList<>();
     int ready = 0;
-    for (JsonNode table : tables) {
-      String state = table.path("state").asString("");
-      if (state.equals("ready")) {
+    for (TableBody table : tables) {
+      if (table.state().equals("ready")) {
         ready++;
       } else {
-        findings.add(Finding.warn("tables", "table " + table.path("name").asString() + " is " + state,
+        findings.add(Finding.warn("tables", "table " + table.name() + " is " + table.state(),
             "./pika job list shows what it waits for"));
       }
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.pika.core.process.LocalFiles;
 import io.pika.core.process.LogTail;
 import io.pika.core.process.ProcessDirectory;
+import io.pika.manager.rest.body.NodeBody;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileAlreadyExistsException;
@@ -21,7 +22,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -112,12 +112,11 @@ public record ClusterDir(Path root) {
     }
 
     /** Whether a node in the manager's list was registered by this member, now or before its directory was deleted. */
-    public boolean isNodeOf(Member member, JsonNode node) {
-      String name = node.path("name").asString("");
+    public boolean isNodeOf(Member member, NodeBody node) {
       return switch (member) {
-        case Member.Fixed fixed -> node.path("clientPort").asInt() == ports().main(fixed)
-            && (name.isEmpty() || name.equals(member.name()));
-        case Member.Compute(_) -> name.equals(member.name());
+        case Member.Fixed fixed -> node.clientPort() == ports().main(fixed)
+            && (node.name().isEmpty() || node.name().equals(member.name()));
+        case Member.Compute(_) -> node.name().equals(member.name());
       };
     }
   }

@@ -1,9 +1,11 @@
 package io.pika.cli.serverless;
 
+import io.pika.cli.api.Bodies;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
+import io.pika.manager.rest.body.TableBody;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +16,8 @@ import tools.jackson.databind.JsonNode;
 public final class HistoryOutput {
   public static final Column WINDOW = Column.computed("restore window",
       table -> window(table.path("restoreWindow")));
-  public static final Column LINEAGE = Column.computed("lineage", table -> lineage(table.path("lineage")));
+  public static final Column LINEAGE = Column.computed("lineage",
+      table -> lineage(Bodies.read(table.path("lineage"), TableBody.Lineage.class)));
 
   private HistoryOutput() {}
 
@@ -23,9 +26,9 @@ public final class HistoryOutput {
     List<JsonNode> rows = new ArrayList<>();
     Map<Integer, Integer> depths = new HashMap<>();
     addChildren(family.path("tables"), -1, rows, depths);
-    Column name = Column.computed("name", row -> {
-      int depth = screen.form() == OutputForm.TABLE ? depths.getOrDefault(row.path("id").asInt(), 0) : 0;
-      return (depth == 0 ? "" : "  ".repeat(depth - 1) + "└ ") + row.path("name").asString("");
+    Column name = Column.computed("name", TableBody.Branch.class, row -> {
+      int depth = screen.form() == OutputForm.TABLE ? depths.getOrDefault(row.id(), 0) : 0;
+      return (depth == 0 ? "" : "  ".repeat(depth - 1) + "└ ") + row.name();
     });
     screen.list(family,
         List.of(name, Column.number("id", "id"), Column.number("parent", "parentId"),
@@ -52,9 +55,9 @@ public final class HistoryOutput {
         : Cells.text(window.path("earliest")) + " to " + Cells.text(window.path("latest"));
   }
 
-  private static String lineage(JsonNode lineage) {
-    return Cells.text(lineage.path("kind")) + " of " + Cells.text(lineage.path("source"))
-        + (lineage.path("sourceDropped").asBoolean(false) ? " (dropped)" : "")
-        + (lineage.hasNonNull("at") ? " as of " + Cells.text(lineage.path("at")) : "");
+  private static String lineage(TableBody.Lineage lineage) {
+    return lineage.kind() + " of " + lineage.source()
+        + (Boolean.TRUE.equals(lineage.sourceDropped()) ? " (dropped)" : "")
+        + (lineage.at() == null ? "" : " as of " + lineage.at());
   }
 }

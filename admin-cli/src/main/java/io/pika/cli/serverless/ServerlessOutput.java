@@ -1,16 +1,21 @@
 package io.pika.cli.serverless;
 
+import io.pika.cli.api.Bodies;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
 import io.pika.cli.show.TextTable;
+import io.pika.manager.rest.body.NodeBody;
+import io.pika.manager.rest.body.ServerlessBody;
+import io.pika.manager.rest.body.TableBody;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Prints the serverless part of a table and the status of the serverless services. */
@@ -66,9 +71,10 @@ public final class ServerlessOutput {
   }
 
   /** The name of one of the table's compute nodes. Any other node is called by its ID. */
-  public static String nodeName(JsonNode table, int id) {
-    return table.at("/serverless/compute").valueStream().filter(node -> node.path("node").asInt(0) == id)
-        .findFirst().map(Cells::nodeName).orElse("node " + id);
+  public static String nodeName(TableBody table, int id) {
+    return Stream.ofNullable(table.serverless()).flatMap(serverless -> serverless.compute().stream())
+        .filter(node -> node.node() == id).findFirst().map(node -> NodeBody.label(node.name(), id))
+        .orElse("node " + id);
   }
 
   /** The fields that {@code table show} adds for a serverless table. */
@@ -80,10 +86,10 @@ public final class ServerlessOutput {
         Column.of("object prefix", "objectPrefix"),
         Column.of("wake error", "error"), Column.of("upload error", "uploadError"),
         Column.of("retention", "retention"),
-        Column.computed("tiering", row -> tiering(row.path("tiering"))),
+        Column.computed("tiering", TableBody.Serverless.class, row -> tiering(row.tiering())),
         Column.of("read consistency", "readConsistency"),
-        Column.computed("readers", ServerlessOutput::readers),
-        Column.computed("pending change", ServerlessOutput::change))
+        Column.computed("readers", TableBody.Serverless.class, ServerlessOutput::readers),
+        Column.computed("pending change", TableBody.Serverless.class, ServerlessOutput::change))
         .map(field -> Column.computed(field.title(), table -> field.cell().apply(table.path("serverless"))))
         .toList();
   }
@@ -99,7 +105,7 @@ public final class ServerlessOutput {
       return;
     }
     if (screen.form() == OutputForm.TABLE) {
-      summary(screen, status);
+      summary(screen, Bodies.read(status, ServerlessBody.class));
     }
     for (Section section : SECTIONS) {
       JsonNode rows = status.at(section.pointer());
@@ -115,58 +121,47 @@ public final class ServerlessOutput {
     }
   }
 
-  private static String readers(JsonNode serverless) {
-    return serverless.path("compute").valueStream()
-        .filter(node -> node.path("role").asString("").equals("reader"))
-        .map(node -> Cells.nodeName(node)
-            + (node.path("ready").asBoolean(false) ? "" : ", catching up")
-            + (node.has("lagMs") ? ", lag " + node.get("lagMs").asLong(0) + " ms" : ""))
+  private static String readers(TableBody.Serverless serverless) {
+    return serverless.compute().stream().filter(node -> node.role().equals("reader"))
+        .map(node -> NodeBody.label(node.name(), node.node()) + (node.ready() ? "" : ", catching up")
+            + (node.lag() == null ? "" : ", lag " + node.lag().lagMs() + " ms"))
         .collect(Collectors.joining("; "));
   }
 
   /** The running handover, what the next step waits for, and the last error. */
-  static String change(JsonNode serverless) {
-    JsonNode handover = serverless.path("handover");
-    return Stream
-        .of(handover.isObject()
-            ? "handover is " + handover.path("stage").asString("") + " ("
-                + handover.path("reason").asString("") + ")"
-            : "",
-            serverless.path("layoutWaiting").asString(""), serverless.path("layoutError").asString(""))
+  static String change(TableBody.Serverless serverless) {
+    TableBody.Handover handover = serverless.handover();
+    String stage = handover == null ? "" : "handover is " + handover.stage() + " (" + handover.reason() + ")";
+    return Stream.of(stage, serverless.layoutWaiting(), serverless.layoutError())
         .filter(part -> !part.isEmpty()).map(TextTable::clean).collect(Collectors.joining("; "));
   }
 
-  private static void summary(Screen screen, JsonNode status) {
-    JsonNode pool = status.path("pool");
-    screen.say("tables: " + counts(status.path("tables"), "active", "suspended", "waking", "suspending"));
-    screen.say("pool:   " + counts(pool, "idle", "starting", "assigned") + " (target "
-        + pool.path("target").asInt(0) + " idle, at most " + pool.path("max").asInt(0) + " in total)");
-    String error = pool.path("error").asString("");
-    if (!error.isEmpty()) {
-      screen.say("        " + TextTable.clean(error));
+  private static void summary(Screen screen, ServerlessBody status) {
+    ServerlessBody.Phases tables = status.tables();
+    ServerlessBody.Pool pool = status.pool();
+    screen.say("tables: " + tables.active() + " active, " + tables.suspended() + " suspended, "
+        + tables.waking() + " waking, " + tables.suspending() + " suspending");
+    screen.say("pool:   " + pool.idle() + " idle, " + pool.starting() + " starting, " + pool.assigned()
+        + " assigned (target " + pool.target() + " idle, at most " + pool.max() + " in total)");
+    if (!pool.error().isEmpty()) {
+      screen.say("        " + TextTable.clean(pool.error()));
     }
-    if (status.has("tiering")) {
-      screen.say("data:   " + tiering(status.path("tiering")));
-      screen.say(
-          "        requests: " + counts(status.at("/tiering/requests"), "get", "put", "list", "delete"));
+    if (status.tiering() != null && status.tiering().requests() != null) {
+      ServerlessBody.Requests requests = status.tiering().requests();
+      screen.say("data:   " + tiering(status.tiering()));
+      screen.say("        requests: " + requests.get() + " get, " + requests.put() + " put, "
+          + requests.list() + " list, " + requests.delete() + " delete");
     }
   }
 
-  private static String tiering(JsonNode figures) {
-    if (!figures.isObject()) {
+  private static String tiering(ServerlessBody.@Nullable Tiering figures) {
+    if (figures == null) {
       return "";
     }
-    JsonNode rate = figures.path("cacheHitRate");
-    return Cells.bytes(figures.path("hotBytes").asLong(0)) + " hot (cached), "
-        + Cells.bytes(figures.path("coldBytes").asLong(0)) + " cold (object store)"
-        + (rate.isNumber()
-            ? String.format(Locale.ROOT, ", cache hit rate %.1f %%", 100 * rate.asDouble())
-            : "")
-        + ", " + Cells.count(figures.path("requestCount").asLong(0), "object store requests");
-  }
-
-  private static String counts(JsonNode counts, String... names) {
-    return Stream.of(names).map(name -> counts.path(name).asLong(0) + " " + name)
-        .collect(Collectors.joining(", "));
+    Double rate = figures.cacheHitRate();
+    return Cells.bytes(figures.hotBytes()) + " hot (cached), " + Cells.bytes(figures.coldBytes())
+        + " cold (object store)"
+        + (rate == null ? "" : String.format(Locale.ROOT, ", cache hit rate %.1f %%", 100 * rate))
+        + ", " + Cells.count(figures.requestCount(), "object store requests");
   }
 }

@@ -1,9 +1,12 @@
 package io.pika.cli.serverless;
 
 import io.pika.cli.api.ApiException;
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
+import io.pika.manager.rest.body.TableBody;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -39,7 +42,7 @@ public final class ServerlessTable {
 
   /** Empty while no node accepts clients. */
   public String url() throws ApiException, InterruptedException {
-    return api.get(path).at("/serverless/url").asString("");
+    return Objects.requireNonNullElse(serverless(api.get(path)).url(), "");
   }
 
   /** The earliest and latest time that can be branched, or the error: a table must be shown while its storage is down. */
@@ -56,12 +59,12 @@ public final class ServerlessTable {
   public JsonNode suspend(Duration timeout) throws ApiException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     JsonNode table = post("/suspend", deadline);
-    long epoch = table.at("/serverless/epoch").asLong(0);
+    long epoch = serverless(table).epoch();
     boolean done = table.path("done").asBoolean(false);
     while (!done) {
       pause(table, deadline);
       table = api.get(path); // another POST could suspend the next activation too
-      done = state(table).equals("suspended") || table.at("/serverless/epoch").asLong(0) > epoch;
+      done = serverless(table).state().equals("suspended") || serverless(table).epoch() > epoch;
     }
     return table;
   }
@@ -81,10 +84,10 @@ public final class ServerlessTable {
   public JsonNode relocate(Map<String, ?> body, Duration timeout) throws ApiException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     JsonNode table = api.order("POST", path + "/relocate", body);
-    while (table.at("/serverless/relocating").asBoolean(false)) {
+    while (serverless(table).relocating()) {
       if (System.nanoTime() - deadline >= 0) {
         throw new ApiException(ApiException.Kind.FAILED, "timed out: the move of table " + name
-            + " continues: " + ServerlessOutput.change(table.path("serverless")));
+            + " continues: " + ServerlessOutput.change(serverless(table)));
       }
       Thread.sleep(POLL_INTERVAL);
       table = api.get(path);
@@ -92,8 +95,9 @@ public final class ServerlessTable {
     return table;
   }
 
-  public static String state(JsonNode table) {
-    return table.at("/serverless/state").asString("");
+  /** All fields are empty for a classic table. */
+  public static TableBody.Serverless serverless(JsonNode table) {
+    return Bodies.read(table.path("serverless"), TableBody.Serverless.class);
   }
 
   private JsonNode post(String action, long deadline) throws ApiException, InterruptedException {
@@ -106,7 +110,7 @@ public final class ServerlessTable {
     if (System.nanoTime() - deadline >= 0) {
       String cause = table.path("waiting").asString("");
       throw new ApiException(ApiException.Kind.FAILED,
-          "timed out: table " + name + " is still " + state(table)
+          "timed out: table " + name + " is still " + serverless(table).state()
               + (cause.isEmpty() ? "" : ": " + cause)
               + "; ./pika serverless shows the pool, the WAL and storage");
     }

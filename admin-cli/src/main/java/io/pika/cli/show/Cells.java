@@ -44,12 +44,6 @@ public final class Cells {
             .replace(" that are ", " that is ");
   }
 
-  /** What every message calls a node: its {@code name} setting, or {@code node 6} if it has none. */
-  public static String nodeName(JsonNode node) {
-    String name = node.path("name").asString("");
-    return name.isEmpty() ? "node " + node.path(node.has("id") ? "id" : "node").asInt(0) : name;
-  }
-
   public static String bytes(long bytes) {
     double value = bytes;
     int unit = 0;

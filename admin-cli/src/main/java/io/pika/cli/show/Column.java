@@ -1,5 +1,6 @@
 package io.pika.cli.show;
 
+import io.pika.cli.api.Bodies;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
@@ -29,5 +30,9 @@ public record Column(String title, Align align, Function<JsonNode, String> cell)
 
   public static Column computed(String title, Function<JsonNode, String> cell) {
     return new Column(title, Align.LEFT, cell);
+  }
+
+  public static <T> Column computed(String title, Class<T> record, Function<T, String> cell) {
+    return computed(title, row -> cell.apply(Bodies.read(row, record)));
   }
 }

@@ -5,12 +5,12 @@ import io.pika.cli.api.ManagerApi;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.Member;
 import io.pika.cli.show.Progress;
+import io.pika.manager.rest.body.NodeBody;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 
 /** A member whose directory was deleted registers as a new node, and its former id stays in the cluster until it is removed. */
 final class ReplacedNodes {
@@ -23,8 +23,7 @@ final class ReplacedNodes {
       throws ApiException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     for (Member.Fixed member : cluster.members()) {
-      while (predecessors(api.get("/nodes").path("nodes"), cluster, member)
-          .anyMatch(node -> node.path("state").asString("").equals("alive"))
+      while (predecessors(api.nodes(), cluster, member).anyMatch(NodeBody::isAlive)
           && System.nanoTime() - deadline < 0) {
         progress.waiting("waiting for the lease of the previous " + member.name() + " to expire");
         Thread.sleep(POLL_INTERVAL);
@@ -32,19 +31,19 @@ final class ReplacedNodes {
     }
   }
 
-  private static Stream<JsonNode> predecessors(JsonNode nodes, ClusterDir.Description cluster,
+  private static Stream<NodeBody> predecessors(List<NodeBody> nodes, ClusterDir.Description cluster,
       Member member) {
-    return nodes.valueStream().filter(node -> cluster.isNodeOf(member, node))
-        .sorted(Comparator.comparingInt((JsonNode node) -> node.path("id").asInt()).reversed()).skip(1);
+    return nodes.stream().filter(node -> cluster.isNodeOf(member, node))
+        .sorted(Comparator.comparingInt(NodeBody::id).reversed()).skip(1);
   }
 
   /** Removes the former ids whose removal loses no data, and returns instructions for the others. */
   static List<String> remove(ManagerApi api, ClusterDir.Description cluster, Progress progress)
       throws ApiException, InterruptedException {
-    JsonNode nodes = api.get("/nodes").path("nodes");
+    List<NodeBody> nodes = api.nodes();
     List<String> warnings = new ArrayList<>();
     for (Member.Fixed member : cluster.members()) {
-      for (int id : predecessors(nodes, cluster, member).map(node -> node.path("id").asInt()).toList()) {
+      for (int id : predecessors(nodes, cluster, member).map(NodeBody::id).toList()) {
         try {
           api.order("DELETE", "/nodes/" + id + "?wait=10", null);
           progress.done(member.name() + " lost its directory and has replaced node " + id);

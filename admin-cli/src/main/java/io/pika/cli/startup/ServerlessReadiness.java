@@ -4,11 +4,11 @@ import io.pika.cli.api.ApiException;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.show.Progress;
+import io.pika.manager.rest.body.ServerlessBody;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 
 /** Waits until the manager reports that a part of the serverless stack is usable. */
 final class ServerlessReadiness {
@@ -31,40 +31,38 @@ final class ServerlessReadiness {
 
   /** Also waits until a wiped node has taken its predecessor's place in every group. */
   void awaitWal() throws LocalTrouble, ApiException, InterruptedException {
-    await("the WAL", view -> {
-      JsonNode groups = view.path("walGroups");
-      return new State(
-          !groups.isEmpty() && groups.valueStream().allMatch(group -> hasState(group, "healthy")),
-          firstError(groups.valueStream()));
-    });
+    await("the WAL", view -> new State(
+        !view.walGroups().isEmpty()
+            && view.walGroups().stream().allMatch(group -> group.state().equals("healthy")),
+        firstError(view.walGroups().stream().map(ServerlessBody.WalGroup::error))));
   }
 
   void awaitStorage() throws LocalTrouble, ApiException, InterruptedException {
     await("storage", view -> {
-      String error = firstError(liveStorage(view));
+      String error = firstError(liveStorage(view).map(ServerlessBody.Storage::error));
       return new State(error.isEmpty() && liveStorage(view).findAny().isPresent(), error);
     });
   }
 
   void awaitPool() throws LocalTrouble, ApiException, InterruptedException {
     await("the compute pool", view -> {
-      JsonNode pool = view.path("pool");
-      int possible = Math.min(pool.path("target").asInt(),
-          pool.path("max").asInt() - pool.path("assigned").asInt());
-      return new State(pool.path("idle").asInt() >= possible, firstError(Stream.of(pool)));
+      ServerlessBody.Pool pool = view.pool();
+      return new State(pool.idle() >= Math.min(pool.target(), pool.max() - pool.assigned()), pool.error());
     });
   }
 
   boolean reportsStoreError(String nodeName) throws ApiException, InterruptedException {
-    return !firstError(liveStorage(api.get("/serverless"))
-        .filter(server -> server.path("name").asString("").equals(nodeName))).isEmpty();
+    return liveStorage(status()).anyMatch(each -> each.name().equals(nodeName) && !each.error().isEmpty());
   }
 
-  private void await(String part, Function<JsonNode, State> check)
+  private ServerlessBody status() throws ApiException, InterruptedException {
+    return api.get("/serverless", ServerlessBody.class);
+  }
+
+  private void await(String part, Function<ServerlessBody, State> check)
       throws LocalTrouble, ApiException, InterruptedException {
     long lastWithoutError = System.nanoTime();
-    for (State state = check.apply(api.get("/serverless")); !state.ready(); state = check
-        .apply(api.get("/serverless"))) {
+    for (State state = check.apply(status()); !state.ready(); state = check.apply(status())) {
       long now = System.nanoTime();
       if (state.error().isEmpty()) {
         lastWithoutError = now;
@@ -81,16 +79,11 @@ final class ServerlessReadiness {
     progress.done(part + " is ready");
   }
 
-  private static Stream<JsonNode> liveStorage(JsonNode view) {
-    return view.path("storage").valueStream().filter(server -> hasState(server, "alive"));
+  private static Stream<ServerlessBody.Storage> liveStorage(ServerlessBody view) {
+    return view.storage().stream().filter(server -> server.state().equals("alive"));
   }
 
-  private static boolean hasState(JsonNode item, String state) {
-    return item.path("state").asString("").equals(state);
-  }
-
-  private static String firstError(Stream<JsonNode> items) {
-    return items.map(item -> item.path("error").asString("")).filter(error -> !error.isEmpty()).findFirst()
-        .orElse("");
+  private static String firstError(Stream<String> errors) {
+    return errors.filter(error -> !error.isEmpty()).findFirst().orElse("");
   }
 }

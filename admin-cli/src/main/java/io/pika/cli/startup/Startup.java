@@ -1,6 +1,7 @@
 package io.pika.cli.startup;
 
 import io.pika.cli.api.ApiException;
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.local.Bringup;
 import io.pika.cli.local.ClusterDir;
@@ -12,6 +13,8 @@ import io.pika.cli.local.ServerlessSetup;
 import io.pika.cli.local.StoreSetup;
 import io.pika.cli.show.Progress;
 import io.pika.core.model.FeatureLevel;
+import io.pika.manager.rest.body.ClusterBody;
+import io.pika.manager.rest.body.TableBody;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
@@ -19,7 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import tools.jackson.databind.JsonNode;
+import java.util.stream.Stream;
 
 /** Brings a local cluster from whatever state it is in to a description. The caller holds the cluster's lock. */
 public final class Startup {
@@ -146,12 +149,12 @@ public final class Startup {
   }
 
   private static List<String> upgradeSteps(ManagerApi api) throws ApiException, InterruptedException {
-    JsonNode level = api.get("/cluster").path("featureLevel");
+    int level = api.get("/cluster", ClusterBody.class).featureLevel();
     List<String> steps = new ArrayList<>();
-    if (level.isMissingNode()) {
+    if (level == 0) {
       steps.add("./pika restart --accept-pause    # its processes still run the earlier version");
     }
-    if (level.isMissingNode() || level.asInt() < FeatureLevel.SERVERLESS) {
+    if (level < FeatureLevel.SERVERLESS) {
       steps.add("./pika upgrade finalize          # after this, the earlier version cannot run the cluster");
       steps.add("./pika up --serverless");
     }
@@ -161,9 +164,9 @@ public final class Startup {
   /** The same bucket may move to another endpoint, provided that the tables' objects are found there. */
   private void checkStoreChange(ManagerApi api, ServerlessSetup before, ServerlessSetup after)
       throws LocalTrouble, ApiException, InterruptedException {
-    List<String> prefixes = api.list("/tables", "tables").path("tables").valueStream()
-        .filter(table -> table.has("serverless"))
-        .map(table -> table.path("serverless").path("objectPrefix").asString("")).toList();
+    List<String> prefixes = Bodies.list(api.list("/tables", "tables").path("tables"), TableBody.class)
+        .stream().flatMap(table -> Stream.ofNullable(table.serverless()))
+        .map(TableBody.Serverless::objectPrefix).toList();
     if (prefixes.isEmpty() || (before.objectStore().equals(after.objectStore())
         && new ObjectStoreCheck(cluster.dir(), after.store()).hasObjectsUnderAny(prefixes))) {
       return;

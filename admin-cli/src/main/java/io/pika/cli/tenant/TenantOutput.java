@@ -2,12 +2,12 @@ package io.pika.cli.tenant;
 
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
+import io.pika.manager.rest.body.TableBody;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 
 /** The columns of tenants, their limits and their keys. */
 public final class TenantOutput {
@@ -44,18 +44,22 @@ public final class TenantOutput {
   private TenantOutput() {}
 
   /** Whether the table was read with a tenant's token, which sees local names and nothing about nodes. */
-  public static boolean isTenantView(JsonNode table) {
-    return !table.path("tenant").asString("default").equals("default")
-        && !table.path("name").asString("").contains("/");
+  public static boolean isTenantView(TableBody table) {
+    return hasTenant(table) && !table.name().contains("/");
+  }
+
+  /** A manager that predates tenants names none. */
+  private static boolean hasTenant(TableBody table) {
+    return !table.tenant().isEmpty() && !table.tenant().equals("default");
   }
 
   /** The fields that {@code table show} adds for a table that has a tenant or limits. */
-  public static List<Column> tableFields(JsonNode table) {
+  public static List<Column> tableFields(TableBody table) {
     List<Column> fields = new ArrayList<>();
-    if (!table.path("tenant").asString("default").equals("default")) {
+    if (hasTenant(table)) {
       fields.addAll(List.of(Column.of("tenant", "tenant"), Column.of("database", "database")));
     }
-    if (table.path("limits").valueStream().anyMatch(limit -> limit.asLong(0) > 0)) {
+    if (table.limits().values().stream().anyMatch(limit -> limit > 0)) {
       fields.addAll(TABLE_LIMITS);
     }
     return fields;

@@ -3,7 +3,6 @@ package io.pika.cli.show;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 final class CellsTest {
   @Test
@@ -20,16 +19,5 @@ final class CellsTest {
         .isEqualTo("1 pending entry of deleted stream messages");
     assertThat(Cells.count(1, "sampled keys that are missing")).isEqualTo("1 sampled key that is missing");
     assertThat(Cells.count(1, "KEYS commands")).isEqualTo("1 KEYS command");
-  }
-
-  @Test
-  void aNodeIsCalledByItsIdOnlyIfItHasNoName() {
-    assertThat(nodeName("{\"id\": 6, \"name\": \"gateway-1\"}")).isEqualTo("gateway-1");
-    assertThat(nodeName("{\"id\": 6, \"name\": \"\"}")).isEqualTo("node 6");
-    assertThat(nodeName("{\"node\": 6}")).isEqualTo("node 6");
-  }
-
-  private static String nodeName(String json) {
-    return Cells.nodeName(JsonMapper.shared().readTree(json));
   }
 }

@@ -11,6 +11,7 @@ import io.pika.cli.command.job.WaitOptions;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Screen;
+import io.pika.manager.rest.body.JobBody;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,9 +110,8 @@ public final class BackupCommands implements Runnable {
     ManagerApi api = manager.api(surroundings);
     wait.finish(api, output.screen(surroundings),
         api.order("POST", "/tables/" + ManagerApi.part(table) + "/backups", null),
-        job -> title(job) + " of table " + table + " is complete: "
-            + Cells.count(job.at("/result/keys").asLong(0), "keys") + ", "
-            + Cells.bytes(job.at("/result/bytes").asLong(0)));
+        job -> title(job) + " of table " + table + " is complete: " + keys(job) + ", "
+            + Cells.bytes(Long.parseLong(job.resultOr("bytes", "0"))));
     return ExitCode.OK;
   }
 
@@ -174,9 +174,8 @@ public final class BackupCommands implements Runnable {
     password.read(surroundings).ifPresent(secret -> body.put("password", secret));
     ManagerApi api = manager.api(surroundings);
     wait.finish(api, output.screen(surroundings), api.order("POST", path(backup) + "/restore", body),
-        job -> "table " + job.path("table").asString(name) + " is restored from " + title(job) + ": "
-            + Cells.count(job.at("/result/keys").asLong(0), "keys") + " as of "
-            + job.at("/result/at").asString());
+        job -> "table " + Objects.requireNonNullElse(job.table(), name) + " is restored from " + title(job)
+            + ": " + keys(job) + " as of " + job.resultOr("at", ""));
     return ExitCode.OK;
   }
 
@@ -221,7 +220,11 @@ public final class BackupCommands implements Runnable {
     return "/backups/" + ManagerApi.part(backup);
   }
 
-  private static String title(JsonNode job) {
-    return "backup " + job.at("/result/backup").asString();
+  private static String title(JobBody job) {
+    return "backup " + job.resultOr("backup", "");
+  }
+
+  private static String keys(JobBody job) {
+    return Cells.count(Long.parseLong(job.resultOr("keys", "0")), "keys");
   }
 }

@@ -1,6 +1,7 @@
 package io.pika.cli.command.backup;
 
 import io.pika.cli.api.ApiException;
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.ManagerOptions;
@@ -11,6 +12,7 @@ import io.pika.cli.command.job.WaitOptions;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Screen;
 import io.pika.cli.show.TextTable;
+import io.pika.manager.rest.body.JobBody;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,7 +120,8 @@ public final class RecoverCommand implements Callable<Integer> {
     JsonNode answer = api.order("POST", "/recovery", body);
     for (JsonNode table : answer.path("tables")) {
       if (table.has("job") && wait.noWait) {
-        screen.hint("job " + table.at("/job/id").asString("") + ": " + Jobs.title(table.path("job")));
+        JobBody job = Bodies.read(table.path("job"), JobBody.class);
+        screen.hint("job " + job.id() + ": " + Jobs.title(job));
       } else if (table.has("job")) {
         await(api, screen, table.asObject());
       }

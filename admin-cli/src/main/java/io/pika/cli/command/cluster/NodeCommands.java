@@ -9,9 +9,9 @@ import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.command.job.WaitOptions;
 import io.pika.cli.command.placement.MoveOptions;
-import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Screen;
+import io.pika.manager.rest.body.NodeBody;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -31,8 +31,8 @@ import tools.jackson.databind.JsonNode;
 @Command(name = "node", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "Inspect, drain, replace and remove nodes.")
 public final class NodeCommands implements Runnable {
   public static final List<Column> COLUMNS = List.of(Column.number("id", "id"), Column.of("state", "state"),
-      Column.computed("address", NodeCommands::address), Column.of("version", "softwareVersion"),
-      Column.number("slots", "slots"), Column.number("keys", "keys"),
+      Column.computed("address", NodeBody.class, NodeCommands::address),
+      Column.of("version", "softwareVersion"), Column.number("slots", "slots"), Column.number("keys", "keys"),
       Column.bytes("memory", "memoryUsedBytes"),
       Column.bytes("disk", "diskUsedBytes"), Column.number("clients", "connections"),
       Column.of("error", "trouble"));
@@ -153,11 +153,10 @@ public final class NodeCommands implements Runnable {
       throws Exception {
     Screen screen = output.screen(surroundings);
     ManagerApi api = manager.api(surroundings);
-    JsonNode node = api.get("/nodes/" + id);
+    NodeBody node = api.get("/nodes/" + id, NodeBody.class);
     if (!yes) {
-      screen.hint(
-          "This removes " + Cells.nodeName(node) + " (ID " + id + ", " + address(node) + ") from the cluster"
-              + (acceptLoss ? " and loses the data that only it holds" : "") + ". Type its ID to continue:");
+      screen.hint("This removes " + node.label() + " (ID " + id + ", " + address(node) + ") from the cluster"
+          + (acceptLoss ? " and loses the data that only it holds" : "") + ". Type its ID to continue:");
       String answer = new BufferedReader(new InputStreamReader(surroundings.in(), StandardCharsets.UTF_8))
           .readLine();
       if (answer == null || !answer.strip().equals(String.valueOf(id))) {
@@ -170,8 +169,8 @@ public final class NodeCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  public static String address(JsonNode node) {
-    return node.path("host").asString("") + ":" + node.path("clientPort").asString("");
+  public static String address(NodeBody node) {
+    return node.host() + ":" + node.clientPort();
   }
 
   /** {@code memoryUsedBytes} as {@code memory used bytes}. */

@@ -1,18 +1,21 @@
 package io.pika.cli.command.cluster;
 
 import io.pika.cli.api.ApiException;
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.ManagerOptions;
 import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.command.job.JobWait;
-import io.pika.cli.command.job.Jobs;
 import io.pika.cli.local.Revival;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
+import io.pika.manager.rest.body.ClusterBody;
+import io.pika.manager.rest.body.JobBody;
+import io.pika.manager.rest.body.NodeBody;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -69,10 +72,9 @@ public final class RestartCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     ManagerApi api = manager.api(surroundings);
     Screen screen = output.screen(surroundings);
-    JsonNode known = api.get("/nodes").path("nodes");
+    List<NodeBody> known = api.nodes();
     List<Integer> chosen = nodes.isEmpty()
-        ? known.valueStream().filter(node -> !ComputeRenewal.isCompute(node))
-            .map(node -> node.path("id").asInt()).toList()
+        ? known.stream().filter(node -> !node.isCompute()).map(NodeBody::id).toList()
         : nodes;
     JsonNode plans = plans(api, chosen);
     if (dryRun) {
@@ -120,12 +122,12 @@ public final class RestartCommand implements Callable<Integer> {
     return all;
   }
 
-  private static String name(JsonNode known, int id) {
-    return known.valueStream().filter(node -> node.path("id").asInt() == id).findFirst().map(Cells::nodeName)
+  private static String name(List<NodeBody> known, int id) {
+    return known.stream().filter(node -> node.id() == id).findFirst().map(NodeBody::label)
         .orElse("node " + id);
   }
 
-  private void refuseUnlessAccepted(JsonNode plans, JsonNode known) throws ApiException {
+  private void refuseUnlessAccepted(JsonNode plans, List<NodeBody> known) throws ApiException {
     String waiting = plans.path("nodes").valueStream().filter(node -> !node.path("waiting").isEmpty())
         .map(node -> name(known, node.path("node").asInt()) + ": " + waiting(node))
         .collect(Collectors.joining("; "));
@@ -149,7 +151,7 @@ public final class RestartCommand implements Callable<Integer> {
     JsonNode job = new JobWait(api, screen).await(
         api.order("POST", "/nodes/" + node + "/restart", Map.of("acceptPause", acceptPause)),
         Duration.ofSeconds(timeoutSeconds));
-    if (!Jobs.state(job).equals("done")) {
+    if (!Bodies.read(job, JobBody.class).status().equals("done")) {
       throw new ApiException(ApiException.Kind.FAILED, "the restart of " + name + " was cancelled");
     }
   }
@@ -157,9 +159,9 @@ public final class RestartCommand implements Callable<Integer> {
   /** Each when it leads, until one leads that was restarted: those that stand by know nobody who may ask for it. */
   private void restartManagers(ManagerApi api, Progress progress) throws ApiException, InterruptedException {
     Set<String> restarted = new HashSet<>();
-    JsonNode leading = api.get("/cluster");
-    while (restarted.add(leading.path("manager").asString(""))) {
-      String address = leading.path("manager").asString("");
+    ClusterBody leading = api.get("/cluster", ClusterBody.class);
+    while (restarted.add(leading.manager())) {
+      String address = leading.manager();
       api.post("/manager/restart", Map.of());
       leading = awaitAnother(api, leading, progress);
       progress.done("manager " + address + " was restarted");
@@ -167,16 +169,16 @@ public final class RestartCommand implements Callable<Integer> {
   }
 
   /** Another process that leads, of the same manager or of another one. */
-  private JsonNode awaitAnother(ManagerApi api, JsonNode before, Progress progress)
+  private ClusterBody awaitAnother(ManagerApi api, ClusterBody before, Progress progress)
       throws ApiException, InterruptedException {
     long deadline = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
     while (true) {
       progress.waiting("waiting for a leading manager");
       Thread.sleep(BETWEEN_LOOKS);
       try {
-        JsonNode now = api.get("/cluster");
-        if (!now.path("manager").equals(before.path("manager"))
-            || !now.path("managerStartedAt").equals(before.path("managerStartedAt"))) {
+        ClusterBody now = api.get("/cluster", ClusterBody.class);
+        if (!now.manager().equals(before.manager())
+            || !now.managerStartedAt().equals(before.managerStartedAt())) {
           return now;
         }
       } catch (ApiException trouble) {

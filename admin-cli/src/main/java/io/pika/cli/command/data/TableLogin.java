@@ -10,13 +10,15 @@ import io.pika.cli.shell.Conversation;
 import io.pika.cli.tenant.TenantOutput;
 import io.pika.core.model.NodeRole;
 import io.pika.core.text.SecretText;
+import io.pika.manager.rest.body.NodeBody;
+import io.pika.manager.rest.body.TableBody;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ParameterException;
-import tools.jackson.databind.JsonNode;
 
 /** Finds a node that serves a table, and logs in. The table is a name or a URL. */
 record TableLogin(Surroundings surroundings, ManagerOptions manager, LoginOptions options, String table) {
@@ -77,26 +79,23 @@ record TableLogin(Surroundings surroundings, ManagerOptions manager, LoginOption
 
   private Target fromManager() throws IOException, InterruptedException, ApiException {
     ManagerApi api = manager.api(surroundings);
-    JsonNode found = api.get("/tables/" + ManagerApi.part(table)); // a node does not tell which tables there are
-    String tenant = found.path("tenant").asString("default");
-    String name = found.path("name").asString(table);
+    // A node does not tell which tables there are.
+    TableBody found = api.get("/tables/" + ManagerApi.part(table), TableBody.class);
     if (!TenantOutput.isTenantView(found)) {
-      return new Target(nodes(api), RedisAddress.loginName(options.user, name), null);
+      return new Target(nodes(api), RedisAddress.loginName(options.user, found.name()), null);
     }
-    String url = api.get("/tenants/" + ManagerApi.part(tenant)).path("url").asString("");
+    String url = api.get("/tenants/" + ManagerApi.part(found.tenant())).path("url").asString("");
     if (url.isEmpty()) {
       throw new ApiException(ApiException.Kind.FAILED, "no node accepts clients");
     }
     return new Target(List.of(RedisAddress.parse(url).withPassword("")),
-        RedisAddress.loginName(options.user, tenant + "/" + name), null);
+        RedisAddress.loginName(options.user, found.tenant() + "/" + found.name()), null);
   }
 
   /** Those that are alive first. */
   private static List<RedisAddress> nodes(ManagerApi api) throws InterruptedException, ApiException {
-    List<RedisAddress> nodes = api.get("/nodes").path("nodes").valueStream()
-        .filter(TableLogin::servesClients)
-        .sorted((one, other) -> Boolean.compare(isAlive(other), isAlive(one))).map(TableLogin::address)
-        .toList();
+    List<RedisAddress> nodes = api.nodes().stream().filter(TableLogin::servesClients)
+        .sorted(Comparator.comparing(node -> !node.isAlive())).map(TableLogin::address).toList();
     if (nodes.isEmpty()) {
       throw new ApiException(ApiException.Kind.FAILED, "the cluster has no node");
     }
@@ -104,20 +103,14 @@ record TableLogin(Surroundings surroundings, ManagerOptions manager, LoginOption
   }
 
   /** Compute nodes exit at every suspend. A manager without roles has data nodes only. */
-  private static boolean servesClients(JsonNode node) {
-    return !node.has("roles") || node.path("roles").valueStream().map(JsonNode::asString)
-        .anyMatch(role -> role.equals(NodeRole.DATA.word()) || role.equals(NodeRole.GATEWAY.word()));
+  private static boolean servesClients(NodeBody node) {
+    return node.roles().isEmpty() || node.roles().contains(NodeRole.DATA.word())
+        || node.roles().contains(NodeRole.GATEWAY.word());
   }
 
-  private static boolean isAlive(JsonNode node) {
-    return node.path("state").asString("").equals("alive");
-  }
-
-  private static RedisAddress address(JsonNode node) {
-    int tlsPort = node.path("tlsPort").asInt(0);
-    return new RedisAddress(node.path("host").asString(""),
-        tlsPort == 0 ? node.path("clientPort").asInt() : tlsPort,
-        tlsPort != 0, null, null, null);
+  private static RedisAddress address(NodeBody node) {
+    boolean tls = node.tlsPort() != 0;
+    return new RedisAddress(node.host(), tls ? node.tlsPort() : node.clientPort(), tls, null, null, null);
   }
 
   private void login(Conversation conversation, Target target, Optional<String> password)

@@ -1,5 +1,6 @@
 package io.pika.cli.command.job;
 
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.ManagerOptions;
@@ -7,6 +8,7 @@ import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Screen;
+import io.pika.manager.rest.body.JobBody;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -91,7 +93,7 @@ public final class JobCommands implements Runnable {
   private int tell(ManagerOptions manager, OutputOptions output, long id, String word, String then)
       throws Exception {
     JsonNode job = manager.api(surroundings).order("POST", "/jobs/" + id + "/" + word, null);
-    output.screen(surroundings).done(job, Jobs.title(job) + " " + then);
+    output.screen(surroundings).done(job, Jobs.title(Bodies.read(job, JobBody.class)) + " " + then);
     return ExitCode.OK;
   }
 
@@ -103,7 +105,8 @@ public final class JobCommands implements Runnable {
     Screen screen = output.screen(surroundings);
     ManagerApi api = manager.api(surroundings);
     JsonNode job = new JobWait(api, screen).await(api.get("/jobs/" + id), Duration.ofSeconds(timeoutSeconds));
-    screen.done(job, Jobs.title(job) + ": " + Jobs.state(job));
+    JobBody ended = Bodies.read(job, JobBody.class);
+    screen.done(job, Jobs.title(ended) + ": " + ended.status());
     return ExitCode.OK;
   }
 }

@@ -1,9 +1,11 @@
 package io.pika.cli.command.job;
 
 import io.pika.cli.api.ApiException;
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
+import io.pika.manager.rest.body.JobBody;
 import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 
@@ -24,27 +26,29 @@ public final class JobWait {
 
   /** The job as it ended. */
   public JsonNode await(JsonNode accepted, Duration patience) throws ApiException, InterruptedException {
-    String id = accepted.path("id").asString("");
     long deadline = System.nanoTime() + patience.toNanos();
-    JsonNode job = accepted;
+    JsonNode json = accepted;
+    JobBody job = Bodies.read(json, JobBody.class);
+    long id = job.id();
     try (Progress progress = new Progress(screen)) {
-      while (!Jobs.isOver(job)) {
+      while (!job.isOver()) {
         if (System.nanoTime() > deadline) {
           throw new ApiException(ApiException.Kind.FAILED, Jobs.title(job) + " is still running after "
               + patience.toSeconds() + " s; ./pika job watch " + id + " shows its progress");
         }
         progress.waiting(Jobs.title(job) + " " + Jobs.progress(job));
         Thread.sleep(BETWEEN_LOOKS);
-        job = look(id, job, progress);
+        json = look(id, json, progress);
+        job = Bodies.read(json, JobBody.class);
       }
-      if (Jobs.isFailed(job)) {
-        throw new ApiException(ApiException.Kind.FAILED, Jobs.title(job) + " failed: " + Jobs.trouble(job));
+      if (job.status().equals("failed")) {
+        throw new ApiException(ApiException.Kind.FAILED, Jobs.title(job) + " failed: " + job.error());
       }
-      return job;
+      return json;
     }
   }
 
-  private JsonNode look(String id, JsonNode before, Progress progress)
+  private JsonNode look(long id, JsonNode before, Progress progress)
       throws ApiException, InterruptedException {
     try {
       return api.get("/jobs/" + id + "?wait=1");

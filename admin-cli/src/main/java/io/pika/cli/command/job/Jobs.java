@@ -3,88 +3,59 @@ package io.pika.cli.command.job;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Progress;
-import java.time.Duration;
+import io.pika.manager.rest.body.JobBody;
 import java.time.Instant;
 import java.util.List;
-import tools.jackson.databind.JsonNode;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** What the manager says about a job, in words. */
 public final class Jobs {
-  static final List<Column> COLUMNS = List.of(Column.number("id", "id"), Column.computed("job", Jobs::title),
-      Column.of("status", "status"), Column.computed("progress", Jobs::progress),
-      Column.computed("duration", Jobs::took), Column.of("requested by", "by"), Column.of("error", "error"));
+  static final List<Column> COLUMNS = List.of(Column.number("id", "id"),
+      Column.computed("job", JobBody.class, Jobs::title), Column.of("status", "status"),
+      Column.computed("progress", JobBody.class, Jobs::progress),
+      Column.computed("duration", JobBody.class, Jobs::took), Column.of("requested by", "by"),
+      Column.of("error", "error"));
 
   private Jobs() {}
 
-  public static boolean isOver(JsonNode job) {
-    return switch (state(job)) {
-      case "running", "paused", "cancelling" -> false;
-      default -> true;
-    };
-  }
-
-  static boolean isFailed(JsonNode job) {
-    return state(job).equals("failed");
-  }
-
-  public static String state(JsonNode job) {
-    return job.path("status").asString("");
-  }
-
-  static String trouble(JsonNode job) {
-    return job.path("error").asString("");
-  }
-
   /** {@code create table shop}. */
-  public static String title(JsonNode job) {
-    return job.path("kind").asString("job").replace('-', ' ') + " "
-        + job.path("table").asString(job.path("node").asString(job.path("tables").asString("")));
+  public static String title(JobBody job) {
+    return job.kind().replace('-', ' ') + " "
+        + Stream.of(job.table(), job.node(), job.tables()).filter(Objects::nonNull).findFirst().orElse("");
   }
 
   /** {@code [####....] 2 of 4, wait for the leaders: node 3 has not answered}. */
-  public static String progress(JsonNode job) {
-    if (isOver(job)) {
-      return "";
+  public static String progress(JobBody job) {
+    return job.isOver() ? "" : bar(job) + (job.waiting().isEmpty() ? "" : ": " + job.waiting());
+  }
+
+  private static String bar(JobBody job) {
+    JobBody.Work work = job.work();
+    if (work != null && work.total() > 0) {
+      return ("bytes".equals(work.unit())
+          ? Progress.bar(work.done(), work.total(), Cells::bytes)
+          : Progress.bar(work.done(), work.total()) + " " + work.unit()) + left(job);
     }
-    List<JsonNode> steps = job.path("steps").valueStream().toList();
-    long done = steps.stream().filter(step -> step.path("status").asString("").equals("done")).count();
-    String current = steps.stream().filter(step -> step.path("status").asString("").equals("running"))
-        .findFirst()
-        .map(step -> ", " + step.path("text").asString("")).orElse("");
-    String waiting = job.path("waiting").asString("");
-    JsonNode slots = job.path("slots");
-    String bar = slots.isObject()
-        ? Progress.bar(slots.path("done").asLong(), slots.path("total").asLong()) + " slots" + left(job)
-        : Progress.bar(done, steps.size()) + current;
-    JsonNode work = job.path("work");
-    return (work.path("total").asLong(0) > 0 ? work(work) + left(job) : bar)
-        + (waiting.isEmpty() ? "" : ": " + waiting);
+    if (job.slots() != null) {
+      return Progress.bar(job.slots().done(), job.slots().total()) + " slots" + left(job);
+    }
+    long done = job.steps().stream().filter(step -> step.status().equals("done")).count();
+    return Progress.bar(done, job.steps().size()) + job.steps().stream()
+        .filter(step -> step.status().equals("running")).findFirst().map(step -> ", " + step.text())
+        .orElse("");
   }
 
-  private static String work(JsonNode work) {
-    long done = work.path("done").asLong(0);
-    long total = work.path("total").asLong(0);
-    String unit = work.path("unit").asString("");
-    return unit.equals("bytes")
-        ? Progress.bar(done, total, Cells::bytes)
-        : Progress.bar(done, total) + " " + unit;
-  }
-
-  private static String left(JsonNode job) {
-    return switch (state(job)) {
+  private static String left(JobBody job) {
+    return switch (job.status()) {
       case "paused" -> ", paused";
       case "cancelling" -> ", being cancelled";
-      default -> job.path("etaSeconds").isMissingNode()
-          ? ""
-          : ", about " + job.path("etaSeconds").asLong() + " s left";
+      default -> job.etaSeconds() == null ? "" : ", about " + job.etaSeconds() + " s left";
     };
   }
 
-  private static String took(JsonNode job) {
-    String from = job.path("createdAt").asString("");
-    String to = job.path("finishedAt").asString("");
-    return from.isEmpty() || to.isEmpty()
-        ? ""
-        : Duration.between(Instant.parse(from), Instant.parse(to)).toMillis() + " ms";
+  private static String took(JobBody job) {
+    String end = job.finishedAt();
+    return end == null ? "" : Instant.parse(job.createdAt()).until(Instant.parse(end)).toMillis() + " ms";
   }
 }

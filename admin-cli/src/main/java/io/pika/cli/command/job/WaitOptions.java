@@ -1,8 +1,10 @@
 package io.pika.cli.command.job;
 
 import io.pika.cli.api.ApiException;
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.show.Screen;
+import io.pika.manager.rest.body.JobBody;
 import java.time.Duration;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
@@ -24,23 +26,24 @@ public final class WaitOptions {
   }
 
   /** The same, with a sentence made from the finished job. */
-  public void finish(ManagerApi api, Screen screen, JsonNode accepted, Function<JsonNode, String> sentence)
+  public void finish(ManagerApi api, Screen screen, JsonNode accepted, Function<JobBody, String> sentence)
       throws ApiException, InterruptedException {
     if (noWait) {
       screen.done(accepted, "job " + accepted.path("id").asString(""));
       return;
     }
     JsonNode job = await(api, screen, accepted);
-    screen.done(job, sentence.apply(job));
+    screen.done(job, sentence.apply(Bodies.read(job, JobBody.class)));
   }
 
   /** Returns the job if it succeeds. */
   public JsonNode await(ManagerApi api, Screen screen, JsonNode accepted)
       throws ApiException, InterruptedException {
-    JsonNode job = new JobWait(api, screen).await(accepted, Duration.ofSeconds(timeoutSeconds));
-    if (Jobs.state(job).equals("cancelled")) {
+    JsonNode json = new JobWait(api, screen).await(accepted, Duration.ofSeconds(timeoutSeconds));
+    JobBody job = Bodies.read(json, JobBody.class);
+    if (job.status().equals("cancelled")) {
       throw new ApiException(ApiException.Kind.FAILED, Jobs.title(job) + " was cancelled");
     }
-    return job;
+    return json;
   }
 }

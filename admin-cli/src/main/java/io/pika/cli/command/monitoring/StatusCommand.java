@@ -1,12 +1,12 @@
 package io.pika.cli.command.monitoring;
 
 import io.pika.cli.api.ApiException;
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.ManagerOptions;
 import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
-import io.pika.cli.command.cluster.ComputeRenewal;
 import io.pika.cli.command.cluster.NodeCommands;
 import io.pika.cli.local.ClusterDir;
 import io.pika.cli.local.LocalCluster;
@@ -14,6 +14,8 @@ import io.pika.cli.local.Member;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Screen;
+import io.pika.manager.rest.body.ClusterBody;
+import io.pika.manager.rest.body.NodeBody;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +29,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -42,8 +43,9 @@ public final class StatusCommand implements Callable<Integer> {
   private static final List<Column> PROCESSES_WITH_ROLES = Stream.concat(PROCESSES.stream(), Stream.of(
       Column.of("roles", "roles"), Column.of("table", "table"))).toList();
 
-  private static final List<Column> NAMED_NODES = Stream
-      .concat(Stream.of(Column.computed("node", Cells::nodeName)), NodeCommands.COLUMNS.stream()).toList();
+  private static final List<Column> NAMED_NODES = Stream.concat(
+      Stream.of(Column.computed("node", NodeBody.class, NodeBody::label)), NodeCommands.COLUMNS.stream())
+      .toList();
 
   private final Surroundings surroundings;
   private final InstantSource clock = InstantSource.system();
@@ -72,16 +74,16 @@ public final class StatusCommand implements Callable<Integer> {
       status.set("cluster", api.get("/cluster"));
       status.set("nodes", api.get("/nodes").path("nodes"));
       status.set("failover", api.get("/failover"));
-      description.ifPresent(cluster -> nameNodes(cluster, processes, status.path("nodes")));
-      description.filter(cluster -> cluster.etcd() != null).ifPresent(cluster -> nameLeader(cluster, status));
     } catch (ApiException silent) {
       show(screen, status);
       throw silent;
     }
+    List<NodeBody> nodes = Bodies.list(status.path("nodes"), NodeBody.class);
+    description.ifPresent(cluster -> nameNodes(cluster, processes, nodes));
+    description.filter(cluster -> cluster.etcd() != null).ifPresent(cluster -> nameLeader(cluster, status));
     show(screen, status);
     // Compute nodes come and go; the manager replaces a silent one by itself.
-    boolean nodesUp = status.path("nodes").valueStream().filter(node -> !ComputeRenewal.isCompute(node))
-        .allMatch(node -> node.path("state").asString("").equals("alive"));
+    boolean nodesUp = nodes.stream().allMatch(node -> node.isCompute() || node.isAlive());
     boolean led = status.path("failover").path("waiting").isEmpty();
     return all && nodesUp && led ? ExitCode.OK : ExitCode.FAILED;
   }
@@ -108,18 +110,19 @@ public final class StatusCommand implements Callable<Integer> {
 
   /** Ids come from the manager, in the order in which nodes registered: of several for one member, the highest is current. */
   private static void nameNodes(ClusterDir.Description cluster, Map<Member, ObjectNode> processes,
-      JsonNode nodes) {
-    processes.forEach((member, row) -> nodes.valueStream().filter(node -> cluster.isNodeOf(member, node))
-        .max(Comparator.comparingInt(node -> node.path("id").asInt())).ifPresent(node -> {
-          row.set("node", node.path("id")).set("port", node.path("clientPort"));
+      List<NodeBody> nodes) {
+    processes.forEach((member, row) -> nodes.stream().filter(node -> cluster.isNodeOf(member, node))
+        .max(Comparator.comparingInt(NodeBody::id)).ifPresent(node -> {
+          row.put("node", node.id()).put("port", node.clientPort());
           if (cluster.serverless() != null) {
-            Stream.of("roles", "table").filter(node::has).forEach(field -> row.set(field, node.path(field)));
+            node.roles().forEach(role -> row.withArrayProperty("roles").add(role));
+            Optional.ofNullable(node.table()).ifPresent(table -> row.put("table", table));
           }
         }));
   }
 
   private static void nameLeader(ClusterDir.Description cluster, ObjectNode status) {
-    String url = status.path("cluster").path("manager").asString("");
+    String url = Bodies.read(status.path("cluster"), ClusterBody.class).manager();
     cluster.managers().stream().filter(each -> url.endsWith(":" + cluster.ports().main(each)))
         .forEach(leader -> status.put("leadingManager", leader.name()));
   }
@@ -133,12 +136,10 @@ public final class StatusCommand implements Callable<Integer> {
       case JSON -> screen.json(status);
       case TSV -> screen.list(status, NodeCommands.COLUMNS, status.path("nodes"));
       case TABLE -> {
-        JsonNode cluster = status.path("cluster");
-        if (cluster.isObject()) {
-          screen.say("cluster " + cluster.path("clusterId").asString("") + ", version "
-              + cluster.path("softwareVersion").asString("") + ", "
-              + Cells.count(cluster.path("tables").asLong(0), "tables") + ", "
-              + Cells.count(cluster.path("keys").asLong(0), "keys"));
+        if (status.has("cluster")) {
+          ClusterBody cluster = Bodies.read(status.path("cluster"), ClusterBody.class);
+          screen.say("cluster " + cluster.clusterId() + ", version " + cluster.softwareVersion() + ", "
+              + Cells.count(cluster.tables(), "tables") + ", " + Cells.count(cluster.keys(), "keys"));
           if (status.has("leadingManager")) {
             screen.say("leading manager: " + status.path("leadingManager").asString());
           }

@@ -1,17 +1,19 @@
 package io.pika.cli.command.monitoring;
 
+import io.pika.cli.api.Bodies;
 import io.pika.cli.command.cluster.NodeCommands;
 import io.pika.cli.command.job.Jobs;
-import io.pika.cli.serverless.ServerlessTable;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.TextTable;
+import io.pika.manager.rest.body.ClusterBody;
+import io.pika.manager.rest.body.JobBody;
+import io.pika.manager.rest.body.NodeBody;
+import io.pika.manager.rest.body.TableBody;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -55,27 +57,27 @@ record TopPage(JsonNode picture, Order order) {
 
   private static final List<Column> FIGURES = List.of(
       Column.right("ops/s", row -> count(row.path("operationsPerSecond"))),
-      Column.right("p50 ms", row -> millis(row.path("latencyP50Us"))),
-      Column.right("p99 ms", row -> millis(row.path("latencyP99Us"))),
+      Column.right("p50 ms", row -> millis(row.path("latencyP50Us").asLong(0))),
+      Column.right("p99 ms", row -> millis(row.path("latencyP99Us").asLong(0))),
       Column.right("keys", row -> count(row.path("keys"))));
 
   private static final List<Column> NODES = columns(
       List.of(Column.number("node", "id"), Column.of("state", "state")), FIGURES,
       List.of(Column.bytes("memory", "memoryUsedBytes"), Column.bytes("disk", "diskUsedBytes"),
-          Column.number("clients", "connections"), Column.computed("name", TopPage::nameOrAddress)));
+          Column.number("clients", "connections"), Column.computed("name", NodeBody.class, TopPage::name)));
 
   private static final List<Column> TABLES = columns(
-      List.of(Column.number("table", "id"), Column.computed("state", TopPage::tableState)), FIGURES,
-      List.of(Column.bytes("size", "bytes"), Column.of("name", "name")));
+      List.of(Column.number("table", "id"), Column.computed("state", TableBody.class, TopPage::state)),
+      FIGURES, List.of(Column.bytes("size", "bytes"), Column.of("name", "name")));
 
-  private static String nameOrAddress(JsonNode node) {
-    String name = node.path("name").asString("");
-    return name.isEmpty() ? NodeCommands.address(node) : name;
+  private static String name(NodeBody node) {
+    return node.name().isEmpty() ? NodeCommands.address(node) : node.name();
   }
 
-  private static String tableState(JsonNode table) {
-    String state = table.path("state").asString("");
-    return state.equals("ready") && table.has("serverless") ? ServerlessTable.state(table) : state;
+  private static String state(TableBody table) {
+    return table.state().equals("ready") && table.serverless() != null
+        ? table.serverlessState()
+        : table.state();
   }
 
   @SafeVarargs
@@ -99,34 +101,27 @@ record TopPage(JsonNode picture, Order order) {
   }
 
   private List<String> head() {
-    JsonNode cluster = picture.path("cluster");
-    JsonNode states = cluster.path("nodes");
-    int all = states.path("alive").asInt() + states.path("suspect").asInt() + states.path("dead").asInt();
+    ClusterBody cluster = Bodies.read(picture.path("cluster"), ClusterBody.class);
+    ClusterBody.Nodes nodes = cluster.nodes();
+    List<ClusterBody.Alert> alerts = Bodies.list(picture.path("alerts"), ClusterBody.Alert.class);
     List<String> lines = new ArrayList<>();
-    lines.add(String.format(Locale.ROOT, "%d of %s alive, %s, %s, %s; %s", states.path("alive").asInt(),
-        Cells.count(all, "nodes"), Cells.count(cluster.path("tables").asLong(0), "tables"),
-        Cells.count(cluster.path("keys").asLong(0), "keys"),
-        Cells.count(cluster.path("connections").asLong(0), "clients"), health()));
-    lines.add(String.format(Locale.ROOT, "%s ops/s, p50 %s ms, p99 %s ms, memory %s, disk %s",
-        count(cluster.path("operationsPerSecond")), millis(cluster.path("latencyP50Us")),
-        millis(cluster.path("latencyP99Us")), sum("memoryUsedBytes"), sum("diskUsedBytes")));
-    some(lines, picture.path("alerts"), ALERTS, alert -> true,
-        alert -> (alert.path("severity").asString("").equals("error") ? "! " : "- ")
-            + alert.path("text").asString(""));
-    some(lines, picture.path("jobs"), JOBS, job -> !Jobs.isOver(job),
-        job -> "* " + Jobs.title(job) + " " + Jobs.progress(job));
+    lines.add(String.format(Locale.ROOT, "%d of %s alive, %s, %s, %s; %s", nodes.alive(),
+        Cells.count(nodes.alive() + nodes.suspect() + nodes.dead(), "nodes"),
+        Cells.count(cluster.tables(), "tables"), Cells.count(cluster.keys(), "keys"),
+        Cells.count(cluster.connections(), "clients"),
+        alerts.isEmpty() ? "no alerts" : Cells.count(alerts.size(), "alerts")));
+    lines.add(String.format(Locale.ROOT, "%,d ops/s, p50 %s ms, p99 %s ms, memory %s, disk %s",
+        Math.round(cluster.traffic().operationsPerSecond()), millis(cluster.traffic().latencyP50Us()),
+        millis(cluster.traffic().latencyP99Us()), sum("memoryUsedBytes"), sum("diskUsedBytes")));
+    some(lines, ALERTS,
+        alerts.stream().map(alert -> (alert.isError() ? "! " : "- ") + alert.text()).toList());
+    some(lines, JOBS, Bodies.list(picture.path("jobs"), JobBody.class).stream().filter(job -> !job.isOver())
+        .map(job -> "* " + Jobs.title(job) + " " + Jobs.progress(job)).toList());
     return lines;
   }
 
-  private String health() {
-    int alerts = picture.path("alerts").size();
-    return alerts == 0 ? "no alerts" : Cells.count(alerts, "alerts");
-  }
-
-  private static void some(List<String> lines, JsonNode all, int most, Predicate<JsonNode> wanted,
-      Function<JsonNode, String> line) {
-    List<JsonNode> found = all.valueStream().filter(wanted).toList();
-    found.stream().limit(most).map(line).map(TextTable::clean).forEach(lines::add);
+  private static void some(List<String> lines, int most, List<String> found) {
+    found.stream().limit(most).map(TextTable::clean).forEach(lines::add);
     if (found.size() > most) {
       lines.set(lines.size() - 1, lines.getLast() + " (and " + (found.size() - most) + " more)");
     }
@@ -150,7 +145,7 @@ record TopPage(JsonNode picture, Order order) {
   }
 
   /** Nothing where nobody was answered. */
-  private static String millis(JsonNode micros) {
-    return micros.asLong(0) == 0 ? "-" : String.format(Locale.ROOT, "%.2f", micros.asLong() / MICROS_IN_MS);
+  private static String millis(long micros) {
+    return micros == 0 ? "-" : String.format(Locale.ROOT, "%.2f", micros / MICROS_IN_MS);
   }
 }

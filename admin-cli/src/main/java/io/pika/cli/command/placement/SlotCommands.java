@@ -1,13 +1,14 @@
 package io.pika.cli.command.placement;
 
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.ManagerOptions;
 import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
-import io.pika.cli.serverless.ServerlessTable;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Screen;
+import io.pika.manager.rest.body.TableBody;
 import io.pika.proxy.routing.SlotHash;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class SlotCommands implements Runnable {
     JsonNode found = manager.api(surroundings).get("/tables/" + ManagerApi.part(table));
     Screen screen = output.screen(surroundings);
     screen.list(found.path("ranges"), COLUMNS, found.path("ranges"));
-    hintIfSuspended(screen, found);
+    hintIfSuspended(screen, Bodies.read(found, TableBody.class));
     return ExitCode.OK;
   }
 
@@ -59,7 +60,7 @@ public final class SlotCommands implements Runnable {
       @Parameters(paramLabel = "TABLE", description = "Name of the table.") String table,
       @Parameters(paramLabel = "SLOT", description = "Slot number, starting at 0.") int slot)
       throws Exception {
-    JsonNode found = manager.api(surroundings).get("/tables/" + ManagerApi.part(table));
+    TableBody found = manager.api(surroundings).get("/tables/" + ManagerApi.part(table), TableBody.class);
     return card(output.screen(surroundings), found, slot, List.of());
   }
 
@@ -69,10 +70,10 @@ public final class SlotCommands implements Runnable {
   int of(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "TABLE", description = "Name of the table.") String table,
       @Parameters(paramLabel = "KEY", description = "The key.") String key) throws Exception {
-    JsonNode found = manager.api(surroundings).get("/tables/" + ManagerApi.part(table));
-    int slot = found.has("keyRanges")
+    TableBody found = manager.api(surroundings).get("/tables/" + ManagerApi.part(table), TableBody.class);
+    int slot = found.keyRanges() != null
         ? KeyRangeCommands.slotOf(manager.api(surroundings), table, key)
-        : SlotHash.slot(key.getBytes(StandardCharsets.UTF_8), found.path("slots").asInt());
+        : SlotHash.slot(key.getBytes(StandardCharsets.UTF_8), found.slots());
     return card(output.screen(surroundings), found, slot, List.of(Column.computed("key", row -> key)));
   }
 
@@ -91,15 +92,13 @@ public final class SlotCommands implements Runnable {
         Map.of("table", table, "slots", slots, "from", from, "to", to), "the slots are on node " + to);
   }
 
-  private static int card(Screen screen, JsonNode table, int slot, List<Column> before) {
-    for (JsonNode range : table.path("ranges")) {
-      if (range.path("from").asInt() <= slot && slot <= range.path("to").asInt()) {
-        ObjectNode data = JsonMapper.shared().createObjectNode();
-        data.put("table", table.path("name").asString()).put("slot", slot);
-        data.set("leader", range.path("leader"));
-        data.set("replicas", range.path("replicas"));
-        data.set("epoch", range.path("epoch"));
-        data.set("inStep", range.path("inStep"));
+  private static int card(Screen screen, TableBody table, int slot, List<Column> before) {
+    for (TableBody.Range range : table.ranges()) {
+      if (range.from() <= slot && slot <= range.to()) {
+        ObjectNode data = JsonMapper.shared().createObjectNode().put("table", table.name()).put("slot", slot)
+            .put("leader", range.leader());
+        data.set("replicas", JsonMapper.shared().valueToTree(range.replicas()));
+        data.put("epoch", range.epoch()).set("inStep", JsonMapper.shared().valueToTree(range.inStep()));
         screen.card(data, Stream.concat(before.stream(),
             List.of(Column.of("table", "table"), Column.of("slot", "slot"), Column.of("leader", "leader"),
                 Column.of("replicas", "replicas"), Column.of("epoch", "epoch"),
@@ -109,15 +108,13 @@ public final class SlotCommands implements Runnable {
         return ExitCode.OK;
       }
     }
-    screen.hint("pika: table " + table.path("name").asString() + " has slots 0 to "
-        + (table.path("slots").asInt() - 1));
+    screen.hint("pika: table " + table.name() + " has slots 0 to " + (table.slots() - 1));
     return ExitCode.REFUSED;
   }
 
-  private static void hintIfSuspended(Screen screen, JsonNode table) {
-    if (ServerlessTable.state(table).equals("suspended")) {
-      screen
-          .hint("table " + table.path("name").asString() + " is suspended: it has no leader until it wakes");
+  private static void hintIfSuspended(Screen screen, TableBody table) {
+    if (table.serverlessState().equals("suspended")) {
+      screen.hint("table " + table.name() + " is suspended: it has no leader until it wakes");
     }
   }
 

@@ -38,7 +38,7 @@ public final class RelocateCommand implements Callable<Integer> {
     Screen screen = output.screen(surroundings);
     JsonNode table = new ServerlessTable(manager.api(surroundings), name)
         .relocate(Map.of("from", from, "to", to), Duration.ofSeconds(timeoutSeconds));
-    String state = ServerlessTable.state(table);
+    String state = ServerlessTable.serverless(table).state();
     screen.done(table, "table " + name + (state.equals("active") ? " has moved" : " is " + state));
     return ExitCode.OK;
   }

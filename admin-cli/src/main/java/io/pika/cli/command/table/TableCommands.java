@@ -1,6 +1,7 @@
 package io.pika.cli.command.table;
 
 import io.pika.cli.api.ApiException;
+import io.pika.cli.api.Bodies;
 import io.pika.cli.api.ManagerApi;
 import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.KeyLists;
@@ -21,6 +22,7 @@ import io.pika.cli.show.OutputForm;
 import io.pika.cli.show.Screen;
 import io.pika.cli.tenant.TableLimitOptions;
 import io.pika.cli.tenant.TenantOutput;
+import io.pika.manager.rest.body.TableBody;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,8 +50,8 @@ public final class TableCommands implements Runnable {
   private static final List<Column> COLUMNS = List.of(Column.of("name", "name"), Column.number("id", "id"),
       Column.number("slots", "slots"), Column.number("replicas", "replicas"), Column.of("acks", "acks"),
       Column.of("state", "state"), Column.of("blocked", "blocked"), Column.of("password", "password"),
-      Column.computed("nodes", TableCommands::leaders),
-      Column.of("created", "createdAt"), Column.computed("serverless", ServerlessTable::state));
+      Column.computed("nodes", TableBody.class, TableCommands::leaders), Column.of("created", "createdAt"),
+      Column.computed("serverless", TableBody.class, TableBody::serverlessState));
   private static final String NAME_HELP = "Name of the table, such as shop or acme/shop.";
   private static final String CROSS_SLOT_HELP = "Policy for commands with keys in different slots: atomic, like a single Redis; refuse, like Redis Cluster;"
       + " or serve, slot by slot and not atomically. New tables are atomic (refuse until an upgrade is finalized).";
@@ -177,7 +179,7 @@ public final class TableCommands implements Runnable {
     String qualified = accepted.path("table").asString(name); // a branch stays in its source's tenant
     wait.finish(api, screen, accepted,
         job -> "table " + qualified + " is ready: a branch of " + source + " as of "
-            + job.at("/result/at").asString("now"));
+            + job.resultOr("at", "now"));
     if (!wait.noWait && screen.form() != OutputForm.JSON) {
       screen.say(new ServerlessTable(api, qualified).url());
     }
@@ -208,44 +210,44 @@ public final class TableCommands implements Runnable {
   int show(@Mixin ManagerOptions manager, @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name) throws Exception {
     ManagerApi api = manager.api(surroundings);
-    JsonNode table = api.get(path(name));
+    JsonNode json = api.get(path(name));
+    TableBody table = Bodies.read(json, TableBody.class);
     List<Column> fields = new ArrayList<>(List.of(Column.of("name", "name"), Column.of("id", "id"),
         Column.of("slots", "slots"), Column.of("replicas", "replicas"), Column.of("acks", "acks"),
         Column.of("state", "state"), Column.of("blocked", "blocked"),
         Column.of("password", "password"), Column.of("cross-slot", "crossSlot"),
-        Column.of("created", "createdAt"),
-        Column.computed("placed on", TableCommands::placement)));
-    if (table.path("crossSlotPerSecond").asDouble(0) > 0) {
-      fields.add(Column.computed("transactions", TableCommands::crossSlotLoad));
+        Column.of("created", "createdAt"), Column.computed("placed on", _ -> placement(table))));
+    if (table.crossSlotPerSecond() > 0) {
+      fields.add(Column.computed("transactions", _ -> crossSlotLoad(table)));
     }
-    if (table.has("serverless")) {
+    if (table.serverless() != null) {
       fields.addAll(ServerlessOutput.tableFields());
-      table.asObject().set("restoreWindow", new ServerlessTable(api, name).restoreWindow());
+      json.asObject().set("restoreWindow", new ServerlessTable(api, name).restoreWindow());
       fields.add(HistoryOutput.WINDOW);
     }
-    if (table.path("log").asString("").equals("raft")) {
+    if (table.log().equals("raft")) {
       fields.add(Column.of("log", "log"));
     }
-    if (table.has("keyRanges")) {
+    if (table.keyRanges() != null) {
       fields.add(Column.of("key ranges", "keyRanges"));
     }
-    if (table.has("lineage")) {
+    if (table.lineage() != null) {
       fields.add(HistoryOutput.LINEAGE);
     }
     fields.addAll(TenantOutput.tableFields(table));
     if (TenantOutput.isTenantView(table)) {
-      fields.removeIf(field -> field.title().equals("placed on") || field.cell().apply(table).isEmpty());
+      fields.removeIf(field -> field.title().equals("placed on") || field.cell().apply(json).isEmpty());
     }
     Screen screen = output.screen(surroundings);
     // Scripts read TSV output by position, so it keeps every field.
-    boolean forReading = screen.form() == OutputForm.TABLE && table.has("serverless");
-    screen.card(table, forReading ? ServerlessOutput.withDurability(fields) : fields);
+    boolean forReading = screen.form() == OutputForm.TABLE && table.serverless() != null;
+    screen.card(json, forReading ? ServerlessOutput.withDurability(fields) : fields);
     return ExitCode.OK;
   }
 
-  private static String crossSlotLoad(JsonNode table) {
+  private static String crossSlotLoad(TableBody table) {
     return String.format(Locale.ROOT, "%.1f/s across slots, %.1f %% of commands",
-        table.path("crossSlotPerSecond").asDouble(), 100 * table.path("crossSlotShare").asDouble());
+        table.crossSlotPerSecond(), 100 * table.crossSlotShare());
   }
 
   @Command(name = "limits", mixinStandardHelpOptions = true, description = {
@@ -273,7 +275,7 @@ public final class TableCommands implements Runnable {
     Screen screen = output.screen(surroundings);
     JsonNode table = new ServerlessTable(manager.api(surroundings), name)
         .suspend(Duration.ofSeconds(timeoutSeconds));
-    screen.done(table, "table " + name + (ServerlessTable.state(table).equals("suspended")
+    screen.done(table, "table " + name + (ServerlessTable.serverless(table).state().equals("suspended")
         ? " is suspended"
         : " was suspended, and a client woke it again"));
     return ExitCode.OK;
@@ -395,11 +397,11 @@ public final class TableCommands implements Runnable {
     List<String> changes = new ArrayList<>();
     if (suspendAfter != null) {
       table = api.order("PUT", path(name) + "/suspend-after", Map.of("suspendAfter", suspendAfter));
-      changes.add("suspend-after " + table.at("/serverless/suspendAfter").asString(""));
+      changes.add("suspend-after " + ServerlessTable.serverless(table).suspendAfter());
     }
     if (retention != null) {
       table = api.order("PUT", path(name) + "/retention", Map.of("retention", retention));
-      changes.add("retention " + table.at("/serverless/retention").asString(""));
+      changes.add("retention " + ServerlessTable.serverless(table).retention());
     }
     screen.done(table, "table " + name + " has " + String.join(" and ", changes));
     return ExitCode.OK;
@@ -496,26 +498,23 @@ public final class TableCommands implements Runnable {
     return "/tables/" + ManagerApi.part(name);
   }
 
-  private static String leaders(JsonNode table) {
-    return table.path("leaders").valueStream().map(each -> each.path("node").asString())
-        .collect(Collectors.joining(","));
+  private static String leaders(TableBody table) {
+    return table.leaders().stream().map(each -> String.valueOf(each.node())).collect(Collectors.joining(","));
   }
 
-  private static String followers(JsonNode range) {
-    String others = range.path("replicas").valueStream().map(JsonNode::asString)
-        .filter(replica -> !replica.equals(range.path("leader").asString()))
-        .collect(Collectors.joining(", "));
+  private static String followers(TableBody.Range range) {
+    String others = range.replicas().stream().filter(replica -> replica != range.leader())
+        .map(String::valueOf).collect(Collectors.joining(", "));
     return others.isEmpty() ? "" : " (also " + others + ")";
   }
 
-  private static String placement(JsonNode table) {
-    if (ServerlessTable.state(table).equals("suspended")) {
+  private static String placement(TableBody table) {
+    if (table.serverlessState().equals("suspended")) {
       return "no node";
     }
-    return table.path("ranges").valueStream().map(range -> "slots " + range.path("from").asString() + "-"
-        + range.path("to").asString() + " on "
-        + ServerlessOutput.nodeName(table, range.path("leader").asInt(0))
-        + followers(range))
+    return table.ranges().stream()
+        .map(range -> "slots " + range.from() + "-" + range.to() + " on "
+            + ServerlessOutput.nodeName(table, range.leader()) + followers(range))
         .reduce((all, next) -> all + "; " + next).orElse("no node yet");
   }
 }
