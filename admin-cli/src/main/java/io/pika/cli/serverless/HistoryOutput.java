@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Prints where a table came from, its restore window and its branches. */
@@ -25,7 +27,7 @@ public final class HistoryOutput {
   public static void tree(Screen screen, JsonNode family) {
     List<JsonNode> rows = new ArrayList<>();
     Map<Integer, Integer> depths = new HashMap<>();
-    addChildren(family.path("tables"), -1, rows, depths);
+    addChildren(family.path("tables"), null, rows, depths);
     Column name = Column.computed("name", TableBody.Branch.class, row -> {
       int depth = screen.form() == OutputForm.TABLE ? depths.getOrDefault(row.id(), 0) : 0;
       return (depth == 0 ? "" : "  ".repeat(depth - 1) + "└ ") + row.name();
@@ -37,14 +39,15 @@ public final class HistoryOutput {
         rows);
   }
 
-  private static void addChildren(JsonNode tables, int parent, List<JsonNode> rows,
+  /** The root has no parent. Its id may be -1, which is what a tenant sees of a dropped table. */
+  private static void addChildren(JsonNode tables, @Nullable Integer parent, List<JsonNode> rows,
       Map<Integer, Integer> depths) {
-    for (JsonNode table : tables) {
-      if (table.path("parentId").asInt(-1) == parent) {
-        int id = table.path("id").asInt();
-        rows.add(table);
-        depths.put(id, depths.getOrDefault(parent, -1) + 1);
-        addChildren(tables, id, rows, depths);
+    for (JsonNode row : tables) {
+      TableBody.Branch table = Bodies.read(row, TableBody.Branch.class);
+      if (Objects.equals(table.parentId(), parent)) {
+        rows.add(row);
+        depths.put(table.id(), depths.getOrDefault(parent, -1) + 1);
+        addChildren(tables, table.id(), rows, depths);
       }
     }
   }

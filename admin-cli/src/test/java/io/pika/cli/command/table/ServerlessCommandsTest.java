@@ -106,6 +106,15 @@ final class ServerlessCommandsTest {
   }
 
   @Test
+  void aTenantSeesTheBranchesOfADroppedSource() {
+    manager.answer("GET /tables/b/branches", 200,
+        """
+            {"tables": [{"id": -1, "name": "root", "dropped": true}, {"id": 16, "name": "b", "parentId": -1}]}""");
+    assertThat(run("table branches b")).isZero();
+    assertThat(out.toString()).containsSubsequence("\nroot", "dropped", "\n└ b");
+  }
+
+  @Test
   void recoverReportsEveryTableWhenOneFails() {
     manager.answer("POST /recovery", 200, """
         {"tables": [{"name": "a", "job": {"status": "failed", "error": "object x is missing"}},
