@@ -2,7 +2,6 @@ package io.pika.manager.rest.monitoring;
 
 import io.pika.manager.control.Term;
 import io.pika.manager.history.Occurrence;
-import io.pika.manager.rest.body.ClusterBody;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.view.CallerViews;
 import io.pika.manager.rest.view.Views;
@@ -35,7 +34,7 @@ final class LivePicture {
 
   private final Term term;
   private final CallerViews views;
-  private final Function<Term, ClusterBody> cluster;
+  private final Function<Term, ?> cluster;
   private final HistoryApi history;
   private long toldUpTo;
   /** Of what was shown, by kind and id. */
@@ -57,7 +56,7 @@ final class LivePicture {
   record Event(String name, String data, long id) {}
 
   /** @param toldUpTo id of the newest occurrence that the reader knows */
-  LivePicture(CallerViews views, Function<Term, ClusterBody> cluster, HistoryApi history, long toldUpTo) {
+  LivePicture(CallerViews views, Function<Term, ?> cluster, HistoryApi history, long toldUpTo) {
     this.term = views.term();
     this.views = views;
     this.cluster = cluster;
