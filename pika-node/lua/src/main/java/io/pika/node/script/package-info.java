@@ -1,5 +1,5 @@
 /**
- * Redis' scripts: the redis, bit and cjson libraries, what becomes of values between Redis and Lua, the cache of scripts, and the
+ * Redis' scripts: the redis, bit and cjson libraries, what becomes of values between Redis and Lua, and the
  * threads that run them. See docs/internals/engine.md.
  */
 @org.jspecify.annotations.NullMarked

@@ -9,7 +9,7 @@ import io.pika.node.script.Program;
 import io.pika.node.script.Script;
 import io.pika.node.script.ScriptFlag;
 import io.pika.node.script.ScriptRunner;
-import io.pika.node.script.ScriptSource;
+import io.pika.node.script.cache.ScriptSource;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.store.api.TooMuchWorkException;
 import io.pika.proxy.protocol.Args;

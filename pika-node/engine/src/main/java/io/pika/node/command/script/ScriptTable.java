@@ -1,7 +1,7 @@
 package io.pika.node.command.script;
 
 import io.pika.core.bytes.Bytes;
-import io.pika.node.script.ScriptCache;
+import io.pika.node.script.cache.ScriptCache;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;

@@ -2,8 +2,8 @@ package io.pika.node.command.script;
 
 import io.pika.node.command.registry.TableSlots;
 import io.pika.node.script.LibrarySet;
-import io.pika.node.script.ScriptCache;
 import io.pika.node.script.ScriptRunner;
+import io.pika.node.script.cache.ScriptCache;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.pika.node.server.local;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
 import io.pika.core.topology.Topology;
-import io.pika.node.script.ScriptCache;
+import io.pika.node.script.cache.ScriptCache;
 import java.util.Set;
 import java.util.function.Supplier;
 

@@ -1,4 +1,7 @@
-package io.pika.node.script;
+package io.pika.node.script.cache;
+
+import io.pika.node.script.KeyUse;
+import io.pika.node.script.Script;
 
 /** What is kept of a script when its compiled form is evicted. */
 public final class ScriptSource {

@@ -1,4 +1,4 @@
-package io.pika.node.script;
+package io.pika.node.script.cache;
 
 import io.pika.proxy.protocol.RefusalException;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
-package io.pika.node.script;
+package io.pika.node.script.cache;
 
+import io.pika.node.script.Script;
+import io.pika.node.script.Sha1;
 import io.pika.proxy.protocol.RefusalException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.pika.node.script;
+package io.pika.node.script.cache;
 
 import java.util.Comparator;
 import java.util.HashMap;

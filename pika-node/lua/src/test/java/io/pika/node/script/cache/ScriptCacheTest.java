@@ -1,4 +1,4 @@
-package io.pika.node.script;
+package io.pika.node.script.cache;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
