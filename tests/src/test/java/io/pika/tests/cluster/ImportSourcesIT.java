@@ -7,6 +7,8 @@ import static io.pika.tests.cluster.ImportTarget.url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pika.cli.transfer.Place;
+import io.pika.cli.transfer.StateFile;
 import io.pika.core.model.CrossSlot;
 import io.pika.proxy.protocol.Request;
 import io.pika.testkit.process.FreePort;
@@ -133,8 +135,10 @@ class ImportSourcesIT {
       try {
         table.awaitKey("first", follower);
         send(redis, "SELECT 1", "SET moved 1", "MOVE moved 0");
-        Awaitility.await().atMost(Duration.ofMinutes(1))
-            .until(() -> Files.readString(directory.resolve("import-resumed.state")).contains("MOVE"));
+        // A checkpoint can list a loss while its position is still in the snapshot.
+        StateFile checkpoint = new StateFile(directory.resolve("import-resumed.state"));
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> checkpoint.load().orElseThrow(),
+            state -> state.place() instanceof Place.InLog && state.losses().toString().contains("MOVE"));
       } finally {
         follower.kill();
       }
