@@ -9,11 +9,13 @@ public final class FeatureLevel {
   public static final int CLASSIC = 1;
   /** Node roles, serverless tables, tenants, cross-slot transactions, and version 1 of the WAL and object formats. */
   public static final int SERVERLESS = 2;
+  /** The object store's marker, automatic metadata backups and archived usage. */
+  public static final int SAFEGUARDS = 3;
 
   /** The lowest level this build supports. */
   public static final int MIN = CLASSIC;
   /** The highest level this build supports; new clusters start here. */
-  public static final int MAX = SERVERLESS;
+  public static final int MAX = SAFEGUARDS;
 
   private FeatureLevel() {}
 }

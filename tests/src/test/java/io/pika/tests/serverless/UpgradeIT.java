@@ -63,7 +63,7 @@ class UpgradeIT {
       assertRefused(cluster.api().post("/tables", Map.of("name", "early", "serverless", true)),
           "upgrade_not_finalized");
       assertThat(cluster.api().post("/upgrade/finalize", Map.of()).good().get("featureLevel").asInt())
-          .isEqualTo(FeatureLevel.SERVERLESS);
+          .isEqualTo(FeatureLevel.MAX);
       load.awaitWork();
       samples.add(writeSample("packed"));
       System.out.println("errors that clients saw during the upgrade: " + load.refusals());
