@@ -60,6 +60,7 @@ public final class StorageServer implements Role {
   private final ReadService reads;
   private final TieringReport tiering;
   private final HistoryService history;
+  private final ManagerObjectService managerObjects;
 
   private StorageServer(Options options, StorageMeter meter) {
     topology = options.topology();
@@ -73,6 +74,7 @@ public final class StorageServer implements Role {
         new ManifestCache());
     tables = new TableScheduler(options, context, probe, meter);
     history = new HistoryService(options, context, tables);
+    managerObjects = new ManagerObjectService(objects, options.clusterId());
     reads = new ReadService(options, context, tables);
     tiering = new TieringReport(options, context);
   }
@@ -92,7 +94,7 @@ public final class StorageServer implements Role {
 
   @Override
   public List<BindableService> services() {
-    return List.of(reads, history);
+    return List.of(reads, history, managerObjects);
   }
 
   public HistoryService history() {

@@ -1,0 +1,72 @@
+package io.pika.manager.objects;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import io.pika.core.rpc.ManagerObjectServiceGrpc;
+import io.pika.core.rpc.ManagerObjectServiceGrpc.ManagerObjectServiceBlockingStub;
+import io.pika.core.rpc.ObjectsProto.GetObjectReply;
+import io.pika.core.rpc.ObjectsProto.ListObjectsRequest;
+import io.pika.core.rpc.ObjectsProto.ObjectRequest;
+import io.pika.core.rpc.ObjectsProto.PutObjectRequest;
+import io.pika.manager.control.Term;
+import io.pika.manager.task.NodeChannels;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Reaches the objects through a storage server. It does not encrypt. */
+public final class StorageObjects implements ManagerObjects {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final Supplier<Channel> server;
+
+  /** The supplier is asked for each call, and throws a StatusRuntimeException if there is no server. */
+  public StorageObjects(Supplier<Channel> server) {
+    this.server = server;
+  }
+
+  /** Through any live storage server. */
+  public static StorageObjects of(Term term, NodeChannels channels) {
+    return new StorageObjects(() -> channels.to(term.state(), term.serverless().anyStorageServer()
+        .orElseThrow(() -> NodeChannels.unavailable("no storage server is available"))));
+  }
+
+  @Override
+  public boolean put(String name, byte[] content) throws IOException {
+    return call(stub -> stub.putIfAbsent(
+        PutObjectRequest.newBuilder().setName(name).setContent(ByteString.copyFrom(content)).build()))
+        .getCreated();
+  }
+
+  @Override
+  public Optional<byte[]> get(String name) throws IOException {
+    GetObjectReply reply = call(stub -> stub.get(ObjectRequest.newBuilder().setName(name).build()));
+    return reply.hasContent() ? Optional.of(reply.getContent().toByteArray()) : Optional.empty();
+  }
+
+  @Override
+  public List<String> list(String prefix, String after, int limit) throws IOException {
+    return call(stub -> stub
+        .list(ListObjectsRequest.newBuilder().setPrefix(prefix).setAfter(after).setLimit(limit).build()))
+        .getNamesList();
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    call(stub -> stub.delete(ObjectRequest.newBuilder().setName(name).build()));
+  }
+
+  private <T> T call(Function<ManagerObjectServiceBlockingStub, T> request) throws IOException {
+    try {
+      return request.apply(ManagerObjectServiceGrpc.newBlockingStub(server.get())
+          .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (StatusRuntimeException e) {
+      throw new IOException(NodeChannels.describe(e), e);
+    }
+  }
+}
