@@ -34,6 +34,7 @@ final class RaftEndpoint implements RaftNetwork.Handler {
     return switch (frame.type) {
       case Frame.STATUS -> local.status().toByteArray();
       case Frame.REQUEST_VOTE -> {
+        checkDisk();
         var request = RequestVoteRequestProto.parseFrom(frame.body);
         checkAddressee(request.getServerRequest());
         // A removed candidate is stopped by its own node, once that has confirmed the removal.
@@ -44,6 +45,7 @@ final class RaftEndpoint implements RaftNetwork.Handler {
         yield reply;
       }
       case Frame.START_ELECTION -> {
+        checkDisk();
         var request = StartLeaderElectionRequestProto.parseFrom(frame.body);
         checkAddressee(request.getServerRequest());
         yield server.startLeaderElection(request).toByteArray();
@@ -58,7 +60,21 @@ final class RaftEndpoint implements RaftNetwork.Handler {
     return leaderCommit;
   }
 
+  void checkLeads(long term) throws IOException {
+    if (local.hasResigned(term)) {
+      throw new IOException("this member has stepped down");
+    }
+  }
+
+  /** A vote is written to disk, so each request would block one more thread. */
+  private void checkDisk() throws IOException {
+    if (local.isStalled()) {
+      throw new IOException("its disk is stalled");
+    }
+  }
+
   void campaign(RequestVoteRequestProto request) throws IOException {
+    checkDisk();
     if (!local.mayCampaign()) {
       throw new IOException("this member could not serve as the leader");
     }

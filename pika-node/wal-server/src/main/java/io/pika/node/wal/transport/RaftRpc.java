@@ -64,6 +64,14 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     default boolean mayCampaign() {
       return true;
     }
+
+    /** Its disk does not answer, so it takes no part in elections. */
+    default boolean isStalled() { return false; }
+
+    /** It has given up leading in that term, whether or not Ratis has noticed. Its followers must hear nothing more. */
+    default boolean hasResigned(long term) {
+      return false;
+    }
   }
 
   /** A log index that another member had at a reading of {@link System#nanoTime}. */
@@ -149,6 +157,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
   @Override
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
+    requireOpen().checkLeads(request.getLeaderTerm());
     var reply = AppendEntriesReplyProto.parseFrom(
         call(request.getServerRequest(), Frame.APPEND_ENTRIES, request.toByteArray(), RaftNetwork.TIMEOUT));
     if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
@@ -169,6 +178,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+    requireOpen().checkLeads(request.getLeaderTerm());
     Duration timeout = request.getSnapshotChunk().getDone() ? LAST_CHUNK_TIMEOUT : RaftNetwork.TIMEOUT;
     byte[] reply = call(request.getServerRequest(), Frame.INSTALL_SNAPSHOT, request.toByteArray(), timeout);
     snapshotChunkNanos = System.nanoTime();
