@@ -14,6 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The backups in an object store, of all clusters that share it. A backup exists once it has an entry. While it is being written or
@@ -25,6 +27,7 @@ import java.util.regex.Pattern;
  * </pre>
  */
 final class Catalog {
+  private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
   private static final String ENTRIES = "backups/catalog/";
   private static final Pattern ENTRY = Pattern.compile(ENTRIES + "([^/]+)/\\d{16}\\.backup");
   private static final int PAGE_SIZE = 1000;
@@ -129,7 +132,12 @@ final class Catalog {
 
   /** Works on a damaged backup too, since it reads nothing. */
   void delete(String id) throws StorageException {
-    markPending(id);
+    try {
+      markPending(id);
+    } catch (StorageException e) {
+      // The store may be full. The manager's job repeats this call until it succeeds, so the objects are found without the marker.
+      LOG.debug("Deleting backup {} without a marker", id, e);
+    }
     deleteAll(versions(id));
     discard(id);
   }

@@ -149,6 +149,18 @@ class BackupServiceTest {
   }
 
   @Test
+  void backupIsDeletedFromAStoreThatRefusesWrites() throws Exception {
+    writeSample();
+    // Every PUT starts with a temporary file in this directory.
+    Path incoming = bucket.resolve(".incoming");
+    Files.delete(incoming);
+    Files.createFile(incoming);
+    assertThat(run(capture(0)).getError()).contains("PUT");
+    done(order().setDelete(true));
+    assertThat(objects("")).containsExactly(incoming);
+  }
+
+  @Test
   void trimmedLogIsAGap() throws Exception {
     Backup backup = backUp();
     service.close();

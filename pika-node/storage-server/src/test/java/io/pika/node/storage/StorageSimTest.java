@@ -139,7 +139,7 @@ class StorageSimTest {
     paused.add(server);
     server.windowStartMs = model.clockMs - retentionMs;
     try {
-      switch (random.nextInt(15)) {
+      switch (random.nextInt(16)) {
         case 0, 1, 2 -> write(model);
         case 3, 4 -> server.uploader.upload();
         case 5 -> server.uploader.maintain(random.nextBoolean() ? FoldPolicy.SUSPENDED : FoldPolicy.ACTIVE,
@@ -151,6 +151,7 @@ class StorageSimTest {
         case 10 -> store.completeDelayedPuts();
         case 11 -> branch(model, server);
         case 12, 13 -> useBranch();
+        case 14 -> server.uploader.collectWithoutWrites(server.windowStartMs);
         default -> load(new ManualServer(directory, store, model, generation));
       }
     } catch (StorageException e) {

@@ -26,7 +26,7 @@ public final class Branches {
     Set<String> objects = ManifestContents.objects(blocks, content);
     if (!objects.isEmpty()) {
       new References(blocks).acquire(targetPrefix, objects);
-      new Manifests(blocks, sourcePrefix).checkRetained(content.getNumber());
+      new Manifests(blocks, sourcePrefix).checkRetained(content);
     }
     return start(targetPrefix, content.toBuilder().setOriginPrefix(sourcePrefix).build());
   }
@@ -34,7 +34,8 @@ public final class Branches {
   /** Starts a prefix with objects that it owns or has references to, and returns its head. */
   public Manifest start(String prefix, Manifest content) throws StorageException {
     blocks.putManifest(ObjectName.manifest(prefix, 1), content.toBuilder().setNumber(1).setGeneration(1)
-        .clearPublisher().clearStagingFrom().clearHistoryFrom()
+        .clearPublisher().clearStagingFrom().clearHistoryFrom().clearRetiredBytes().clearExpiredBytes()
+        .clearHistoryLimited()
         .setHistoryFromMs(Math.max(content.getOriginTimeMs(), content.getTimeMs())).build());
     return new Manifests(blocks, prefix).newest()
         .orElseThrow(() -> StorageException.unavailable(prefix + " was deleted while it was being created"));

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the objects that neither a retained manifest nor a reference reaches. It acts only on decisions that are in the object store: a
- * published {@code history_from}, or a tombstone. Each call deletes a bounded number of objects and returns true when nothing is left to
- * do. One thread at a time.
+ * published {@code history_from}, a tombstone or, if the store refuses those writes, deleted manifests. Each call deletes a bounded number
+ * of objects and returns true when nothing is left to do. One thread at a time.
  */
 public final class GarbageCollector {
   static final String TOMBSTONE_DIRECTORY = "dropped/";
@@ -45,7 +45,16 @@ public final class GarbageCollector {
       return true;
     }
     deletesLeft = MAX_DELETES_PER_DROP;
-    references.put(tombstone(prefix), prefix, List.of());
+    try {
+      references.put(tombstone(prefix), prefix, List.of());
+    } catch (StorageException refused) {
+      // The store may be full. The descriptors and the head go first, which also hides the table from recoveries and branches.
+      boolean done = sweepDropped(prefix);
+      if (done && !blocks.listKeys(prefix, "", 1).isEmpty() && !new Manifests(blocks, prefix).isDropped()) {
+        throw refused; // without a tombstone, nobody would delete the shared objects later
+      }
+      return done;
+    }
     return sweepDropped(prefix);
   }
 

@@ -42,12 +42,22 @@ public final class ManifestContents {
     return manifest.getSlotsList().stream().mapToLong(SlotCheckpoint::getEpoch).max().orElse(0);
   }
 
+  /** The size of the manifest's objects, including those that it shares with other tables. */
+  public static long storedBytes(Manifest manifest) {
+    return Images.storedBytes(manifest.getImage())
+        + manifest.getDeltasList().stream().mapToLong(delta -> delta.getBlock().getLength()).sum();
+  }
+
+  /** The size of the archived manifests that the head retains, and of the objects that only they reach. */
+  public static long historyBytes(Manifest head) {
+    return Math.max(0, head.getRetiredBytes() - head.getExpiredBytes());
+  }
+
   public static StoredState summarize(Manifest manifest) {
-    long deltaBytes = manifest.getDeltasList().stream().mapToLong(delta -> delta.getBlock().getLength())
-        .sum();
     return StoredState.newBuilder().setSlotCount(manifest.getSlotCount())
         .setKeys(manifest.getSlotsList().stream().mapToLong(SlotCheckpoint::getKeys).sum())
-        .setBytes(Images.storedBytes(manifest.getImage()) + deltaBytes).setTimeMs(manifest.getTimeMs())
+        .setBytes(storedBytes(manifest)).setHistoryBytes(historyBytes(manifest))
+        .setTimeMs(manifest.getTimeMs())
         .setEpoch(highestEpoch(manifest)).setOriginPrefix(manifest.getOriginPrefix())
         .setOriginTimeMs(manifest.getOriginTimeMs()).build();
   }

@@ -63,6 +63,20 @@ public final class Manifests {
     blocks.putManifest(ArchivedManifest.of(manifest).key(prefix), manifest);
   }
 
+  public Manifest read(ArchivedManifest archived) throws StorageException {
+    return find(archived.key(prefix), archived.number()).orElseThrow(() -> expired(archived.number()));
+  }
+
+  /** Gives up the oldest archived manifest without a write. Its objects may be collected from then on. */
+  public void delete(ArchivedManifest archived) throws StorageException {
+    blocks.delete(archived.key(prefix));
+  }
+
+  /** The next retained manifest of the archive, or the head. */
+  public Manifest firstAfter(Manifest head, ArchivedManifest archived) throws StorageException {
+    return firstRetained(head, archived.key(prefix), _ -> true);
+  }
+
   /** One page of the archive, including expired manifests that are not deleted yet. */
   public List<ArchivedManifest> oldestArchived() throws StorageException {
     return blocks.listKeys(prefix + ArchivedManifest.DIRECTORY, "", Listing.PAGE_KEYS).stream()
@@ -88,8 +102,11 @@ public final class Manifests {
     }
     Manifest found = firstRetained(head, "", archived -> archived.timeMs() > timeMs);
     if (found.getImage().getTimeMs() > timeMs) {
-      throw diagnose(StorageException.broken("the manifest for " + Instant.ofEpochMilli(timeMs)
-          + " is missing from " + prefix + ArchivedManifest.DIRECTORY), head.getHistoryFrom());
+      if (isDropped() || newest().filter(now -> now.getHistoryFrom() > head.getHistoryFrom()).isPresent()) {
+        throw expired(head.getHistoryFrom());
+      }
+      throw StorageException.broken("the manifest for " + Instant.ofEpochMilli(timeMs) + " is missing from "
+          + prefix + ArchivedManifest.DIRECTORY);
     }
     return found;
   }
@@ -115,14 +132,31 @@ public final class Manifests {
   /** An object that is missing because its manifest has expired needs a retry, not an operator. */
   public StorageException diagnose(StorageException failure, long number) throws StorageException {
     boolean collected = failure.kind() == StorageException.Kind.BROKEN
-        && (isDropped() || newest().filter(head -> head.getHistoryFrom() > number).isPresent());
+        && (isDropped() || precedesHistory(number));
     return collected ? expired(number) : failure;
   }
 
+  /** Also true for a manifest that the oldest retained one contains. A retry then reads that one, and finds any damage again. */
+  private boolean precedesHistory(long number) throws StorageException {
+    Manifest head = newest().orElse(null);
+    return head != null && number < head.getNumber() && (number < head.getHistoryFrom()
+        || oldestArchived().stream().noneMatch(archived -> archived.number() <= number));
+  }
+
   /** Success proves that no collection of the manifest's objects had started before this call. */
-  void checkRetained(long number) throws StorageException {
-    if (isDropped() || newest().filter(head -> head.getHistoryFrom() <= number).isEmpty()) {
+  void checkRetained(Manifest content) throws StorageException {
+    long number = content.getNumber();
+    Manifest head = isDropped() ? null : newest().orElse(null);
+    if (head == null || head.getHistoryFrom() > number) {
       throw expired(number);
+    }
+    if (!head.getImage().equals(content.getImage())) {
+      // In a full store, a collection starts by deleting the archived manifest that contains this one.
+      Manifest archived = firstRetained(head, new ArchivedManifest(content.getWalEnd(), 0, 0).key(prefix),
+          each -> each.number() >= number);
+      if (!archived.getImage().equals(content.getImage())) {
+        throw expired(number);
+      }
     }
   }
 

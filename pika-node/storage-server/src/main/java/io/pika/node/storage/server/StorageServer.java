@@ -16,6 +16,7 @@ import io.pika.node.service.Role;
 import io.pika.node.storage.StorageMeter;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.DiskCache;
+import io.pika.node.storage.table.HistoryLimit;
 import io.pika.node.storage.table.ManifestCache;
 import io.pika.node.storage.table.StoredTable;
 import io.pika.node.wal.Wal;
@@ -48,7 +49,14 @@ public final class StorageServer implements Role {
    */
   public record Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
       ObjectStore objects,
-      Duration uploadInterval, long cacheBytes, KeySource keys) {}
+      Duration uploadInterval, long cacheBytes, KeySource keys, HistoryLimit historyLimit) {
+    /** Without a history limit. */
+    public Options(int self, String clusterId, Path directory, Topology topology, IntFunction<Wal> wal,
+        ObjectStore objects, Duration uploadInterval, long cacheBytes, KeySource keys) {
+      this(self, clusterId, directory, topology, wal, objects, uploadInterval, cacheBytes, keys,
+          HistoryLimit.NONE);
+    }
+  }
 
   private final Topology topology;
   private final MeteredObjectStore objects;

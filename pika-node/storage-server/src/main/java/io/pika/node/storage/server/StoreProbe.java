@@ -20,6 +20,7 @@ final class StoreProbe implements Runnable {
   private final Semaphore failures;
   private volatile String error = "";
   private volatile boolean passedOnce;
+  private volatile boolean refusesWrites;
 
   /** @param failures gets a permit for each failed request */
   StoreProbe(ObjectStore objects, String prefix, Semaphore failures) {
@@ -36,6 +37,11 @@ final class StoreProbe implements Runnable {
   /** Nothing may be published before the store has shown that it honors put-if-absent. */
   boolean passedOnce() {
     return passedOnce;
+  }
+
+  /** Whether the last probe could not write. The store may be full, so work that deletes must go on. */
+  boolean refusesWrites() {
+    return refusesWrites;
   }
 
   /** How long to wait before a retry, counted from 0, of work that failed at the object store. */
@@ -84,7 +90,13 @@ final class StoreProbe implements Runnable {
   private void probe() throws ObjectStoreException {
     String key = prefix + "probe";
     ByteBuffer content = ByteBuffer.allocate(1);
-    objects.putIfAbsent(key, content);
+    try {
+      objects.putIfAbsent(key, content);
+    } catch (ObjectStoreException e) {
+      refusesWrites = true;
+      throw e;
+    }
+    refusesWrites = false;
     boolean conditional = !objects.putIfAbsent(key, content);
     boolean consistent = objects.get(key, 0, 1).length == 1 && objects.list(prefix).contains(key);
     objects.delete(key);

@@ -51,6 +51,7 @@ final class TableScheduler implements AutoCloseable {
   private final StoredTable.Context context;
   private final StoreProbe probe;
   private final StorageMeter meter;
+  private final RetentionRules rules;
   private final Map<Integer, TableWorker> workers = new ConcurrentHashMap<>();
   private final Map<Integer, Group> groups = new ConcurrentHashMap<>();
   private final ExecutorService pollers = Executors.newVirtualThreadPerTaskExecutor();
@@ -75,6 +76,7 @@ final class TableScheduler implements AutoCloseable {
     this.options = options;
     this.context = context;
     this.probe = probe;
+    this.rules = new RetentionRules(options.topology(), options.historyLimit());
   }
 
   void start() {
@@ -129,7 +131,7 @@ final class TableScheduler implements AutoCloseable {
     int group = serverless(table).walGroup();
     return new TableWorker(table.id(), new StoredTable(context, table, options.wal().apply(group)),
         new TableUploader.Executors(thenPoll(folds, table), thenPoll(merges, table)),
-        options.uploadInterval(), meter);
+        options.uploadInterval(), meter, rules);
   }
 
   /** Schedules a table's due work without waiting for the next poll. */
@@ -173,14 +175,14 @@ final class TableScheduler implements AutoCloseable {
   private long poll(Group group) {
     try {
       readBacklog(group);
-      if (!probe.passedOnce()) {
+      if (!probe.passedOnce() && !probe.refusesWrites()) {
         return BUSY_POLL_MS;
       }
       boolean busy = false;
       for (PollSet.Due due : group.tables.due(System.currentTimeMillis())) {
         busy |= visit(group, due);
       }
-      if (!group.uninspected.isEmpty() && probe.error().isEmpty()) {
+      if (!group.uninspected.isEmpty() && (probe.error().isEmpty() || probe.refusesWrites())) {
         startInspections(group);
       }
       return busy ? BUSY_POLL_MS : IDLE_POLL_MS;
@@ -208,7 +210,12 @@ final class TableScheduler implements AutoCloseable {
       return false;
     }
     try {
-      worker.schedule(table, thenPoll(uploads, table));
+      if (probe.passedOnce()) {
+        worker.schedule(table, thenPoll(uploads, table));
+      } else {
+        // A server that starts on a full store has to make room for its own probe.
+        worker.scheduleDeletes(table, thenPoll(uploads, table));
+      }
     } catch (RejectedExecutionException queueFull) {
       return true;
     }
@@ -283,7 +290,7 @@ final class TableScheduler implements AutoCloseable {
         .toList();
   }
 
-  /** No job runs until the probe has passed, so a table that waits for one has no error of its own. */
+  /** Nothing is uploaded until the probe has passed, so a table that waits for that has no error of its own. */
   private TableUpload withProbeError(TableUpload waiting) {
     return probe.passedOnce() || !waiting.getError().isEmpty()
         ? waiting

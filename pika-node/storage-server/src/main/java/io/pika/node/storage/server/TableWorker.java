@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,11 +36,17 @@ final class TableWorker {
     boolean run() throws StorageException;
   }
 
+  private interface Planner {
+    /** Null if no job is due. */
+    @Nullable Job next(Table table);
+  }
+
   private final int id;
   private final StoredTable stored;
   private final TableUploader uploader;
   private final Duration uploadInterval;
   private final StorageMeter meter;
+  private final RetentionRules rules;
   private final NodePins pins = new NodePins();
   /** Failed jobs since the last success. */
   private int retries;
@@ -55,12 +62,15 @@ final class TableWorker {
   private boolean running;
   private boolean failed;
   private boolean inspected;
+  /** Whether the last job was limited to deleting, so that folds and the fence of the previous server are still owed. */
+  private boolean maintenanceOwed;
   private String error = "";
   private volatile String readError = "";
   private volatile boolean dropped;
 
   TableWorker(int id, StoredTable stored, TableUploader.Executors executors, Duration uploadInterval,
-      StorageMeter meter) {
+      StorageMeter meter, RetentionRules rules) {
+    this.rules = rules;
     this.meter = meter;
     this.id = id;
     this.stored = stored;
@@ -153,12 +163,23 @@ final class TableWorker {
 
   /** Submits the job that is due, if any. At most one is queued or running. */
   synchronized void schedule(Table table, Executor uploads) {
+    submit(table, uploads, this::nextJob,
+        () -> table.state() == TableState.READY && freeSpace(windowStartMs(table)));
+  }
+
+  /** Like {@link #schedule}, but only for jobs that free space and publish no manifest. */
+  synchronized void scheduleDeletes(Table table, Executor uploads) {
+    submit(table, uploads, this::nextDeletes, () -> false);
+  }
+
+  private void submit(Table table, Executor uploads, Planner planner,
+      BooleanSupplier afterFailure) {
     if (table.state() == TableState.DROPPING) {
       stored.retire();
     }
-    Job job = running || dropped || System.nanoTime() - retryAtNanos < 0 ? null : nextJob(table);
+    Job job = running || dropped || System.nanoTime() - retryAtNanos < 0 ? null : planner.next(table);
     if (job != null) {
-      uploads.execute(() -> run(job));
+      uploads.execute(() -> run(job, afterFailure));
       running = true;
     }
   }
@@ -184,18 +205,15 @@ final class TableWorker {
     if (table.state() == TableState.CREATING) {
       return null;
     }
-    Serverless serverless = requireNonNull(table.serverless());
-    boolean suspended = serverless.phase() == Serverless.Phase.SUSPENDED;
-    if (suspended) {
-      stored.markSuspended(table.maxEpoch());
-    }
+    follow(table);
+    boolean suspended = isSuspended(table);
     FoldPolicy policy = suspended ? FoldPolicy.SUSPENDED : FoldPolicy.ACTIVE;
-    long windowStartMs = windowStartMs(serverless.retentionMs());
+    long windowStartMs = windowStartMs(table);
     if (lagBytes() > 0 && !uploader.isStalled() && (suspended || walStart < urgentEnd
         || lagBytes() >= uploadAtBytes || lag().compareTo(uploadInterval) >= 0)) {
       return () -> upload(policy, windowStartMs);
     }
-    boolean due = failed || (!inspected && needsInspection(table))
+    boolean due = failed || maintenanceOwed || (!inspected && needsInspection(table))
         || uploader.needsMaintenance(policy, windowStartMs);
     if (!due && uploader.unfoldedEnd() > quotaFoldEnd && !uploader.isFolding() && meter.isOverQuota(table)) {
       return () -> {
@@ -204,6 +222,39 @@ final class TableWorker {
       };
     }
     return due ? () -> maintain(policy, windowStartMs) : null;
+  }
+
+  private @Nullable Job nextDeletes(Table table) {
+    if (table.state() == TableState.DROPPING) {
+      // The drop counts as finished only in a store that has passed the probe.
+      return uploader.isFolding() ? null : () -> !uploader.drop();
+    }
+    if (table.state() == TableState.CREATING) {
+      return null;
+    }
+    follow(table);
+    long windowStartMs = windowStartMs(table);
+    boolean due = failed || (!inspected && (lagBytes() > 0 || needsInspection(table)))
+        || uploader.hasExpiredHistory(windowStartMs);
+    if (!due || !rules.mayExpireWithoutWrites()) {
+      return null;
+    }
+    return () -> {
+      maintenanceOwed = true;
+      return uploader.collectWithoutWrites(windowStartMs);
+    };
+  }
+
+  /** Passes on what the topology says about the table's history. */
+  private void follow(Table table) {
+    uploader.limitHistory(rules.limitOf(table));
+    if (isSuspended(table)) {
+      stored.markSuspended(table.maxEpoch());
+    }
+  }
+
+  private static boolean isSuspended(Table table) {
+    return requireNonNull(table.serverless()).phase() == Serverless.Phase.SUSPENDED;
   }
 
   /** A table in its first epoch has never been written, and a waking one has a client waiting. */
@@ -217,7 +268,8 @@ final class TableWorker {
         MAX_COLLECTION_INTERVAL_MS);
   }
 
-  private static long windowStartMs(long retentionMs) {
+  private static long windowStartMs(Table table) {
+    long retentionMs = requireNonNull(table.serverless()).retentionMs();
     long stepMs = stepMs(retentionMs);
     return (System.currentTimeMillis() - retentionMs) / stepMs * stepMs;
   }
@@ -245,6 +297,7 @@ final class TableWorker {
 
   private boolean maintain(FoldPolicy policy, long windowStartMs) throws StorageException {
     uploader.maintain(policy, windowStartMs);
+    maintenanceOwed = false;
     meter.stored(id, uploader.liveBytes());
     return true;
   }
@@ -254,7 +307,8 @@ final class TableWorker {
     return true;
   }
 
-  private void run(Job job) {
+  /** @param afterFailure returns true if the job should be repeated without a delay */
+  private void run(Job job, BooleanSupplier afterFailure) {
     try {
       if (!job.run()) {
         delay();
@@ -263,8 +317,28 @@ final class TableWorker {
       }
       finish(null);
     } catch (StorageException | RuntimeException e) {
-      delay();
+      if (!afterFailure.getAsBoolean()) {
+        delay();
+      }
       finish(StorageException.from(e));
+    }
+  }
+
+  /** The job may have failed because the store is full, so history must still expire. Returns whether more can be deleted at once. */
+  private boolean freeSpace(long windowStartMs) {
+    return attempt(() -> uploader.collect(windowStartMs))
+        .or(() -> attempt(() -> rules.mayExpireWithoutWrites() && uploader.hasExpiredHistory(windowStartMs)
+            && uploader.collectWithoutWrites(windowStartMs)))
+        .orElse(false);
+  }
+
+  /** Empty if the job failed. The table's status has the error that came first. */
+  private Optional<Boolean> attempt(Job job) {
+    try {
+      return Optional.of(job.run());
+    } catch (StorageException | RuntimeException e) {
+      LOG.debug("Cannot collect the history of table {}", id, e);
+      return Optional.empty();
     }
   }
 

@@ -7,12 +7,12 @@ import io.pika.core.model.Table;
 import io.pika.core.rpc.TableTiering;
 import io.pika.core.rpc.TieringStatus;
 import io.pika.node.storage.cache.TableUsage;
-import io.pika.node.storage.image.Images;
+import io.pika.node.storage.history.ManifestContents;
 import io.pika.node.storage.table.StoredTable;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 /** The sizes and cache use of tables, for the heartbeat. It does no I/O. Thread-safe. */
 final class TieringReport {
   private static final int MAX_TABLES = 100;
+  private static final int MAX_TENANTS = 1000;
 
   private final StorageServer.Options options;
   private final StoredTable.Context context;
@@ -29,6 +30,8 @@ final class TieringReport {
   /** Over the tables with cache use, which finds new ones, and over the known ones, which finds dropped ones. */
   private final List<Rotation> rotations;
   private final TieringStatus.Builder totals = TieringStatus.newBuilder();
+  /** Only tenants with history. */
+  private final Map<Integer, Long> historyByTenant = new HashMap<>();
   private List<TableTiering> listed = List.of();
 
   TieringReport(StorageServer.Options options, StoredTable.Context context) {
@@ -37,17 +40,23 @@ final class TieringReport {
     this.rotations = List.of(new Rotation(context.blocks().usage().keySet()), new Rotation(known.keySet()));
   }
 
-  /** Lists the tables with the most cached bytes. It refreshes those, the busy ones and a bounded number of others. */
+  /**
+   * Lists the tables at their history limit, then those with the most cached bytes. It refreshes those, the busy ones and a bounded number
+   * of others.
+   */
   synchronized void addTo(TieringStatus.Builder status, Stream<Integer> busy) {
     Set<Integer> due = new TreeSet<>(busy.toList());
     listed.forEach(table -> due.add(table.getTable()));
     rotations.forEach(rotation -> due.addAll(rotation.next()));
     due.forEach(this::refresh);
     listed = due.stream().flatMap(id -> Stream.ofNullable(known.get(id)))
-        .sorted(Comparator.comparingLong(TableTiering::getCachedBytes)
+        .sorted(Comparator.comparing(TableTiering::hasHistoryLimitedMs)
+            .thenComparingLong(TableTiering::getCachedBytes)
             .thenComparingLong(TableTiering::getStoredBytes).reversed())
         .limit(MAX_TABLES).toList();
     status.mergeFrom(totals.build()).setCacheCapacityBytes(options.cacheBytes()).addAllTables(listed);
+    historyByTenant.entrySet().stream().sorted(Map.Entry.<Integer, Long>comparingByValue().reversed())
+        .limit(MAX_TENANTS).forEach(tenant -> status.putTenantHistoryBytes(tenant.getKey(), tenant.getValue()));
   }
 
   private void refresh(int id) {
@@ -58,24 +67,39 @@ final class TieringReport {
     if (table == null || usage == null || !table.isServerless()) {
       known.remove(id);
     } else {
-      after = TableTiering.newBuilder().setTable(id).setCachedBytes(usage.hotBytes())
-          .setStoredBytes(storedBytes(table).orElse(before.getStoredBytes())).setCacheHits(usage.hits())
-          .setCacheMisses(usage.misses())
+      after = sizes(table, before).setTable(id).setTenant(table.tenant()).setCachedBytes(usage.hotBytes())
+          .setCacheHits(usage.hits()).setCacheMisses(usage.misses())
           .setRequests(usage.gets() + usage.puts() + usage.lists() + usage.deletes()).build();
       known.put(id, after);
     }
     totals.setCacheHits(totals.getCacheHits() + after.getCacheHits() - before.getCacheHits())
         .setCacheMisses(totals.getCacheMisses() + after.getCacheMisses() - before.getCacheMisses())
-        .setStoredBytes(totals.getStoredBytes() + after.getStoredBytes() - before.getStoredBytes());
+        .setStoredBytes(totals.getStoredBytes() + after.getStoredBytes() - before.getStoredBytes())
+        .setHistoryBytes(totals.getHistoryBytes() + after.getHistoryBytes() - before.getHistoryBytes());
+    addHistory(before.getTenant(), -before.getHistoryBytes());
+    addHistory(after.getTenant(), after.getHistoryBytes());
   }
 
-  /** Empty if the manifest is not cached. Only the owner reports stored bytes, because a follower's manifest may be old. */
-  private Optional<Long> storedBytes(Table table) {
-    Serverless.Storage storage = requireNonNull(table.serverless()).storage();
-    if (storage.node() != options.self()) {
-      return Optional.of(0L);
+  private void addHistory(int tenant, long bytes) {
+    historyByTenant.merge(tenant, bytes, Long::sum);
+    historyByTenant.remove(tenant, 0L);
+  }
+
+  /** They stay as they were if the manifest is not cached. Only the owner reports sizes, because a follower's manifest may be old. */
+  private TableTiering.Builder sizes(Table table, TableTiering before) {
+    Serverless serverless = requireNonNull(table.serverless());
+    if (serverless.storage().node() != options.self()) {
+      return TableTiering.newBuilder();
     }
-    return context.manifests().get(storage).map(manifest -> Images.storedBytes(manifest.getImage())
-        + manifest.getDeltasList().stream().mapToLong(delta -> delta.getBlock().getLength()).sum());
+    TableTiering.Builder sizes = before.toBuilder();
+    context.manifests().get(serverless.storage()).ifPresent(head -> {
+      sizes.setStoredBytes(ManifestContents.storedBytes(head))
+          .setHistoryBytes(ManifestContents.historyBytes(head)).clearHistoryLimitedMs();
+      if (head.getHistoryLimited()) {
+        sizes.setHistoryLimitedMs(head.getHistoryFromMs());
+      }
+    });
+    boolean windowIsWhole = sizes.getHistoryLimitedMs() <= System.currentTimeMillis() - serverless.retentionMs();
+    return windowIsWhole ? sizes.clearHistoryLimitedMs() : sizes;
   }
 }

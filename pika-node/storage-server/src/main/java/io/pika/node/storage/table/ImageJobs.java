@@ -10,6 +10,7 @@ import io.pika.node.storage.image.LayerMerge;
 import io.pika.node.storage.image.SortedChanges;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -139,13 +140,28 @@ final class ImageJobs {
     }
     Manifest current = publisher.current();
     Image image = job.edit.resultNow().applyTo(current.getImage());
+    long retiredBytes = current.getRetiredBytes() + current.getSerializedSize()
+        + (job.isFold() ? foldedBytes(current, image) : mergedBytes(current, image));
     job.attempted = image;
     publisher.archive(current);
-    publisher.publish(current.toBuilder().setImage(image)
+    publisher.publish(current.toBuilder().setImage(image).setRetiredBytes(retiredBytes)
         .setStagingFrom(stagingFrom(jobs.stream().filter(other -> !other.equals(job)))).clearDeltas()
         .addAllDeltas(current.getDeltasList().stream()
             .filter(delta -> delta.getWalStart() >= image.getWalEnd()).toList()));
     remove(job, null);
+  }
+
+  /** The size of the deltas that the image replaces. */
+  private static long foldedBytes(Manifest current, Image image) {
+    return current.getDeltasList().stream().filter(delta -> delta.getWalStart() < image.getWalEnd())
+        .mapToLong(delta -> delta.getBlock().getLength()).sum();
+  }
+
+  /** The size of the packs that the image no longer uses. */
+  private long mergedBytes(Manifest current, Image image) throws StorageException {
+    Map<String, Long> unused = Images.objects(table.blocks, current.getImage());
+    unused.keySet().removeAll(Images.objects(table.blocks, image).keySet());
+    return unused.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private void remove(Job job, @Nullable StorageException failure) {

@@ -4,22 +4,42 @@ import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.history.ArchivedManifest;
 import io.pika.node.storage.history.GarbageCollector;
+import io.pika.node.storage.image.Images;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expires a table's archived manifests and collects their objects. It remembers the oldest one, so waiting for it to expire costs no
- * request. One thread at a time.
+ * Expires a table's archived manifests by age and by the size of the history, and collects their objects. It remembers the oldest one, so
+ * waiting for it to expire costs no request. One thread at a time.
  */
 final class Retention {
+  /** Each costs a GET, and the table's uploads wait meanwhile. */
+  private static final int MAX_EARLY_EXPIRIES_PER_CALL = 16;
+
+  /** What the history limit needs of a manifest. */
+  private record Sizes(long retiredBytes, long tableBytes) {
+    static Sizes of(Manifest manifest) {
+      return new Sizes(manifest.getRetiredBytes(), Images.dataBytes(manifest.getImage()));
+    }
+  }
+
+  /** Manifests to give up, oldest first, and the manifest that publishes the decision. */
+  private record Expiry(List<ArchivedManifest> manifests, Manifest.Builder draft) {}
+
   private final StoredTable table;
   private final ManifestPublisher publisher;
   private final ImageJobs jobs;
+  private HistoryLimit limit = HistoryLimit.NONE;
   private @Nullable ArchivedManifest oldest;
+  private Sizes oldestSizes = new Sizes(0, 0);
+  private Sizes headSizes = new Sizes(0, 0);
   /** The publisher's archive version when {@link #oldest} was read. */
   private long archiveVersion;
   private boolean collecting;
+  /** Whether archived manifests were deleted that the head still counts as retained. */
+  private boolean unpublished;
 
   Retention(StoredTable table, ManifestPublisher publisher, ImageJobs jobs) {
     this.table = table;
@@ -27,9 +47,21 @@ final class Retention {
     this.jobs = jobs;
   }
 
+  void limit(HistoryLimit changed) {
+    limit = changed;
+  }
+
+  /** Must precede the other calls whenever the head may have changed. */
+  void observe(Manifest head) {
+    table.pinIfSuspended(head);
+    headSizes = Sizes.of(head);
+  }
+
   boolean isDue(long windowStartMs) {
-    return collecting
-        || (oldest == null ? archiveVersion != publisher.archiveVersion() : isExpired(oldest, windowStartMs));
+    if (oldest == null) {
+      return collecting || archiveVersion != publisher.archiveVersion();
+    }
+    return collecting || isExpired(oldest, windowStartMs) || (isUnused(oldest) && exceedsLimit(oldestSizes));
   }
 
   /** The start of the retention window from which the next manifest can expire; empty if none is archived. */
@@ -37,42 +69,112 @@ final class Retention {
     return oldest == null ? OptionalLong.empty() : OptionalLong.of(oldest.timeMs());
   }
 
-  /** Every time and offset from an archived manifest's end on can be read from its successors. */
   private boolean isExpired(ArchivedManifest archived, long windowStartMs) {
-    return archived.timeMs() <= windowStartMs && archived.walEnd() <= table.pinnedOffset()
-        && table.snapshots.get() == 0 && archived.number() < jobs.oldestSource();
+    return archived.timeMs() <= windowStartMs && isUnused(archived);
+  }
+
+  /** Every time and offset from an archived manifest's end on can be read from its successors. */
+  private boolean isUnused(ArchivedManifest archived) {
+    return archived.walEnd() <= table.pinnedOffset() && table.snapshots.get() == 0
+        && archived.number() < jobs.oldestSource();
+  }
+
+  /** The table's earlier size counts too, or a FLUSHALL would expire the history that is needed to undo it. */
+  private boolean exceedsLimit(Sizes from) {
+    return limit.isExceeded(headSizes.retiredBytes() - from.retiredBytes(),
+        Math.max(from.tableBytes(), headSizes.tableBytes()));
   }
 
   /** Does a bounded part of what is due. */
   void advance(long windowStartMs) throws StorageException {
-    if (!collecting && isDue(windowStartMs)) {
-      expire(windowStartMs);
+    Expiry expiry = !collecting && isDue(windowStartMs) ? plan(windowStartMs).orElse(null) : null;
+    if (expiry != null) {
+      // Only the current generation can publish this, and concurrent branches look for it.
+      publisher.publish(expiry.draft());
+      unpublished = false;
+      collecting = true;
     }
     if (collecting) {
-      table.checkNotRetired();
-      collecting = !new GarbageCollector(table.blocks).collect(table.storage.prefix(), publisher.current());
+      collecting = !collect();
     }
   }
 
-  private void expire(long windowStartMs) throws StorageException {
+  /**
+   * Like {@link #advance}, for a store that refuses writes: deleting the archived manifests takes the place of publishing the decision.
+   * Returns whether another call can delete more.
+   */
+  boolean advanceWithoutWrites(long windowStartMs) throws StorageException {
+    if (collecting) {
+      advance(windowStartMs);
+      return true;
+    }
+    Expiry expiry = isDue(windowStartMs) ? plan(windowStartMs).orElse(null) : null;
+    if (expiry == null) {
+      return false;
+    }
+    unpublished = true;
+    for (ArchivedManifest archived : expiry.manifests()) {
+      table.checkNotRetired();
+      table.history.delete(archived);
+    }
+    return !collect() || !expiry.manifests().isEmpty();
+  }
+
+  private boolean collect() throws StorageException {
+    table.checkNotRetired();
+    return new GarbageCollector(table.blocks).collect(table.storage.prefix(), publisher.current());
+  }
+
+  /** Empty if there is nothing to publish. Otherwise the work stays due. */
+  private Optional<Expiry> plan(long windowStartMs) throws StorageException {
     Manifest head = publisher.current();
+    observe(head);
     List<ArchivedManifest> archive = table.history.oldestArchived().stream()
         .filter(archived -> archived.number() < head.getNumber()).toList();
-    List<ArchivedManifest> expired = archive.stream()
+    int count = (int) archive.stream()
         .takeWhile(
             archived -> archived.number() < head.getHistoryFrom() || isExpired(archived, windowStartMs))
-        .toList();
-    if (expired.isEmpty()) {
+        .count();
+    int maxCount = Math.min(archive.size(), count + MAX_EARLY_EXPIRIES_PER_CALL);
+    Manifest kept = firstKept(head, archive, count);
+    while (count < maxCount && isUnused(archive.get(count)) && exceedsLimit(Sizes.of(kept))) {
+      count++;
+      kept = firstKept(head, archive, count);
+    }
+    // The counters differ if a previous process deleted manifests without publishing that.
+    if (count == 0 && !unpublished && kept.getRetiredBytes() <= head.getExpiredBytes()) {
       oldest = archive.isEmpty() ? null : archive.getFirst();
+      oldestSizes = Sizes.of(kept);
       archiveVersion = publisher.archiveVersion();
-      return;
+      return Optional.empty();
     }
     oldest = null;
     archiveVersion = -1;
-    // Only the current generation can publish this, and concurrent branches look for it.
-    publisher.publish(head.toBuilder().setStagingFrom(jobs.stagingFrom())
-        .setHistoryFrom(Math.max(head.getHistoryFrom(), expired.getLast().number() + 1))
-        .setHistoryFromMs(Math.max(head.getHistoryFromMs(), expired.getLast().timeMs())));
-    collecting = true;
+    List<ArchivedManifest> expired = archive.subList(0, count);
+    long from = expired.isEmpty() ? kept.getNumber() : expired.getLast().number() + 1;
+    long fromMs = expired.isEmpty() ? kept.getImage().getTimeMs() : expired.getLast().timeMs();
+    Manifest.Builder draft = head.toBuilder().setStagingFrom(jobs.stagingFrom())
+        .setHistoryFrom(Math.max(head.getHistoryFrom(), from)).setExpiredBytes(kept.getRetiredBytes());
+    if (fromMs > head.getHistoryFromMs()) {
+      draft.setHistoryFromMs(fromMs).setHistoryLimited(fromMs > windowStartMs);
+    }
+    return Optional.of(new Expiry(expired, draft));
+  }
+
+  /** The oldest manifest that stays if the first {@code count} of this page of the archive expire. */
+  private Manifest firstKept(Manifest head, List<ArchivedManifest> archive, int count)
+      throws StorageException {
+    try {
+      if (count < archive.size()) {
+        return table.history.read(archive.get(count));
+      }
+      return archive.isEmpty() ? head : table.history.firstAfter(head, archive.getLast());
+    } catch (StorageException e) {
+      if (e.kind() != StorageException.Kind.BROKEN) {
+        throw e;
+      }
+      // Damaged history must not stop uploads. It is reported to the branch or the collection that needs it.
+      return Manifest.newBuilder().setRetiredBytes(head.getExpiredBytes()).build();
+    }
   }
 }

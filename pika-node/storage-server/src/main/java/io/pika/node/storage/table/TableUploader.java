@@ -141,11 +141,36 @@ public final class TableUploader {
     stalled = isTailFull(head);
     liveBytes = Images.dataBytes(head.getImage()) + head.getWalEnd() - head.getImage().getWalEnd();
     unfoldedEnd = head.getDeltasCount() == 0 ? 0 : head.getWalEnd();
-    table.pinIfSuspended(head);
+    retention.observe(head);
     retention.advance(windowStartMs);
     if (policy == FoldPolicy.SUSPENDED && jobs.isEmpty() && !retention.isDue(windowStartMs)) {
       publisher.reset();
     }
+  }
+
+  /** Applies from the next call on. At first there is no limit. */
+  public void limitHistory(HistoryLimit limit) {
+    retention.limit(limit);
+  }
+
+  /** Whether history waits to be expired or collected, as far as earlier calls have read it. Makes no request. */
+  public boolean hasExpiredHistory(long windowStartMs) {
+    return retention.isDue(windowStartMs);
+  }
+
+  /** Only the collection of {@link #maintain}, for when uploads or folds fail. Returns whether another call has work. */
+  public boolean collect(long windowStartMs) throws StorageException {
+    retention.observe(publisher.current());
+    retention.advance(windowStartMs);
+    return retention.isDue(windowStartMs);
+  }
+
+  /** Like {@link #collect}, but only reads and deletes. Every server must be at feature level 3. */
+  public boolean collectWithoutWrites(long windowStartMs) throws StorageException {
+    // Reading the head again stops a stale generation, as publishing would.
+    publisher.reset();
+    retention.observe(publisher.current());
+    return retention.advanceWithoutWrites(windowStartMs);
   }
 
   /** Deletes some objects of a dropped table, and returns true when only shared ones are left. No fold or merge may be running. */

@@ -1,0 +1,40 @@
+package io.pika.node.storage.server;
+
+import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
+import io.pika.core.topology.Topology;
+import io.pika.node.storage.table.HistoryLimit;
+
+/** How history may expire, given the settings, the feature level and the storage quotas. Thread-safe. */
+final class RetentionRules {
+  private final Topology topology;
+  private final HistoryLimit configured;
+
+  RetentionRules(Topology topology, HistoryLimit configured) {
+    this.topology = topology;
+    this.configured = configured;
+  }
+
+  /** Earlier releases learn of an expiry only from the head, so their branches would not notice one that is unpublished. */
+  boolean mayExpireWithoutWrites() {
+    return isFinalized();
+  }
+
+  /** An upgraded cluster keeps its restore windows until the operator finalizes. A tenant's tables share its quota equally. */
+  HistoryLimit limitOf(Table table) {
+    if (!isFinalized()) {
+      return HistoryLimit.NONE;
+    }
+    HistoryLimit limit = configured.forQuota(table.limits().storedBytes());
+    Tenant tenant = topology.tenant(table.tenant());
+    if (tenant == null || tenant.limits().storedBytes() == 0) {
+      return limit;
+    }
+    // Counting the default tenant's tables would scan those of the whole cluster.
+    int tables = tenant.id() == Tenant.DEFAULT_ID ? 1 : Math.max(1, topology.tablesOf(tenant.id()).size());
+    return limit.forQuota(Math.ceilDiv(tenant.limits().storedBytes(), tables));
+  }
+
+  private boolean isFinalized() { return topology.config().featureLevel() >= FeatureLevel.SAFEGUARDS; }
+}
