@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -47,7 +48,7 @@ public final class NodeLog implements AutoCloseable {
   /** Guards the segments and the writing of frames; never held during a sync. */
   private final ReentrantLock appendLock = new ReentrantLock();
   /** All segments, oldest first; the last one is written to. */
-  private final ArrayDeque<Segment> segments = new ArrayDeque<>();
+  private final ConcurrentLinkedDeque<Segment> segments = new ConcurrentLinkedDeque<>();
   private final LogMarks marks;
   private volatile long end;
   /** A write failed and so did taking it back: the file is longer than the log. */
@@ -535,18 +536,17 @@ public final class NodeLog implements AutoCloseable {
     return each.next();
   }
 
+  /** Takes no lock, so that heartbeats and metrics go on while an append waits for the disk. */
   public LogStats stats() {
-    appendLock.lock();
-    try {
-      LogException known = failure;
-      return new LogStats(end, synced.get(), segments.isEmpty() ? end : segments.getFirst().start,
-          segments.size(),
-          appends, failedAppends, syncs, syncNanos,
-          known != null && known.kind() == LogException.Kind.BROKEN);
-    } finally {
-      appendLock.unlock();
-    }
+    long safe = synced.get();
+    long before = end;
+    Segment first = segments.peekFirst();
+    LogException known = failure;
+    return new LogStats(end, safe, first == null ? before : first.start, segments.size(), appends,
+        failedAppends, syncs, syncNanos, known != null && known.kind() == LogException.Kind.BROKEN);
   }
+
+  public boolean isAppending() { return appendLock.isLocked(); }
 
   /** Syncs what there is and closes; who still waits after a failure hears of it. */
   @Override
