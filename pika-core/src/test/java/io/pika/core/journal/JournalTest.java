@@ -94,6 +94,31 @@ final class JournalTest {
   }
 
   @Test
+  void anyMixOfLostPagesInTheLastAppendIsCut() throws IOException {
+    int page = 4096;
+    int kept;
+    try (Journal journal = open(new Found())) {
+      journal.append(records("kept"));
+      kept = (int) journal.bytes();
+      journal.append(records("a".repeat(page), "b".repeat(page), "c".repeat(page)));
+    }
+    byte[] whole = Files.readAllBytes(file);
+    for (int lost = 1; lost < 1 << 4; lost++) {
+      byte[] torn = whole.clone();
+      for (int each = 0; each < 4; each++) {
+        if (((lost >> each) & 1) == 1) {
+          Arrays.fill(torn, Math.max(kept, each * page), Math.min(torn.length, (each + 1) * page), (byte) 0);
+        }
+      }
+      Files.write(file, torn);
+      Found found = new Found();
+      open(found).close();
+      assertThat(found.appended).containsExactly("kept");
+      assertThat(file).hasSize(kept);
+    }
+  }
+
+  @Test
   void damageBeforeTheLastAppendIsRefusedWithFileAndOffsetAndChangesNothing() throws IOException {
     try (Journal journal = open(new Found())) {
       journal.compact(records("snapshot"));

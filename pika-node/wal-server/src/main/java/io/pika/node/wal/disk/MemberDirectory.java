@@ -59,11 +59,7 @@ public record MemberDirectory(Path wal, int group, MemberId id) {
   /** Before Ratis opens the log. */
   public void recover() throws IOException {
     DirectoryDisk.at(path());
-    for (Path segment : Directories.list(raft().resolve("current"), "log_inprogress_\\d+")) {
-      TornTail.repair(segment);
-      // Ratis counts all it finds as durable, including what a killed process left in the page cache.
-      Directories.sync(segment);
-    }
+    TornTail.repair(raft());
   }
 
   /** After Ratis has formatted the directory, and before the member exchanges any message. */
