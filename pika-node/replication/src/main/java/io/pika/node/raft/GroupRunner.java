@@ -14,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,8 @@ final class GroupRunner {
   private volatile GroupLayout layout;
   private volatile @Nullable RunningMember running;
   private volatile String error = "";
+  /** The stall during which the last member stopped. Stopping and starting wait for the disk, so it lasts until they are done. */
+  private volatile String stallAtStop = "";
   private volatile boolean closed;
   private long downSinceNanos = System.nanoTime();
   private long nextTickNanos = System.nanoTime();
@@ -77,7 +80,15 @@ final class GroupRunner {
   RaftMemberReport report() {
     RunningMember member = running;
     RaftMemberReport.Builder report = member == null ? RaftMemberReport.newBuilder() : member.report();
-    return report.setGroup(group().id()).setError(error.isEmpty() ? report.getError() : error).build();
+    String worst = Stream.of(stall(), error, report.getError()).filter(text -> !text.isEmpty()).findFirst()
+        .orElse("");
+    return report.setGroup(group().id()).setError(worst).build();
+  }
+
+  /** Empty while the disk answers. */
+  String stall() {
+    RunningMember member = running;
+    return member == null ? stallAtStop : member.stall();
   }
 
   private void run() {
@@ -137,6 +148,8 @@ final class GroupRunner {
         files.delete();
       }
       throw failure;
+    } finally {
+      stallAtStop = "";
     }
   }
 
@@ -148,6 +161,7 @@ final class GroupRunner {
 
   private void stopMember() throws InterruptedException {
     RunningMember member = running;
+    stallAtStop = stall();
     running = null;
     try {
       if (member != null) {

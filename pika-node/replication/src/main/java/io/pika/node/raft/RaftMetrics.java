@@ -33,7 +33,8 @@ final class RaftMetrics {
     rolledBack.add(slots);
   }
 
-  void bindTo(MeterRegistry registry, Supplier<List<RaftMemberReport>> members, SlotCopier copier) {
+  void bindTo(MeterRegistry registry, Supplier<List<RaftMemberReport>> members, SlotCopier copier,
+      Supplier<Number> stalled) {
     FunctionTimer
         .builder("pika.raft.commit", this, metrics -> metrics.batches.sum(),
             metrics -> metrics.commitNanos.doubleValue(), TimeUnit.NANOSECONDS)
@@ -53,6 +54,9 @@ final class RaftMetrics {
         .builder("pika.raft.leaders",
             () -> members.get().stream().filter(RaftMemberReport::getLeader).count())
         .description("Groups of raft tables that this node leads").register(registry);
+    Gauge.builder("pika.raft.stalled", stalled)
+        .description("Groups of raft tables whose member on this node waits for a stalled disk")
+        .register(registry);
     Gauge
         .builder("pika.raft.unapplied.entries",
             () -> members.get().stream()

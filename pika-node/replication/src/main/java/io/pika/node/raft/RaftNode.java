@@ -35,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -216,6 +217,13 @@ public final class RaftNode implements RaftTerms, MeterBinder, AutoCloseable {
     return groups.values().stream().map(GroupRunner::report).toList();
   }
 
+  /** For the node's alert. The groups share a disk, so one of them speaks for all. Never blocks. */
+  public List<String> problems() {
+    return groups.values().stream().flatMap(runner -> Stream.of(runner.stall())
+        .filter(stall -> !stall.isEmpty()).map(stall -> "raft group " + runner.group().id() + ": " + stall))
+        .limit(1).toList();
+  }
+
   /** Adds the members, and the followers that lag in the form that binlog tables use. */
   public void report(HeartbeatRequest.Builder heartbeat) {
     Map<Integer, TableReplicas.Builder> tables = new TreeMap<>();
@@ -240,7 +248,8 @@ public final class RaftNode implements RaftTerms, MeterBinder, AutoCloseable {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    metrics.bindTo(registry, this::reports, copier);
+    metrics.bindTo(registry, this::reports, copier,
+        () -> groups.values().stream().filter(runner -> !runner.stall().isEmpty()).count());
   }
 
   @Override

@@ -90,6 +90,11 @@ final class RunningMember {
     return openTerm() != null;
   }
 
+  /** Empty while the disk answers. */
+  String stall() {
+    return member.stall();
+  }
+
   boolean hasFenced() {
     return machine.fenceVersion() >= context.layout().version();
   }

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -280,6 +281,21 @@ final class TableStateMachine extends HostedStateMachine {
   /** Starts to copy the slots from the leader, unless that is done. */
   boolean isReadyForSnapshot(int leader, long index) {
     return catchUp.hasCopied(leader, index);
+  }
+
+  @Override
+  protected OptionalLong nodeLogWrite() {
+    NodeLog log = context.node().store().log();
+    return log.isAppending() ? OptionalLong.of(log.endPosition()) : OptionalLong.empty();
+  }
+
+  /** Fails the waiting replies at once. The rollback in {@link #endTerm} has to wait for the disk. */
+  @Override
+  protected void resigned() {
+    LeaderTerm term = openTerm;
+    if (term != null) {
+      term.end();
+    }
   }
 
   @Override

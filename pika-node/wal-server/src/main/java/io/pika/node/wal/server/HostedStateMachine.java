@@ -7,6 +7,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -23,6 +25,7 @@ public abstract class HostedStateMachine extends BaseStateMachine {
   private volatile @Nullable SnapshotInfo latest;
   private volatile LifeCycle.State phase = LifeCycle.State.NEW;
   private volatile @Nullable Throwable failure;
+  private volatile Runnable beforeLogSync = () -> {};
 
   protected HostedStateMachine(SnapshotFiles snapshots) {
     this.snapshots = snapshots;
@@ -33,6 +36,16 @@ public abstract class HostedStateMachine extends BaseStateMachine {
 
   /** Describes the applied state, and puts the files that it needs into the directory. */
   protected abstract WalSnapshot capture(Path directory) throws IOException;
+
+  /** The end of the node log while a write to it is in progress, if entries come from that log. Must not block. */
+  protected OptionalLong nodeLogWrite() {
+    return OptionalLong.empty();
+  }
+
+  /** The member has stopped leading because its disk is stalled. Must not block. */
+  protected void resigned() {
+    // Ratis fails the entries in flight when it notices, which is enough unless replies wait elsewhere.
+  }
 
   /** Loads the latest snapshot: at the start, and after Ratis has installed one. */
   @Override
@@ -139,6 +152,17 @@ public abstract class HostedStateMachine extends BaseStateMachine {
 
   @Override
   public LifeCycle.State getLifeCycleState() { return phase; }
+
+  void beforeLogSync(Runnable action) {
+    beforeLogSync = action;
+  }
+
+  /** Ratis calls this on its log's thread, before each sync of the log. */
+  @Override
+  public CompletableFuture<Void> flush(long logIndex) {
+    beforeLogSync.run();
+    return super.flush(logIndex);
+  }
 
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {

@@ -1,8 +1,11 @@
 package io.pika.node.wal.server;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.WalMemberStatus;
+import io.pika.node.wal.disk.CommitHint;
 import io.pika.node.wal.disk.MemberDirectory;
 import io.pika.node.wal.disk.SnapshotFiles;
+import io.pika.node.wal.disk.TornTail;
 import io.pika.node.wal.state.MemberId;
 import io.pika.node.wal.transport.RaftNetwork;
 import io.pika.node.wal.transport.RaftRpc;
@@ -45,6 +48,8 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
   private final RaftRpc rpc;
   private final SnapshotFiles snapshots;
   private final M machine;
+  private final CommitHint commitHint;
+  private final DiskWatchdog watchdog;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
 
@@ -76,9 +81,18 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
       directory.markJoined();
     } catch (IOException | RuntimeException error) {
       server.close();
+      TornTail.checkClosedSegments(directory.raft());
       throw error;
     }
+    commitHint = new CommitHint(directory.raft());
+    machine.beforeLogSync(() -> {
+      if (transport.topology().config().featureLevel() >= FeatureLevel.SAFEGUARDS) {
+        commitHint.write(commitIndex());
+      }
+    });
+    watchdog = new DiskWatchdog(directory, division, rpc, machine);
     rpc.open(server, this);
+    watchdog.start();
   }
 
   public MemberId id() {
@@ -103,13 +117,27 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
 
   /** It leads, and has applied everything that earlier leaders committed. */
   public boolean isLeader() {
-    return info().isLeaderReady() && machine.failure() == null;
+    return info().isLeaderReady() && machine.failure() == null && !hasResigned(info().getCurrentTerm());
+  }
+
+  /** Names the stalled disk and the write that waits for it; empty while the disk answers. Never blocks. */
+  public String stall() {
+    return watchdog.stall();
+  }
+
+  @Override
+  public boolean isStalled() { return !stall().isEmpty(); }
+
+  @Override
+  public boolean hasResigned(long term) {
+    return watchdog.hasResigned(term);
   }
 
   /** Node id; 0 if unknown. */
   public int leader() {
     RaftPeerId leader = info().getLeaderId();
-    return leader == null ? 0 : MemberId.parse(leader.toString()).node();
+    boolean resigned = info().isLeader() && hasResigned(info().getCurrentTerm());
+    return leader == null || resigned ? 0 : MemberId.parse(leader.toString()).node();
   }
 
   boolean isJoining() { return info().getLifeCycleState() == LifeCycle.State.STARTING; }
@@ -192,8 +220,9 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
 
   @Override
   public void close() throws IOException {
+    watchdog.stop();
     rpc.close();
-    try (machine) {
+    try (machine; commitHint) {
       server.close();
     }
   }

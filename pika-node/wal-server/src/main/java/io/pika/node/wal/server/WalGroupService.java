@@ -141,7 +141,13 @@ final class WalGroupService implements AutoCloseable {
         .setError(error());
   }
 
+  boolean isStalled() { return member.isStalled(); }
+
   private String error() {
+    String stall = member.stall();
+    if (!stall.isEmpty()) {
+      return stall;
+    }
     if (member.isJoining()) {
       // The leader may still list this node as a voter, meaning an earlier incarnation.
       return "this node is not a voter and waits for the leader";

@@ -41,7 +41,7 @@ final class WalMetrics {
     streams = open;
   }
 
-  void bindTo(MeterRegistry registry, Supplier<List<WalGroupStatus>> groups) {
+  void bindTo(MeterRegistry registry, Supplier<List<WalGroupStatus>> groups, Supplier<Number> stalled) {
     FunctionTimer
         .builder("pika.wal.commit", this, metrics -> metrics.entries.sum(),
             metrics -> (double) metrics.commitNanos.sum(), TimeUnit.NANOSECONDS)
@@ -62,6 +62,8 @@ final class WalMetrics {
         .builder("pika.wal.member.leaders",
             () -> groups.get().stream().filter(WalGroupStatus::getLeader).count())
         .description("WAL groups that this node leads").register(registry);
+    Gauge.builder("pika.wal.member.stalled", stalled)
+        .description("WAL groups whose member on this node waits for a stalled disk").register(registry);
     Gauge
         .builder("pika.wal.member.retained.bytes",
             () -> groups.get().stream().mapToLong(WalGroupStatus::getRetainedBytes).sum())

@@ -37,6 +37,7 @@ public final class WalServer implements Role {
   private final WalMetrics metrics = new WalMetrics();
   private final Map<Integer, GroupSupervisor> groups = new ConcurrentHashMap<>();
   private final WalGrpcService calls = new WalGrpcService(groups);
+  private final LocalReads localReads = new LocalReads(this::readApplied, LocalReads.TIMEOUT);
   private List<WalGroup> followed = List.of();
   private boolean closed;
 
@@ -92,10 +93,14 @@ public final class WalServer implements Role {
 
   /** For a storage server in the same process. */
   public LocalMembers localMembers() {
-    return (group, table, offset) -> {
-      WalGroupService service = calls.service(group);
-      return service == null ? ByteBuffer.allocate(0) : service.readApplied(table, offset);
-    };
+    return localReads;
+  }
+
+  private ByteBuffer readApplied(int group, int table, long offset) {
+    WalGroupService service = calls.service(group);
+    return service == null || service.isStalled()
+        ? ByteBuffer.allocate(0)
+        : service.readApplied(table, offset);
   }
 
   /** What it serves on service-port besides gRPC. Call it once. */
@@ -132,7 +137,8 @@ public final class WalServer implements Role {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    metrics.bindTo(registry, this::statuses);
+    metrics.bindTo(registry, this::statuses, () -> groups.values().stream().map(GroupSupervisor::service)
+        .filter(service -> service != null && service.isStalled()).count());
   }
 
   @Override
@@ -140,6 +146,7 @@ public final class WalServer implements Role {
     synchronized (this) {
       closed = true;
     }
+    localReads.close();
     groups.values().forEach(GroupSupervisor::stop);
     try {
       transport.close();

@@ -100,7 +100,7 @@ class WalServerTest {
 
       cluster.stop(follower % 3 + 1, (follower + 1) % 3 + 1);
 
-      assertThat(beside.read(1, start)).isEqualTo(committed);
+      assertThat(WalCluster.retry(() -> beside.read(1, start))).isEqualTo(committed);
       assertThatThrownBy(() -> beside.read(1, start + committed.remaining()))
           .hasMessageContaining("no quorum");
     }
