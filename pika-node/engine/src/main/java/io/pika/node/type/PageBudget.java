@@ -1,12 +1,13 @@
 package io.pika.node.type;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * How much of a collection one page of a scan looks at: about as many elements as the client asks for, but within
- * bounds, for the slot is locked meanwhile and the page is held in memory. A small collection comes in one page, as from
- * Redis.
+ * bounds, for the slot is locked meanwhile and the page is held in memory. A collection that Redis would keep as a
+ * listpack or intset comes in one page, as from Redis.
  */
 public final class PageBudget {
-  private static final int SMALL = 128;
   private static final int ELEMENTS_MAX = 10_000;
   private static final long BYTES_MAX = 1 << 20;
 
@@ -19,9 +20,9 @@ public final class PageBudget {
     this.count = Math.min(count, ELEMENTS_MAX);
   }
 
-  /** For a scan that begins or goes on in a collection of so many elements. */
-  public PageBudget in(long size) {
-    return size <= SMALL ? new PageBudget(SMALL) : this;
+  /** For the first page of a collection of this size. The test reads its elements, so it runs only if the answer matters. */
+  public PageBudget forFirstPage(long size, BooleanSupplier isCompact) {
+    return size > count && isCompact.getAsBoolean() ? new PageBudget(size) : this;
   }
 
   public void take(int elementBytes) {

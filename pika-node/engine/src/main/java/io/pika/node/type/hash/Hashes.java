@@ -182,15 +182,16 @@ public final class Hashes {
     return null;
   }
 
-  /** A page of the fields from one on, all of a small hash. Returns the field that comes next; null: that was all. */
+  /** A page of the fields from one on, all of a compact hash. Returns the field that comes next; null: that was all. */
   public static byte @Nullable [] scan(KeySpace keys, byte[] key, byte[] from, PageBudget budget,
       BiConsumer<byte[], byte[]> sink) {
     OpenHash hash = OpenHash.find(keys, key);
     if (hash == null) {
       return null;
     }
+    PageBudget left = from.length == 0 ? budget.forFirstPage(hash.size(), () -> isCompact(keys, key)) : budget;
     try (ElementWalk walk = hash.elements().walk(from, null)) {
-      return page(walk, budget.in(hash.size()), sink);
+      return page(walk, left, sink);
     }
   }
 

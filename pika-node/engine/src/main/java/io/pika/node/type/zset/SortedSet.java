@@ -295,8 +295,7 @@ public final class SortedSet implements OrderedMembers {
    * @param cursor a hash; 0 begins
    * @return the hash to go on with; 0: that was all
    */
-  long scan(long cursor, PageBudget budget, ScoredMembers out) {
-    PageBudget left = budget.in(size());
+  long scan(long cursor, PageBudget left, ScoredMembers out) {
     long last = -1;
     try (ElementWalk walk = elements.walk(joined(MEMBERS_FROM, MemberHash.from(cursor)), MEMBERS_TO)) {
       while (walk.next()) {

@@ -244,6 +244,9 @@ public final class SortedSets {
    */
   public static long scan(KeySpace keys, byte[] key, long cursor, PageBudget budget, ScoredMembers out) {
     SortedSet set = SortedSet.find(keys, key);
-    return set == null || cursor < 0 || cursor > HASH_MAX ? 0 : set.scan(cursor, budget, out);
+    if (set == null || cursor < 0 || cursor > HASH_MAX) {
+      return 0;
+    }
+    return set.scan(cursor, cursor == 0 ? budget.forFirstPage(set.size(), () -> isCompact(keys, key)) : budget, out);
   }
 }

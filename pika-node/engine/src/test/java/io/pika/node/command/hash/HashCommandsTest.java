@@ -72,8 +72,20 @@ class HashCommandsTest {
 
   @Test
   void smallHashesComeInOnePage() {
-    fill(128);
-    assertThat(scan(node, "0", "COUNT", "1").fields).hasSize(128);
+    fill(512);
+    assertThat(scan(node, "0", "COUNT", "1").fields).hasSize(512);
+  }
+
+  @Test
+  void aSmallHashWithLongFieldsComesInPagesOfCount() {
+    for (int i = 0; i < 72; i++) {
+      run("HSET", "h", "f".repeat(65) + i, "v");
+    }
+    Scanned first = scan(node, "0", "COUNT", "20");
+    assertThat(first.fields).hasSize(20);
+    Scanned rest = scan(node, first.cursor, "COUNT", "60");
+    assertThat(rest.fields).hasSize(52).doesNotContainAnyElementsOf(first.fields);
+    assertThat(rest.cursor).isEqualTo("0");
   }
 
   @Test
@@ -98,7 +110,7 @@ class HashCommandsTest {
 
   @Test
   void scansGoOnWhereAFieldWasThatHasGone() {
-    fill(300);
+    fill(600);
     Scanned first = scan(node, "0");
     run("HDEL", "h", "f010");
     assertThat(scan(node, first.cursor).fields.getFirst()).isEqualTo("f011");
@@ -159,7 +171,7 @@ class HashCommandsTest {
   void repliesThatNobodyCanHoldAreRefused() {
     HandlersTarget small = new HandlersTarget(
         CommandHandlers.create(new Limits(() -> 1 << 20, 10_000), new Random(1)));
-    fill(200);
+    fill(600);
     for (String name : List.of("HGETALL", "HKEYS", "HVALS")) {
       assertThat(small.answer(Call.of(name, "h"), keys)).isInstanceOf(Reply.Err.class);
     }

@@ -26,9 +26,13 @@ class SetCommandsTest {
       CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
 
   @Test
-  void smallSetsComeInOnePage() {
-    fill(128);
-    assertThat(scan("0", "COUNT", "1").members).hasSize(128);
+  void onlySmallSetsOfIntegersComeInOnePage() {
+    for (int i = 1; i < 512; i++) {
+      run("SADD", "s", Integer.toString(i));
+    }
+    assertThat(scan("0", "COUNT", "20").members).hasSize(511);
+    run("SADD", "s", "text");
+    assertThat(scan("0", "COUNT", "20").members).hasSize(20);
   }
 
   @Test

@@ -88,7 +88,7 @@ class ClientHabitsTest {
     cluster.finalizeUpgrade();
     RespConnection client = fill(Table.MAX_SLOTS);
     for (int i = 0; i < 200; i++) {
-      client.call("HSET", "hash", "field" + i, "value" + i);
+      client.call("HSET", "hash", "field" + i, "too long for one page".repeat(4) + i);
       client.call("SET", "{tag}" + i, "v");
     }
     int slot = SlotHash.slot("tag".getBytes(StandardCharsets.UTF_8), Table.MAX_SLOTS);
