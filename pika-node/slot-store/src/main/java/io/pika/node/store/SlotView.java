@@ -458,6 +458,12 @@ final class SlotView extends SlotState.RollbackPoint implements KeySpace {
   }
 
   @Override
+  public boolean hasExpiredEntry(byte[] key) {
+    byte[] head = readHead(key);
+    return head != null && Layout.expired(head, nowMs());
+  }
+
+  @Override
   public ScanPage scan(byte @Nullable [] after, KeyFilter filter, int limit) {
     return new SlotKeys(batch, this, engine).scan(after, filter, limit);
   }

@@ -22,6 +22,8 @@ final class BufferedSlot {
   private final Shared shared;
   private final SlotReads leader;
   private final Map<Bytes, State> stored = new HashMap<>();
+  /** For stored keys that read as absent: whether the leader still counts an expired entry. */
+  private final Map<Bytes, Boolean> countedAsExpired = new HashMap<>();
   private NavigableMap<Bytes, State> written = new TreeMap<>();
   private boolean cleared;
   private boolean locked;
@@ -112,7 +114,7 @@ final class BufferedSlot {
 
   /** An empty slot stays read-only, and so needs no prepare. */
   void clear() {
-    if (written.isEmpty() && storedKeys() == 0) {
+    if (written.isEmpty() && keys() == 0) {
       return;
     }
     NavigableMap<Bytes, State> writtenBefore = written;
@@ -140,18 +142,22 @@ final class BufferedSlot {
   }
 
   long keys() {
-    long count = storedKeys();
-    for (Map.Entry<Bytes, State> each : written.entrySet()) {
-      count += (each.getValue().entry == null ? 0 : 1) - (stored(each.getKey()).entry == null ? 0 : 1);
-    }
-    return count;
+    long present = written.values().stream().filter(state -> state.entry != null).count();
+    return cleared ? present : present + unwrittenKeys();
   }
 
-  private long storedKeys() {
-    if (!cleared && storedKeys < 0) {
-      storedKeys = leader.keyCount();
+  /** The stored keys that the transaction has neither replaced nor deleted. */
+  private long unwrittenKeys() {
+    List<Bytes> unknown = written.keySet().stream()
+        .filter(key -> stored(key).entry == null && !countedAsExpired.containsKey(key)).toList();
+    if (storedKeys < 0 || !unknown.isEmpty()) {
+      SlotReads.KeyCount count = leader.keyCount(unknown);
+      storedKeys = count.keys();
+      unknown.forEach(key -> countedAsExpired.put(key, false));
+      count.expired().forEach(key -> countedAsExpired.put(key, true));
     }
-    return cleared ? 0 : storedKeys;
+    return storedKeys - written.keySet().stream()
+        .filter(key -> stored(key).entry != null || countedAsExpired.getOrDefault(key, false)).count();
   }
 
   /** The limit applies to stored keys. Written keys among them come on top. */

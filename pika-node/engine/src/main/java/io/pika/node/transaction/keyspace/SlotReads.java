@@ -25,10 +25,12 @@ import org.jspecify.annotations.Nullable;
  * | 1 | maxBytes | key... |                | (key | optional entry | count | page...)... |
  * | 2 | collection | page query |          | page |
  * | 3 | collection | range | seed |        | optional name |
- * | 4 |                                    | key count |
+ * | 4 | key... |                           | key count | expired key... |
  * | 5 | optional after | limit |           | optional last | looked | (key | type)... |
  * | 6 | seed |                             | optional key |
  * </pre>
+ *
+ * <p>The reply to 4 repeats those of the request's keys that have expired but are still counted. An older leader repeats none.
  */
 public final class SlotReads {
   private static final int VERSION = 1;
@@ -55,6 +57,9 @@ public final class SlotReads {
   /** Like {@link ScanPage}, before filtering. */
   @SuppressWarnings("ArrayRecordComponent") // The arrays are shared and never compared.
   record KeyPage(byte @Nullable [] last, int looked, NavigableMap<Bytes, Byte> types) {}
+
+  /** The number of stored keys, and the given keys that it includes although they have expired. */
+  record KeyCount(long keys, List<Bytes> expired) {}
 
   private final SlotReader reader;
   private final int slot;
@@ -103,8 +108,15 @@ public final class SlotReads {
     return call(collection.write(request(RANDOM_ELEMENT)).range(range).number(seed)).optionalBytes();
   }
 
-  long keyCount() {
-    return call(request(KEY_COUNT)).number();
+  KeyCount keyCount(List<Bytes> absent) {
+    Encoder out = request(KEY_COUNT);
+    absent.forEach(key -> out.bytes(key.array()));
+    Decoder in = call(out);
+    KeyCount count = new KeyCount(in.number(), new ArrayList<>());
+    while (in.hasMore()) {
+      count.expired().add(Bytes.of(in.bytes()));
+    }
+    return count;
   }
 
   KeyPage keys(byte @Nullable [] after, int limit) {
@@ -145,7 +157,7 @@ public final class SlotReads {
       }
       case RANDOM_ELEMENT -> out.optionalBytes(keys.elements(CollectionRef.read(in).resolve(keys))
           .random(in.bytes(), in.optionalBytes(), new SplittableRandom(in.number())));
-      case KEY_COUNT -> out.number(keys.keys());
+      case KEY_COUNT -> serveKeyCount(keys, in, out);
       case KEYS -> serveKeys(keys, in, out);
       case RANDOM_KEY -> out.optionalBytes(keys.randomKey(new SplittableRandom(in.number())));
       default -> throw in.malformed();
@@ -186,6 +198,16 @@ public final class SlotReads {
         ? List.of()
         : List.of(new ElementPage.Query(live, Order.UP, 0, END_ROWS),
             new ElementPage.Query(live, Order.DOWN, 0, END_ROWS));
+  }
+
+  private static void serveKeyCount(KeySpace keys, Decoder in, Encoder out) {
+    out.number(keys.keys());
+    while (in.hasMore()) {
+      byte[] key = in.bytes();
+      if (keys.hasExpiredEntry(key)) {
+        out.bytes(key);
+      }
+    }
   }
 
   private static void serveKeys(KeySpace keys, Decoder in, Encoder out) {

@@ -113,6 +113,26 @@ class TableKeySpaceTest {
     assertThat(space.writeSets()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"SET a 1 PX 10", "HSETEX a PX 10 FIELDS 1 f v"})
+  void anOverwrittenExpiredKeyIsCountedOnce(String expiring) {
+    for (String overwrite : List.of("SET a 2", "RPUSH a 2", "COPY b a", "COPY b {a}copy;RENAME {a}copy a")) {
+      commit("DEL a {a}new", expiring, "SET b 1");
+      bench.nowMs += 10;
+      try (TableKeySpace space = table.begin(memory)) {
+        assertThat(space.keys()).as("the expired key is not deleted yet").isEqualTo(2);
+        Stream.of(overwrite.split(";", -1)).forEach(command -> run(space, command));
+        assertThat(space.keys()).as(overwrite).isEqualTo(2);
+        run(space, "SET {a}new 1");
+        assertThat(space.keys()).isEqualTo(3);
+        run(space, "DEL a");
+        assertThat(space.keys()).isEqualTo(2);
+        table.commit(space);
+      }
+      assertThat(table.begin(memory).keys()).as("after the commit").isEqualTo(2);
+    }
+  }
+
   @Test
   void aTransactionOnManySlotsPrefetchesLessFromEach() {
     commit("SET a " + "x".repeat(100_000));

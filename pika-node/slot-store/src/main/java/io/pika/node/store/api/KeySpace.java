@@ -101,6 +101,11 @@ public interface KeySpace {
   /** How many keys there are, with those that have expired and are not deleted yet. */
   long keys();
 
+  /** Whether {@link #keys} still counts this key although it has expired. Only a slot's own store can tell. */
+  default boolean hasExpiredEntry(byte[] key) {
+    return false;
+  }
+
   /** Looks at up to {@code limit} keys after the given one (null: from the first). */
   ScanPage scan(byte @Nullable [] after, KeyFilter filter, int limit);
 

@@ -96,6 +96,11 @@ public abstract class WrappedKeySpace implements KeySpace {
   }
 
   @Override
+  public boolean hasExpiredEntry(byte[] key) {
+    return keys.hasExpiredEntry(key);
+  }
+
+  @Override
   public List<Integer> slots() {
     return keys.slots();
   }
