@@ -112,7 +112,7 @@ public final class CrossSlotCommands {
       case ZRANGESTORE, GEOSEARCHSTORE, GEORADIUS, GEORADIUSBYMEMBER ->
         new StoredElsewhere(calls, unique()).run(command, request);
       case PFCOUNT, PFMERGE, BITOP, LCS -> new CarriedStrings(calls, protocol).run(request);
-      case SMOVE -> KeysOverSlots.move(calls, request);
+      case SMOVE -> new SetMove(calls::call, maxMs -> calls.sleep(random.nextLong(maxMs)), request).run();
       case COPY -> KeysOverSlots.copy(calls, request);
       default -> throw new IllegalArgumentException("not over several slots: " + command);
     };

@@ -11,35 +11,14 @@ import io.pika.proxy.protocol.Request;
 import java.util.ArrayList;
 import java.util.List;
 
-/** SMOVE and COPY between two slots. */
+/** COPY between two slots. */
 final class KeysOverSlots {
   private static final RefusalException OTHER_TABLE = new RefusalException(
       "ERR Copying to another database is not allowed in cluster mode");
 
   private KeysOverSlots() {}
 
-  /** The member is put into the one set before it is taken out of the other: it may be seen in both, and is lost only to a move the other way at the same time. */
-  static Reply move(SlotCaller.Calls calls, Request request) {
-    byte[] from = request.arg(1);
-    byte[] to = request.arg(2);
-    byte[] member = request.arg(3);
-    if (number(calls, from, "SCARD") == 0) {
-      return Reply.ZERO;
-    }
-    number(calls, to, "SCARD");
-    if (number(calls, from, "SISMEMBER", member) == 0) {
-      return Reply.ZERO;
-    }
-    number(calls, to, "SADD", member);
-    number(calls, from, "SREM", member);
-    return Reply.ONE;
-  }
-
-  private static long number(SlotCaller.Calls calls, byte[] key, String command, byte[]... arguments) {
-    return Answers.number(calls.call(key, request(command, key, arguments)));
-  }
-
-  private static Request request(String command, byte[] key, byte[]... arguments) {
+  static Request request(String command, byte[] key, byte[]... arguments) {
     List<byte[]> all = new ArrayList<>(List.of(PartForm.bytes(command), key));
     all.addAll(List.of(arguments));
     return Request.of(all.toArray(byte[][]::new));

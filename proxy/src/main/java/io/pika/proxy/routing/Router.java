@@ -224,7 +224,7 @@ public final class Router {
       return;
     }
     Coordinator transactions = coordinator;
-    // In steps, two opposite moves of one member can remove it from both sets.
+    // In steps, the member is visible in both sets, and can stay in both after an error.
     if (request.command() == Command.SMOVE && transactions != null
         && topology.config().featureLevel() >= FeatureLevel.SERVERLESS) {
       transactions.submit(table, request, protocol, sink);

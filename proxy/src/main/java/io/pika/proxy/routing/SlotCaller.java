@@ -167,6 +167,16 @@ final class SlotCaller {
     private void pause(SlotRange asked, long forMs) {
       CountDownLatch over = new CountDownLatch(1);
       retries.later(table, asked, forMs, over::countDown);
+      await(over);
+    }
+
+    void sleep(long forMs) {
+      CountDownLatch over = new CountDownLatch(1);
+      timer.after(forMs, over::countDown);
+      await(over);
+    }
+
+    private static void await(CountDownLatch over) {
       try {
         over.await();
       } catch (InterruptedException stopped) {

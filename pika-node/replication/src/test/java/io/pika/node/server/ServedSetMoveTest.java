@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** SMOVE between two nodes, on a table in mode {@code serve}. */
 class ServedSetMoveTest {
@@ -42,9 +44,12 @@ class ServedSetMoveTest {
     return TABLE.range(TABLE.slotOf(Bytes.of(key).array())).leader();
   }
 
-  @Test
-  void oppositeMovesLeaveEachMemberInOneSet() throws Exception {
-    cluster.finalizeUpgrade();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oppositeMovesLeaveEachMemberInOneSet(boolean finalized) throws Exception {
+    if (finalized) {
+      cluster.finalizeUpgrade();
+    }
     RespConnection one = cluster.connect(1);
     RespConnection other = cluster.connect(2);
     for (int member = 0; member < MEMBERS; member++) {
@@ -56,6 +61,7 @@ class ServedSetMoveTest {
       assertThat(call(one, "SISMEMBER b " + member).number() + call(one, "SISMEMBER h " + member).number())
           .as("sets that hold member %d", member).isOne();
     }
+    assertThat(AtomicNodes.texts(call(one, "KEYS *"))).isSubsetOf("b", "h");
   }
 
   @Test
