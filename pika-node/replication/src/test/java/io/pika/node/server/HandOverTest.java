@@ -527,6 +527,19 @@ class HandOverTest {
     assertThat(newest(1, "key")).as("nobody has led in between").isEqualTo(new Position(3, 2));
   }
 
+  /** Else the leader of epoch 1 could win the next election with the unreplicated decision of a cross-slot transaction. */
+  @Test
+  void aReadAfterOneLeaderChangeOutranksTheOldLeaderOnceTransactionsExist() throws Exception {
+    cluster.finalizeUpgrade();
+    awaitFollowersOf(1);
+    Arrays.fill(leaders, 2);
+    Arrays.fill(epochs, 2);
+    put();
+    awaitFollowersOf(2);
+    assertThat(cluster.connect(2).call("GET", "key").isNull()).isTrue();
+    assertThat(List.of(newest(1, "key"), newest(3, "key"))).contains(new Position(2, 1));
+  }
+
   private Position newest(int node, String key) {
     Slot slot = new Slot(0, SlotHash.slot(key.getBytes(StandardCharsets.US_ASCII), SLOTS));
     return new ReplicaApplier(cluster.store(node)).position(slot).newest();

@@ -257,6 +257,10 @@ public final class Store implements AutoCloseable {
     return new Batch(this, clock, spares);
   }
 
+  public int featureLevel() {
+    return featureLevel.getAsInt();
+  }
+
   /** Room for more effects: whoever writes asks for it, before taking locks. */
   public WriteStallController room() {
     return flusher.room();

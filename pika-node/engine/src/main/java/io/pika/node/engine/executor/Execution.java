@@ -69,10 +69,12 @@ final class Execution {
   private final BlockedClients parking;
   private final ReplyLog replyLog;
   private final SlotLocks locks;
+  private final EpochConfirmation confirmation;
 
   Execution(Store store, Leadership leadership, Followers followers, BlockedClients parking,
       ReplyLog replyLog, SlotLocks locks) {
     this.locks = locks;
+    this.confirmation = new EpochConfirmation(store, followers, locks);
     this.replyLog = replyLog;
     this.store = store;
     this.leadership = leadership;
@@ -167,14 +169,11 @@ final class Execution {
     }
   }
 
-  /**
-   * That followers have what an earlier leader wrote does not make it safe: a replica with a record of an epoch in between would win the next
-   * election without it (Ongaro and Ousterhout 2014, figure 8). So replies wait for a record of this epoch.
-   */
+  /** Makes the replies wait for a record of this epoch, where {@link EpochConfirmation} asks for one. */
   private void confirmInherited(List<SlotTask> tasks, @Nullable Reply[] replies, Batch batch) {
     for (int i = 0; i < replies.length; i++) {
       SlotTask task = tasks.get(i);
-      if (replies[i] != null && isUnconfirmed(task, batch)) {
+      if (replies[i] != null && confirmation.isNeeded(batch, task)) {
         batch.confirm(task.table(), task.slot(), task.epoch());
       }
     }
@@ -191,19 +190,6 @@ final class Execution {
     boolean isShort = DryRuns.collectMisses(rest, batch, attempt);
     rest.forEach(turn::forgetWrites);
     return isShort ? ran : new RunResult(ran.taken(), Stop.TURN_OVER, List.of());
-  }
-
-  private boolean isUnconfirmed(SlotTask task, Batch batch) {
-    return followers.areAsked() && !followers.isSharedLog()
-        && mayHaveRivals(task, batch)
-        && followers.mustHave(task.table(), task.slot(), Long.MAX_VALUE);
-  }
-
-  /** A transaction also relies on what is absent: after a presumed abort, the previous leader must not return with an unreplicated decision. */
-  private static boolean mayHaveRivals(SlotTask task, Batch batch) {
-    return task.job() instanceof TransactionStep
-        ? task.epoch() > Math.max(1, batch.epoch(task.table(), task.slot()))
-        : batch.mayHaveRivals(task.table(), task.slot(), task.epoch());
   }
 
   /** Most of what short commands take is waiting for memory. */
@@ -305,7 +291,7 @@ final class Execution {
       }
       Reply.Err refusal = noWrites == null ? tooFewFollowers(task) : SlotExecutor.refusal(task, noWrites);
       // Where that record cannot be written, nothing may be read either.
-      boolean mayRead = noWrites == null || task.job() instanceof Unblock || !isUnconfirmed(task, batch);
+      boolean mayRead = noWrites == null || task.job() instanceof Unblock || !confirmation.isNeeded(batch, task);
       try {
         replies[i] = mayRead ? runOnce(task, batch, turn, refusal) : refusal;
       } catch (SlotLockedException e) {

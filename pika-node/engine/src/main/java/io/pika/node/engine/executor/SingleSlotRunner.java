@@ -40,6 +40,7 @@ public final class SingleSlotRunner {
   private final Followers followers;
   private final DelayedReplies answers;
   private final SlotLocks locks;
+  private final EpochConfirmation confirmation;
   private final LockWaits waits;
 
   /** What runs in the slot. */
@@ -50,6 +51,7 @@ public final class SingleSlotRunner {
   SingleSlotRunner(Store store, Leadership leadership, StripeGates gates, Followers followers,
       DelayedReplies answers, SlotLocks locks, LockWaits waits) {
     this.locks = locks;
+    this.confirmation = new EpochConfirmation(store, followers, locks);
     this.waits = waits;
     this.store = store;
     this.leadership = leadership;
@@ -144,14 +146,19 @@ public final class SingleSlotRunner {
     }
   }
 
-  /** Whether replies from this slot may need {@link #confirmInherited}. It takes two changes of leader to get there. */
+  /** Whether replies from this slot may need {@link #confirmInherited}. */
   public boolean mayNeedConfirmation(int table, int slot, long epoch) {
-    return epoch > 2 && followers.areAsked() && !followers.isSharedLog()
-        && followers.mustHave(table, slot, Long.MAX_VALUE);
+    return confirmation.mayBeNeeded(table, slot, epoch);
+  }
+
+  /** Whether even the task's empty slots may need {@link #confirmInherited}. */
+  public boolean mayLackDecisions(RangeTask task) {
+    return mayNeedConfirmation(task.table(), task.from(), task.epoch())
+        && confirmation.mayLackDecision(task.table(), task.epoch());
   }
 
   public boolean isUnconfirmed(Batch batch, int table, int slot, long epoch) {
-    return mayNeedConfirmation(table, slot, epoch) && batch.mayHaveRivals(table, slot, epoch);
+    return confirmation.isNeeded(batch, table, slot, epoch);
   }
 
   /** Logs a record of this epoch if an election could still discard the slot's records, as {@link Execution} does for commands with keys. */
@@ -164,7 +171,7 @@ public final class SingleSlotRunner {
     store.locks().lock(stripe);
     try {
       requireLed(batch, table, slot, epoch);
-      if (batch.mayHaveRivals(table, slot, epoch)) {
+      if (isUnconfirmed(batch, table, slot, epoch)) {
         batch.confirm(table, slot, epoch);
         batch.commit();
       }

@@ -54,12 +54,14 @@ public final class RangeExecutor {
   private final long maxReplyBytes;
   private final TableScan scans;
   private final SlotStatistics statistics;
+  private final ConfirmedRanges confirmed;
 
   /** @param maxReplyBytes of keys that {@link #keys} collects; more are refused */
   public RangeExecutor(SlotExecutor executor, long maxReplyBytes) {
     this.executor = executor;
     this.maxReplyBytes = maxReplyBytes;
     this.statistics = new SlotStatistics(executor.store());
+    this.confirmed = new ConfirmedRanges(executor.oneSlot());
     this.scans = new TableScan(executor.store(), this::requireLed);
   }
 
@@ -262,6 +264,7 @@ public final class RangeExecutor {
     long inFinishedSlots = 0;
     try (SlotWalk walk = walk(task, next)) {
       requireLed(task);
+      confirmed.confirm(task);
       for (int withKeys = -1; next <= task.to(); next++) {
         if (withKeys < next) {
           withKeys = walk.next();
@@ -339,7 +342,7 @@ public final class RangeExecutor {
 
   /** The same, at once and on threads that others wait for. False: that is not possible now, and nothing was answered. */
   public boolean scanNow(RangeTask task, ScanQuery query) {
-    if (query.count() > KEYS_AT_ONCE || executor.store().isDiskSlow()) {
+    if (query.count() > KEYS_AT_ONCE || executor.store().isDiskSlow() || confirmed.isPending(task)) {
       return false;
     }
     int[] pages = {0};
@@ -410,7 +413,8 @@ public final class RangeExecutor {
   }
 
   private void confirmInherited(RangeTask task) {
-    if (executor.oneSlot().mayNeedConfirmation(task.table(), task.from(), task.epoch())) {
+    if (executor.oneSlot().mayNeedConfirmation(task.table(), task.from(), task.epoch())
+        && !executor.oneSlot().mayLackDecisions(task)) {
       try (SlotWalk walk = walk(task, task.from())) {
         for (int slot = walk.next(); slot >= 0; slot = walk.next()) {
           executor.oneSlot().confirmInherited(task.table(), slot, task.epoch());
@@ -424,6 +428,7 @@ public final class RangeExecutor {
     long lease = executor.leadership().lease();
     try {
       requireLed(task);
+      confirmed.confirm(task);
       reply = work.get();
     } catch (RuntimeException e) {
       fail(task, e, lease);
