@@ -34,6 +34,7 @@ public final class ScriptCommands {
   private static final int LUA_STEPS_OF_WORK = 8;
   /** As if it had to be parsed. */
   private static final int TEXT_BYTES_OF_WORK = 16;
+  private static final int COMPARED_BYTES_OF_WORK = 1024;
   private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
 
   private static final String READ_ONLY = "ERR Can not execute a script with write flag using *_ro command.";
@@ -122,7 +123,9 @@ public final class ScriptCommands {
   private Reply eval(Args args, Slot slot) {
     byte[] source = args.takeBytes();
     int keyCount = keyCount(args, args.takeLong());
-    return run(compile(source, slot), keyCount, args, slot);
+    slot.keys.work(source.length / COMPARED_BYTES_OF_WORK);
+    Script recent = scripts.cache().recent(slot.table(), source);
+    return run(recent == null ? compile(source, slot) : recent, keyCount, args, slot);
   }
 
   private Script compile(byte[] source, Slot slot) {

@@ -3,7 +3,9 @@ package io.pika.node.script.cache;
 import io.pika.node.script.Script;
 import io.pika.node.script.Sha1;
 import io.pika.proxy.protocol.RefusalException;
+import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +19,16 @@ public final class ScriptCache {
   private static final long MAX_COMPILED_BYTES = 32L << 20;
   /** Of loaded sources, and again of evaluated ones. */
   private static final int HEAP_SHARE = 16;
+  private static final int HINTS = 4096;
+  private static final int SAMPLED_BYTES = 32;
 
   private final LoadedScripts loaded;
   private final TableLru<ScriptSource> evaluated;
   private final TableLru<Script> compiled = new TableLru<>(
       new TableLru.Bounds(MAX_SCRIPTS, MAX_COMPILED_TABLE_BYTES, MAX_COMPILED_BYTES),
       script -> script.chunk().bytes());
+  /** The SHA-1 of a recent script, by {@link #hintIndex}. A hint may be wrong. */
+  private final AtomicReferenceArray<@Nullable String> hints = new AtomicReferenceArray<>(HINTS);
 
   /** What the cache asks its node. The methods take no lock. */
   public interface Tables {
@@ -66,6 +72,24 @@ public final class ScriptCache {
   }
 
   /**
+   * The compiled script with this text, if {@link #findOrCompile} has returned it recently. A forwarded EVALSHA arrives as EVAL, and
+   * comparing a long text costs much less than its SHA-1.
+   */
+  public @Nullable Script recent(int table, byte[] text) {
+    String sha = hints.get(hintIndex(table, text));
+    Script script = sha == null ? null : compiled(table, sha);
+    return script != null && Arrays.equals(script.source(), text) ? script : null;
+  }
+
+  private static int hintIndex(int table, byte[] text) {
+    int hash = 31 * table + text.length;
+    for (int at = 0; at < text.length; at += 1 + text.length / SAMPLED_BYTES) {
+      hash = 31 * hash + text[at];
+    }
+    return Math.floorMod(hash, HINTS);
+  }
+
+  /**
    * The script with this text, which is known from now on.
    *
    * @throws RefusalException it does not compile
@@ -77,6 +101,7 @@ public final class ScriptCache {
       script = Script.compile(text, sha);
       add(table, script);
     }
+    hints.set(hintIndex(table, text), sha);
     return script;
   }
 

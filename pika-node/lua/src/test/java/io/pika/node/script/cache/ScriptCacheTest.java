@@ -39,6 +39,22 @@ class ScriptCacheTest {
   }
 
   @Test
+  void aRecentScriptIsFoundOnlyByItsExactTextAndTable() {
+    byte[] text = texts(1, 1000).getFirst();
+    assertThat(cache.recent(0, text)).isNull();
+    assertThat(cache.findOrCompile(0, text)).isSameAs(cache.recent(0, text.clone()));
+
+    for (int at = 0; at < text.length; at++) {
+      byte[] changed = text.clone();
+      changed[at]++;
+      assertThat(cache.recent(0, changed)).isNull();
+    }
+    assertThat(IntStream.range(1, 10_000)).allMatch(table -> cache.recent(table, text) == null);
+    cache.clear(0);
+    assertThat(cache.recent(0, text)).isNull();
+  }
+
+  @Test
   void aLoadedScriptOutlivesAnyNumberOfEvaluatedOnes() {
     List<String> loaded = load(0, 1, 10);
     List<String> evaluated = evaluate(0, 1200, 20);
