@@ -114,6 +114,12 @@ paths:
       responses:
         "200": {description: The status as of the last heartbeats, content: {application/json: {schema: {$ref: "#/components/schemas/ServerlessStatus"}}}}
         default: {$ref: "#/components/responses/Error"}
+  /api/v1/object-store/accept:
+    post:
+      summary: Use the object store that the nodes have now, although it lacks the cluster's marker
+      description: Uploaded data and backups that it does not hold are lost. Changes nothing if a node finds the marker.
+      x-role: admin
+      responses: {"200": {description: "{storeId, changed}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/raft/groups:
     get:
       summary: List the groups of raft tables
@@ -1206,6 +1212,7 @@ components:
     ServerlessStatus:
       type: object
       properties:
+        objectStoreId: {type: string, description: Names the marker that identifies the object store; empty until it is written}
         tables: {type: object, description: Number of serverless tables by state, additionalProperties: {type: integer}}
         tiering: {$ref: "#/components/schemas/Tiering"}
         pool:

@@ -8,6 +8,7 @@ import io.pika.cli.command.access.AuditCommand;
 import io.pika.cli.command.access.TokenCommands;
 import io.pika.cli.command.access.UserCommands;
 import io.pika.cli.command.backup.BackupCommands;
+import io.pika.cli.command.backup.ObjectStoreCommands;
 import io.pika.cli.command.backup.RecoverCommand;
 import io.pika.cli.command.cluster.MetaCommands;
 import io.pika.cli.command.cluster.NodeCommands;
@@ -121,6 +122,7 @@ public final class PikaCommand implements Runnable {
         new ServerlessCommand(surroundings),
         new RaftCommand(surroundings),
         new RecoverCommand(surroundings),
+        new ObjectStoreCommands(surroundings),
         new UpgradeCommands(surroundings),
         new FailoverCommands(surroundings),
         new SlotCommands(surroundings),

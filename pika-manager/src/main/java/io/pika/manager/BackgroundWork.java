@@ -3,6 +3,7 @@ package io.pika.manager;
 import io.pika.core.settings.Settings;
 import io.pika.manager.backup.BackupJobs;
 import io.pika.manager.backup.BackupScheduler;
+import io.pika.manager.backup.StoreMarking;
 import io.pika.manager.balance.Balancer;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
@@ -33,6 +34,7 @@ final class BackgroundWork implements AutoCloseable {
         new Workers<>("autoscaler", terms, new ScalingLoop(settings.get(ManagerSettings.AUTOSCALE_WINDOW))),
         new Workers<>("backups", terms, new BackupScheduler(System::currentTimeMillis)),
         new Workers<>("tenants", terms, new TenantMaintenance()),
+        new Workers<>("store-marker", terms, new StoreMarking()),
         new Workers<>("keys", terms, new KeyMaintenance()),
         new Workers<>("descriptors", terms, new DescriptorPublisher(channels)));
     workers.forEach(Workers::start);

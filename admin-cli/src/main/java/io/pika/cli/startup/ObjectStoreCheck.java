@@ -26,6 +26,15 @@ record ObjectStoreCheck(ClusterDir dir, StoreSetup setup) {
     }
   }
 
+  /** For a store in use. It writes nothing, because the directory may be an empty mount point. */
+  void verifyReadable(String consequence) throws LocalTrouble {
+    try (ObjectStore store = open()) {
+      store.list("probe-" + UUID.randomUUID() + "/");
+    } catch (ObjectStoreException | IllegalArgumentException failure) {
+      throw trouble(failure, consequence);
+    }
+  }
+
   boolean hasObjectsUnderAny(List<String> prefixes) throws LocalTrouble {
     try (ObjectStore store = open()) {
       for (String prefix : prefixes) {

@@ -49,6 +49,7 @@ public final class Startup {
     if (setup == null) {
       List<String> warnings = switchBackupStore(found, wanted);
       startClassic(wanted);
+      acceptSwitchedStore(found, wanted);
       return warnings;
     }
     ServerlessSetup before = found.map(ClusterDir.Description::serverless).orElse(null);
@@ -75,6 +76,7 @@ public final class Startup {
       // First the WAL: without a quorum, a former id has to stay so that its directory can be restored.
       readiness.awaitWal();
       List<String> warnings = ReplacedNodes.remove(api, wanted, progress);
+      acceptSwitchedStore(found, wanted);
       restartFailingStorage(readiness, store, bringup, wanted);
       readiness.awaitStorage();
       readiness.awaitPool();
@@ -101,6 +103,18 @@ public final class Startup {
         .of("any earlier backups remain in " + before.location(cluster.dir()) + " and are no longer listed");
   }
 
+  /** A store that the user has just chosen lacks the cluster's marker, unless it is a copy. */
+  private void acceptSwitchedStore(Optional<ClusterDir.Description> found, ClusterDir.Description wanted)
+      throws IOException, LocalTrouble, ApiException, InterruptedException {
+    if (found.isEmpty() || found.get().store().equals(wanted.store())) {
+      return;
+    }
+    ManagerApi api = cluster.api(wanted);
+    if (api.get("/cluster", ClusterBody.class).featureLevel() >= FeatureLevel.SAFEGUARDS) {
+      api.order("POST", "/object-store/accept", null);
+    }
+  }
+
   private void startClassic(ClusterDir.Description description)
       throws IOException, LocalTrouble, InterruptedException {
     cluster.dir().prepare(description, new SecureRandom());
@@ -115,7 +129,7 @@ public final class Startup {
   private void restartFailingStorage(ServerlessReadiness readiness, ObjectStoreCheck store, Bringup bringup,
       ClusterDir.Description description)
       throws IOException, LocalTrouble, ApiException, InterruptedException {
-    store.verify("The cluster is running, but serverless tables cannot be uploaded or loaded.");
+    store.verifyReadable("The cluster is running, but serverless tables cannot be uploaded or loaded.");
     for (Member.Fixed member : description.members()) {
       if (!bringup.hasStarted(member) && readiness.reportsStoreError(member.name())) {
         bringup.restart(member);

@@ -8,8 +8,10 @@ import java.util.Optional;
  *
  * @param featureLevel the finalized {@link FeatureLevel}
  * @param keyEpoch 0 while encryption is off; grows when nodes must fetch their keys again
+ * @param objectStoreId names the marker that identifies the cluster's object store; empty until one is written
  */
-public record ClusterConfig(int featureLevel, List<WalGroup> walGroups, long keyEpoch, Regions regions) {
+public record ClusterConfig(int featureLevel, List<WalGroup> walGroups, long keyEpoch, Regions regions,
+    String objectStoreId) {
   public static final ClusterConfig CLASSIC = new ClusterConfig(FeatureLevel.CLASSIC, List.of());
 
   public ClusterConfig {
@@ -24,12 +26,28 @@ public record ClusterConfig(int featureLevel, List<WalGroup> walGroups, long key
     this(featureLevel, walGroups, keyEpoch, Regions.NONE);
   }
 
+  public ClusterConfig(int featureLevel, List<WalGroup> walGroups, long keyEpoch, Regions regions) {
+    this(featureLevel, walGroups, keyEpoch, regions, "");
+  }
+
+  public ClusterConfig withFeatureLevel(int level) {
+    return new ClusterConfig(level, walGroups, keyEpoch, regions, objectStoreId);
+  }
+
+  public ClusterConfig withWalGroups(List<WalGroup> groups) {
+    return new ClusterConfig(featureLevel, groups, keyEpoch, regions, objectStoreId);
+  }
+
+  public ClusterConfig withObjectStore(String id) {
+    return new ClusterConfig(featureLevel, walGroups, keyEpoch, regions, id);
+  }
+
   public ClusterConfig with(Regions changed) {
-    return new ClusterConfig(featureLevel, walGroups, keyEpoch, changed);
+    return new ClusterConfig(featureLevel, walGroups, keyEpoch, changed, objectStoreId);
   }
 
   public ClusterConfig withNextKeyEpoch() {
-    return new ClusterConfig(featureLevel, walGroups, keyEpoch + 1, regions);
+    return new ClusterConfig(featureLevel, walGroups, keyEpoch + 1, regions, objectStoreId);
   }
 
   public Optional<WalGroup> walGroup(int id) {

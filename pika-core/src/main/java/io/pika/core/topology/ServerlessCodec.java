@@ -45,7 +45,8 @@ public final class ServerlessCodec {
 
   public static ClusterConfigEntry encode(ClusterConfig config) {
     ClusterConfigEntry.Builder entry = ClusterConfigEntry.newBuilder().setFeatureLevel(config.featureLevel())
-        .setKeyEpoch(config.keyEpoch()).setRegions(encode(config.regions()));
+        .setKeyEpoch(config.keyEpoch()).setRegions(encode(config.regions()))
+        .setObjectStoreId(config.objectStoreId());
     config.walGroups().forEach(group -> entry.addWalGroupsBuilder().setId(group.id())
         .addAllFounders(group.founders()).addAllMembers(group.members()));
     return entry.build();
@@ -54,7 +55,7 @@ public final class ServerlessCodec {
   public static ClusterConfig decode(ClusterConfigEntry entry) {
     return new ClusterConfig(entry.getFeatureLevel(), entry.getWalGroupsList().stream()
         .map(group -> new WalGroup(group.getId(), group.getFoundersList(), group.getMembersList())).toList(),
-        entry.getKeyEpoch(), decode(entry.getRegions()));
+        entry.getKeyEpoch(), decode(entry.getRegions()), entry.getObjectStoreId());
   }
 
   private static RegionsEntry encode(Regions regions) {

@@ -112,6 +112,11 @@ public final class BackupNodes {
     throw NodeChannels.unavailable(error);
   }
 
+  /** Returns the node's last answer, also if that is a failure. */
+  BackupAnswer on(int node, BackupOrder.Builder order) throws InterruptedException {
+    return await(node, order, Listener.NONE, System.nanoTime() + timeout.toNanos());
+  }
+
   /** Runs each node's share in parallel, and returns the last answers, including failures. */
   Map<Integer, BackupAnswer> onEach(Map<Integer, SlotSet> shares,
       Function<SlotSet, BackupOrder.Builder> order, Listener listener)
@@ -156,7 +161,8 @@ public final class BackupNodes {
     return unavailable("the object store did not answer in time");
   }
 
-  private @Nullable BackupAnswer poll(int node, BackupOrder order) throws InterruptedException {
+  @Nullable
+  BackupAnswer poll(int node, BackupOrder order) throws InterruptedException {
     OrderAnswer answer = term.orders().question(node, Order.newBuilder().setBackup(order), POLL_TIMEOUT);
     if (answer == null) {
       return null;
@@ -179,7 +185,7 @@ public final class BackupNodes {
     };
   }
 
-  private static String describe(int node, BackupAnswer answer) {
+  static String describe(int node, BackupAnswer answer) {
     return "node " + node + ": " + answer.getError();
   }
 

@@ -21,6 +21,7 @@ import io.pika.manager.rest.access.TenantGate;
 import io.pika.manager.rest.access.TokensApi;
 import io.pika.manager.rest.backup.BackupPolicyApi;
 import io.pika.manager.rest.backup.BackupsApi;
+import io.pika.manager.rest.backup.ObjectStoreApi;
 import io.pika.manager.rest.backup.RecoveryApi;
 import io.pika.manager.rest.cluster.ClusterApi;
 import io.pika.manager.rest.cluster.ManagerProcess;
@@ -146,6 +147,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new RecoveryApi(channels).routes());
     all.addAll(new BackupsApi(passwords, nowMs).routes());
     all.addAll(new BackupPolicyApi(nowMs).routes());
+    all.addAll(new ObjectStoreApi().routes());
     all.addAll(new UpgradeApi().routes());
     all.addAll(new EncryptionApi().routes());
     all.addAll(new RevisionsApi().routes());

@@ -75,8 +75,8 @@ public final class ServerlessAlerts {
     if (!server.report().getError().isEmpty()) {
       alerts.add(new Alert(Code.OBJECT_STORE_FAILING, name + " cannot use "
           + server.report().getObjectStore() + ": " + server.report().getError(),
-          "check the bucket, endpoint and credentials; writes continue up to wal-table-limit", node,
-          Alert.NO_TABLE));
+          "check the mount, or the bucket, endpoint and credentials; writes continue up to wal-table-limit",
+          node, Alert.NO_TABLE));
       return; // its lag and its tables' errors have the same cause
     }
     if (server.uploadLagMs() > MAX_UPLOAD_LAG_MS) {

@@ -101,6 +101,9 @@ final class Records {
     if (config.keyEpoch() > 0) {
       json.put("keyEpoch", config.keyEpoch());
     }
+    if (!config.objectStoreId().isEmpty()) {
+      json.put("objectStore", config.objectStoreId());
+    }
     for (WalGroup group : config.walGroups()) {
       ObjectNode entry = json.withArrayProperty("wal").addObject().put("id", group.id());
       group.founders().forEach(entry.putArray("founders")::add);
@@ -118,7 +121,8 @@ final class Records {
     return new ClusterConfig(level,
         json.path("wal").valueStream().map(group -> new WalGroup(group.path("id").asInt(),
             numbers(group.path("founders")), numbers(group.path("members")))).toList(),
-        json.path("keyEpoch").asLong(0), DeploymentRecords.regions(json));
+        json.path("keyEpoch").asLong(0), DeploymentRecords.regions(json),
+        json.path("objectStore").asString(""));
   }
 
   static Bytes write(Counters counters) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The texts are fixtures of feature level 2. */
+/** The texts are fixtures of feature levels 2 and 3. */
 class DeploymentRecordsTest {
   private static Bytes json(String text) {
     return Bytes.of(text.replace('\'', '"'));
@@ -27,6 +27,14 @@ class DeploymentRecordsTest {
     assertThat(cluster.rollout()).isEqualTo(new Rollout(List.of(new Rollout.Revision("v2", "pika:2")),
         List.of(new Rollout.Rule("v2", 5, "eu", "a"))));
     assertThat(Records.cluster(Records.write(cluster))).isEqualTo(cluster);
+  }
+
+  @Test
+  void objectStoreIdStaysReadable() {
+    ClusterConfig config = Records.config(json("{'level':3,'objectStore':'f00d'}"));
+    assertThat(config).isEqualTo(new ClusterConfig(3, List.of()).withObjectStore("f00d"));
+    assertThat(Records.config(Records.write(config))).isEqualTo(config);
+    assertThat(ServerlessCodec.decode(ServerlessCodec.encode(config))).isEqualTo(config);
   }
 
   @Test

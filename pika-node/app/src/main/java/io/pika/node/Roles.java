@@ -31,6 +31,7 @@ import io.pika.node.engine.Engine;
 import io.pika.node.engine.executor.SlotExecutor;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
+import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.objectstore.ObjectStores;
 import io.pika.node.quota.UsageReporter;
@@ -47,6 +48,7 @@ import io.pika.node.storage.client.ReadClient;
 import io.pika.node.storage.keys.StorageKeys;
 import io.pika.node.storage.server.HistoryService;
 import io.pika.node.storage.server.StorageServer;
+import io.pika.node.storage.server.UploadWitness;
 import io.pika.node.store.format.StoreDirectory;
 import io.pika.node.wal.LocalMembers;
 import io.pika.node.wal.client.WalClient;
@@ -81,7 +83,9 @@ final class Roles implements AutoCloseable {
   private final RefusalCounters refusals = new RefusalCounters();
   /** In the order of opening. */
   private final List<Runnable> closers = new ArrayList<>();
+  /** Used only through {@link #guarded}. */
   private final @Nullable ObjectStore objects;
+  private @Nullable GuardedObjectStore guarded;
   private @Nullable CommitPath commitPath;
 
   /** What replaces the leadership and the followers of classic tables on a compute node. */
@@ -169,8 +173,17 @@ final class Roles implements AutoCloseable {
     if (isCompute() || profile.servicePort() != 0) {
       startServerless(node);
     }
-    node.control()
-        .serveBackups(objects == null ? BackupCommands.NO_OBJECT_STORE : startBackups(node, objects)::poll);
+    node.control().serveBackups(objects == null
+        ? BackupCommands.NO_OBJECT_STORE
+        : startBackups(node, guard(node, objects, GuardedObjectStore.Witness.NONE))::poll);
+  }
+
+  /** The storage server starts first, and shares its guard with the backup service. */
+  private ObjectStore guard(Node node, ObjectStore store, GuardedObjectStore.Witness witness) {
+    if (guarded == null) {
+      guarded = new GuardedObjectStore(store, node.identity().clusterId(), node.topology(), witness);
+    }
+    return guarded;
   }
 
   /** On a compute node, measures the load of the tables and holds them to their capacity units. */
@@ -308,11 +321,12 @@ final class Roles implements AutoCloseable {
       members = server.localMembers();
     }
     if (objects != null && profile.roles().contains(NodeRole.STORAGE)) {
+      ObjectStore store = guard(node, objects, new UploadWitness(node.topology(), wal::group));
       add(StorageServer
           .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
-              node.topology(), wal.readingFrom(members)::group, objects,
+              node.topology(), wal.readingFrom(members)::group, store,
               settings.get(NodeSettings.UPLOAD_INTERVAL),
-              settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, objects)), node.server().meters()));
+              settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, store)), node.server().meters()));
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
     try {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code GET /serverless}. */
 public record ServerlessBody(Phases tables, Pool pool, @Nullable Tiering tiering, List<WalGroup> walGroups,
-    List<Storage> storage, List<Gateway> gateways) {
+    List<Storage> storage, List<Gateway> gateways, @Nullable String objectStoreId) {
   public record Phases(int suspended, int waking, int active, int suspending) {}
 
   public record Pool(int target, int max, String error, long idle, long starting, long assigned, long silent,

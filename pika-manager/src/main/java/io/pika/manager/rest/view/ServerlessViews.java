@@ -145,7 +145,8 @@ public final class ServerlessViews {
         status.walGroups().stream().map(ServerlessViews::walGroup).toList(),
         status.storage().stream().map(server -> storage(term, server)).toList(),
         term.state().nodes().stream().filter(node -> node.info().has(NodeRole.GATEWAY))
-            .map(node -> gateway(Views.node(term, node))).toList());
+            .map(node -> gateway(Views.node(term, node))).toList(),
+        term.state().config().objectStoreId());
   }
 
   private static ServerlessBody.Member member(Term term, PoolStatus.Member member) {

@@ -3,7 +3,7 @@ package io.pika.manager.state.request;
 import io.pika.core.model.Regions;
 import io.pika.manager.state.cluster.Rollout;
 
-/** Changes to the {@link Rollout} and the {@link Regions}. All are idempotent. */
+/** Changes to the {@link Rollout}, the {@link Regions} and the object store's identity. All are idempotent. */
 public sealed interface DeploymentRequest extends Request.OfDeployment {
   record AddRevision(Rollout.Revision revision) implements DeploymentRequest {}
 
@@ -21,4 +21,10 @@ public sealed interface DeploymentRequest extends Request.OfDeployment {
 
   /** An empty region removes the entry. */
   record SetHomeRegion(String pattern, String region) implements DeploymentRequest {}
+
+  /** The cluster's first marker has been written. Changes nothing if one is recorded. */
+  record RecordObjectStore(String id) implements DeploymentRequest {}
+
+  /** An operator replaces the store by the one that has this marker. */
+  record AcceptObjectStore(String id) implements DeploymentRequest {}
 }

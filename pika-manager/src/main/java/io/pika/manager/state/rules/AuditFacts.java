@@ -174,6 +174,7 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
   private static SortedMap<String, String> facts(ClusterConfig config) {
     SortedMap<String, String> facts = new TreeMap<>(
         Map.of("featureLevel", Integer.toString(config.featureLevel()), "region", config.regions().local()));
+    facts.put("objectStore", config.objectStoreId());
     config.regions().remotes().forEach(
         (name, remote) -> facts.put("region " + name, remote.gateways() + (remote.tls() ? " over TLS" : "")));
     config.regions().homes().forEach((pattern, region) -> facts.put("home of " + pattern, region));

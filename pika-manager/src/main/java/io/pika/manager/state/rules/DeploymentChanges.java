@@ -1,5 +1,6 @@
 package io.pika.manager.state.rules;
 
+import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Regions;
 import io.pika.core.model.Tenant;
@@ -53,7 +54,21 @@ final class DeploymentChanges {
       case DeploymentRequest.PutRegion put -> putRegion(put.name(), put.remote());
       case DeploymentRequest.RemoveRegion remove -> removeRegion(remove.name());
       case DeploymentRequest.SetHomeRegion home -> setHome(home.pattern(), home.region());
+      case DeploymentRequest.RecordObjectStore first -> state.config().objectStoreId().isEmpty()
+          ? put(state.config().withObjectStore(first.id()))
+          : put(state.config());
+      case DeploymentRequest.AcceptObjectStore accepted -> acceptObjectStore(accepted.id());
     };
+  }
+
+  /** A new key epoch makes nodes fetch their keys again, and copy them to the new store before they use them. */
+  private Decision acceptObjectStore(String id) {
+    ClusterConfig next = state.config().withObjectStore(id);
+    return put(next.keyEpoch() == 0 || next.equals(state.config()) ? next : next.withNextKeyEpoch());
+  }
+
+  private Decision put(ClusterConfig next) {
+    return new Decision.Accepted(next.equals(state.config()) ? List.of() : List.of(new Change.ConfigPut(next)), 0);
   }
 
   private Decision addRevision(Rollout.Revision revision) {
@@ -180,8 +195,7 @@ final class DeploymentChanges {
           "the limits are " + MAX_REGIONS + " regions and " + MAX_HOMES + " map entries",
           "map tenants by prefix");
     }
-    return new Decision.Accepted(
-        next.equals(regions) ? List.of() : List.of(new Change.ConfigPut(state.config().with(next))), 0);
+    return put(state.config().with(next));
   }
 
   private static Decision inUse(String region) {

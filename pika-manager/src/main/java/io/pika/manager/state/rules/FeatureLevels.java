@@ -1,6 +1,5 @@
 package io.pika.manager.state.rules;
 
-import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.CrossSlot;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeProfile;
@@ -70,9 +69,6 @@ public final class FeatureLevels {
           "restart these processes with the new version, or remove nodes that are permanently lost"));
     }
     return new Decision.Accepted(
-        List.of(new Change.ConfigPut(
-            new ClusterConfig(FeatureLevel.MAX, state.config().walGroups(), state.config().keyEpoch(),
-                state.config().regions()))),
-        FeatureLevel.MAX);
+        List.of(new Change.ConfigPut(state.config().withFeatureLevel(FeatureLevel.MAX))), FeatureLevel.MAX);
   }
 }

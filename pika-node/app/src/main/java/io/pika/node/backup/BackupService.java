@@ -8,6 +8,7 @@ import io.pika.core.rpc.BackupProto.BackupOrder;
 import io.pika.core.rpc.BackupProto.Capture;
 import io.pika.core.rpc.BackupProto.Cut;
 import io.pika.core.rpc.BackupProto.Load;
+import io.pika.core.rpc.BackupProto.MarkStore;
 import io.pika.core.rpc.BackupProto.Replay;
 import io.pika.core.rpc.BackupProto.SlotSet;
 import io.pika.core.rpc.EncryptionProto.Keyring;
@@ -16,7 +17,9 @@ import io.pika.core.topology.Topology;
 import io.pika.node.encryption.KeySource;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.engine.spi.Leadership;
+import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.objectstore.ObjectStore;
+import io.pika.node.storage.ObjectStoreException;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.cache.DiskCache;
@@ -48,6 +51,7 @@ public final class BackupService implements AutoCloseable {
   public record Data(Store store, Leadership leadership, Followers followers) {}
 
   private final Topology topology;
+  private final ObjectStore objects;
   private final BlockStore blocks;
   private final Catalog catalog;
   private final KeyObjects keyObjects;
@@ -63,6 +67,7 @@ public final class BackupService implements AutoCloseable {
 
   public BackupService(Options options) {
     topology = options.topology();
+    objects = options.objects();
     blocks = new BlockStore(options.objects(), new DiskCache(options.directory(), 0))
         .withKeys(options.keys());
     keyObjects = new KeyObjects(options.objects());
@@ -124,9 +129,31 @@ public final class BackupService implements AutoCloseable {
           keyObjects.store(keyring);
         }
       }
+      case MARK_STORE, FIND_MARKER -> answer.setHasMarker(serveMarker(order));
       case OPERATION_NOT_SET -> throw StorageException.broken("it does not know this operation; upgrade it");
     }
     return answer;
+  }
+
+  /** Returns whether the store has the order's marker. */
+  private boolean serveMarker(BackupOrder order) throws StorageException {
+    if (!(objects instanceof GuardedObjectStore store)) {
+      throw StorageException.broken("its object store keeps no marker");
+    }
+    MarkStore mark = order.getMarkStore();
+    try {
+      if (order.hasFindMarker()) {
+        return store.hasMarker(order.getFindMarker());
+      }
+      if (mark.getUnconditional()) {
+        store.accept(mark.getStoreId());
+      } else {
+        store.mark(mark.getStoreId(), mark.getUsedPrefixesList());
+      }
+      return true;
+    } catch (ObjectStoreException e) {
+      throw StorageException.of(e);
+    }
   }
 
   private BackupImages imagesOf(int table) {

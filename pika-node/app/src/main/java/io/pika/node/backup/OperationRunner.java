@@ -83,7 +83,8 @@ final class OperationRunner implements AutoCloseable {
       case CAPTURE, VERIFY, REPLAY, LOAD -> copies;
       case CUT -> cuts;
       case READ_LOG, APPEND -> archives;
-      case COMMIT, LIST, DESCRIBE, DELETE, LIST_PENDING, DISCARD, STORE_KEYRINGS, OPERATION_NOT_SET ->
+      case COMMIT, LIST, DESCRIBE, DELETE, LIST_PENDING, DISCARD, STORE_KEYRINGS, MARK_STORE, FIND_MARKER,
+          OPERATION_NOT_SET ->
         metadata;
     };
     Progress progress = new Progress();

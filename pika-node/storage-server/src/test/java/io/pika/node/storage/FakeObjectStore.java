@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /** An object store in memory, with hooks that fail or interleave requests. */
@@ -23,6 +24,8 @@ final class FakeObjectStore implements ObjectStore {
   /** Runs when a put or list has taken effect and its caller does not know yet. */
   volatile Hook after = Hook.NONE;
   volatile boolean overwrites;
+  /** Applied to the keys of a listing before it is cut into pages, by prefix. */
+  volatile BiFunction<String, List<String>, List<String>> pageOrder = (_, keys) -> keys;
   /** Whether the PUT of a manifest times out and takes effect only at {@link #completeDelayedPuts}. */
   volatile BooleanSupplier delaysPut = () -> false;
   private final NavigableMap<String, byte[]> delayed = new ConcurrentSkipListMap<>();
@@ -90,6 +93,12 @@ final class FakeObjectStore implements ObjectStore {
     List<String> keys = objects.keySet().stream().filter(key -> key.startsWith(prefix)).toList();
     after.on("LIST", prefix);
     return keys;
+  }
+
+  @Override
+  public List<String> list(String prefix, String after, int limit) throws ObjectStoreException {
+    List<String> keys = list(prefix).stream().filter(key -> key.compareTo(after) > 0).toList();
+    return pageOrder.apply(prefix, keys).stream().limit(limit).toList();
   }
 
   @Override

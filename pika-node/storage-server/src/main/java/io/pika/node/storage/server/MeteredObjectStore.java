@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.rpc.TieringStatus;
+import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.storage.ObjectStoreException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts requests, errors and bytes, and signals failures to the probe. */
-final class MeteredObjectStore implements ObjectStore, MeterBinder {
+final class MeteredObjectStore implements ObjectStore, GuardedObjectStore.Observer, MeterBinder {
   private record Operation(String name, LongAdder requests, LongAdder errors, LongAdder bytes) {
     Operation(String name) {
       this(name, new LongAdder(), new LongAdder(), new LongAdder());
@@ -97,6 +98,17 @@ final class MeteredObjectStore implements ObjectStore, MeterBinder {
     } catch (ObjectStoreException e) {
       throw failed(deletes, e);
     }
+  }
+
+  @Override
+  public void markerRead() {
+    gets.requests().increment();
+  }
+
+  /** The request may be one of the node's backups, which are not counted here. */
+  @Override
+  public void storeRefused() {
+    onFailure.run();
   }
 
   void addTo(TieringStatus.Builder status) {

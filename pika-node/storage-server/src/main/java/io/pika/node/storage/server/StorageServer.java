@@ -11,6 +11,7 @@ import io.pika.core.rpc.TableUpload;
 import io.pika.core.rpc.TieringStatus;
 import io.pika.core.topology.Topology;
 import io.pika.node.encryption.KeySource;
+import io.pika.node.objectstore.GuardedObjectStore;
 import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.service.Role;
 import io.pika.node.storage.StorageMeter;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
@@ -73,8 +75,13 @@ public final class StorageServer implements Role {
   private StorageServer(Options options, StorageMeter meter) {
     topology = options.topology();
     Semaphore failures = new Semaphore(0);
-    objects = new MeteredObjectStore(options.objects(), failures::release);
-    probe = new StoreProbe(objects, "probe-" + options.clusterId() + "-" + options.self() + "/", failures);
+    String probePrefix = "probe-" + options.clusterId() + "-" + options.self() + "/";
+    OrderedListings listings = new OrderedListings(options.objects(), probePrefix);
+    objects = new MeteredObjectStore(listings, failures::release);
+    if (options.objects() instanceof GuardedObjectStore guarded) {
+      guarded.observe(objects);
+    }
+    probe = new StoreProbe(objects, listings, probePrefix, failures);
     cache = new DiskCache(options.directory(), options.cacheBytes());
     var context = new StoredTable.Context(options.clusterId(),
         new BlockStore(objects, cache, Math.min(options.cacheBytes(), Runtime.getRuntime().maxMemory() / 6),
@@ -94,10 +101,24 @@ public final class StorageServer implements Role {
 
   public static StorageServer start(Options options, StorageMeter meter) {
     StorageServer server = new StorageServer(options, meter);
-    server.probing.execute(server.probe);
+    server.probing.execute(server::probeOnceJoined);
     server.tables.start();
     server.reads.start();
     return server;
+  }
+
+  /** The topology says which store is the right one. Waiting for it is no error of the store. */
+  private void probeOnceJoined() {
+    CountDownLatch changed = new CountDownLatch(1);
+    topology.listen(_ -> changed.countDown());
+    try {
+      if (topology.completeVersion() == 0) {
+        changed.await();
+      }
+      probe.run();
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   @Override

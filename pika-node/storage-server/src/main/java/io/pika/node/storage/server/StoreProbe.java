@@ -5,6 +5,7 @@ import io.pika.node.objectstore.ObjectStore;
 import io.pika.node.storage.ObjectStoreException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
@@ -14,8 +15,11 @@ import org.slf4j.LoggerFactory;
 final class StoreProbe implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreProbe.class);
   private static final Backoff RETRY_MS = new Backoff(200, 5000);
+  /** Written in this order. Sorting by time, length, number, letter case or directory gives another order than sorting by bytes. */
+  private static final List<String> NAMES = List.of("probe", "a/1", "9", "Z", "a-1", "10");
 
   private final ObjectStore objects;
+  private final OrderedListings listings;
   private final String prefix;
   private final Semaphore failures;
   private volatile String error = "";
@@ -23,8 +27,9 @@ final class StoreProbe implements Runnable {
   private volatile boolean refusesWrites;
 
   /** @param failures gets a permit for each failed request */
-  StoreProbe(ObjectStore objects, String prefix, Semaphore failures) {
+  StoreProbe(ObjectStore objects, OrderedListings listings, String prefix, Semaphore failures) {
     this.objects = objects;
+    this.listings = listings;
     this.prefix = prefix;
     this.failures = failures;
   }
@@ -88,24 +93,49 @@ final class StoreProbe implements Runnable {
   }
 
   private void probe() throws ObjectStoreException {
-    String key = prefix + "probe";
-    ByteBuffer content = ByteBuffer.allocate(1);
+    List<String> keys = NAMES.stream().map(name -> prefix + name).toList();
     try {
-      objects.putIfAbsent(key, content);
+      for (String key : keys) {
+        objects.putIfAbsent(key, ByteBuffer.allocate(1));
+      }
     } catch (ObjectStoreException e) {
       refusesWrites = true;
       throw e;
     }
     refusesWrites = false;
-    boolean conditional = !objects.putIfAbsent(key, content);
-    boolean consistent = objects.get(key, 0, 1).length == 1 && objects.list(prefix).contains(key);
-    objects.delete(key);
-    if (!conditional || !consistent) {
-      throw new ObjectStoreException(ObjectStoreException.Kind.MISCONFIGURED,
-          "object store " + objects.location() + " cannot be used: "
-              + (conditional
-                  ? "a new object is not visible at once"
-                  : "it ignores If-None-Match and overwrites objects"));
+    try {
+      check(keys);
+    } catch (ObjectStoreException e) {
+      deleteAll(keys);
+      throw e;
     }
+    deleteAll(keys);
+  }
+
+  private void check(List<String> keys) throws ObjectStoreException {
+    if (objects.putIfAbsent(keys.getFirst(), ByteBuffer.allocate(1))) {
+      throw unusable("it ignores If-None-Match and overwrites objects");
+    }
+    List<String> sorted = objects.list(prefix);
+    if (objects.get(keys.getLast(), 0, 1).length != 1 || !sorted.containsAll(keys)) {
+      throw unusable("a new object is not visible at once");
+    }
+    int half = sorted.size() / 2;
+    if (!objects.list(prefix, "", half).equals(sorted.subList(0, half))
+        || !objects.list(prefix, sorted.get(half - 1), sorted.size()).equals(sorted.subList(half, sorted.size()))) {
+      throw listings.distrust(prefix);
+    }
+    listings.trust();
+  }
+
+  private void deleteAll(List<String> keys) throws ObjectStoreException {
+    for (String key : keys) {
+      objects.delete(key);
+    }
+  }
+
+  private ObjectStoreException unusable(String cause) {
+    return new ObjectStoreException(ObjectStoreException.Kind.MISCONFIGURED,
+        "object store " + objects.location() + " cannot be used: " + cause);
   }
 }
