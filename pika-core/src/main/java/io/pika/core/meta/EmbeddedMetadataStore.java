@@ -56,7 +56,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
    * @param compactionBytes appends that are worth a new snapshot; also how much later one that failed is tried again
    */
   public record Bounds(int historyChanges, long historyBytes, long compactionBytes) {
-    public static final Bounds DEFAULT = new Bounds(8192, 64L << 20, 4L << 20);
+    public static final Bounds DEFAULT = new Bounds(8192, 4L << 20, 4L << 20);
   }
 
   private EmbeddedMetadataStore(Disk disk, Bounds bounds, LongSupplier nanoTime) throws IOException {

@@ -1,11 +1,12 @@
 package io.pika.core.meta;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The changes of the newest revisions, for watches: a ring bounded by count and by bytes. Not thread-safe. */
 final class History {
-  private final Change[] ring;
+  private final @Nullable Change[] ring;
   private final long maxBytes;
   private long bytes;
   /** Revision of the oldest change that is kept; one more than {@link #newest} when none is. */
@@ -50,7 +51,8 @@ final class History {
   }
 
   private void forgetOldest() {
-    bytes -= ring[index(oldest)].bytes();
+    bytes -= Objects.requireNonNull(ring[index(oldest)]).bytes();
+    ring[index(oldest)] = null;
     oldest++;
   }
 

@@ -36,6 +36,7 @@ public record Term(ClusterState state, Controller controller, TopologyFeed feed,
     serverless().heard(node);
     NodeReports.Heard heard = reports.heard(node, heartbeat);
     metering().heard(heartbeat);
+    state.noteHeap(node, heartbeat.getMaxHeapBytes());
     if (heard.isNews()) {
       controller.wake();
     }

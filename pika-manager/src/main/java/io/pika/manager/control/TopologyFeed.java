@@ -20,6 +20,7 @@ import io.pika.manager.state.table.AttachmentKey;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,9 @@ import java.util.function.Supplier;
  */
 public final class TopologyFeed {
   private static final int KEPT_CHANGES = 4096;
-  private static final int KEPT_BYTES = 32 << 20;
+  /** The heap that the objects of a message take beside its encoded size: per entry, and per slot range. */
+  private static final long ENTRY_BYTES = 512;
+  private static final long RANGE_BYTES = 128;
   private static final int CHUNK_BYTES = 256 << 10;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -49,6 +52,7 @@ public final class TopologyFeed {
   private final TreeMap<Integer, TenantRecord> tenants = new TreeMap<>();
   private final ComputeScopes scopes = new ComputeScopes();
   private final ArrayDeque<Kept> ring = new ArrayDeque<>();
+  private final long maxRingBytes;
   private ClusterConfig config;
   private long ringBytes;
   private long version;
@@ -56,7 +60,7 @@ public final class TopologyFeed {
   private boolean closed;
 
   /** @param before the version that this change follows */
-  private record Kept(long before, TopologyUpdate update) {}
+  private record Kept(long before, TopologyUpdate update, long heapBytes) {}
 
   /** What a node is sent next. */
   public sealed interface Next {
@@ -80,6 +84,7 @@ public final class TopologyFeed {
     tables.values().forEach(table -> scopes.replace(null, table));
     attachments.putAll(state.attachments());
     state.tenants().values().forEach(tenant -> tenants.put(tenant.id(), tenant));
+    maxRingBytes = state.budget().changeLogBytes();
     config = state.config();
     version = state.counters().topologyVersion();
     era = state.cluster().eras().of(version);
@@ -134,17 +139,27 @@ public final class TopologyFeed {
         return;
       }
       era = state.cluster().eras().of(update.getVersion());
-      Kept kept = new Kept(version, update.setEra(era).build());
+      TopologyUpdate built = update.setEra(era).build();
+      Kept kept = new Kept(version, built, heapBytes(built));
       version = update.getVersion();
       ring.addLast(kept);
-      ringBytes += kept.update().getSerializedSize();
-      while (ring.size() > KEPT_CHANGES || ringBytes > KEPT_BYTES && ring.size() > 1) {
-        ringBytes -= ring.removeFirst().update().getSerializedSize();
+      ringBytes += kept.heapBytes();
+      while (ring.size() > KEPT_CHANGES || ringBytes > maxRingBytes && ring.size() > 1) {
+        ringBytes -= ring.removeFirst().heapBytes();
       }
       changed.signalAll();
     } finally {
       lock.unlock();
     }
+  }
+
+  private static long heapBytes(TopologyUpdate update) {
+    long entries = update.getTablesCount() + update.getTenantsCount() + update.getNodesCount();
+    for (AttachmentsEntry set : update.getAttachmentsList()) {
+      entries += 1 + set.getPutsCount() + set.getRemovedCount();
+    }
+    long ranges = update.getTablesList().stream().mapToLong(TableEntry::getRangesCount).sum();
+    return update.getSerializedSize() + entries * ENTRY_BYTES + ranges * RANGE_BYTES;
   }
 
   private void apply(Change change, ClusterState state, TopologyUpdate.Builder update, Pieces pieces) {
@@ -290,7 +305,7 @@ public final class TopologyFeed {
   private Next.Snapshot snapshot() {
     return new Next.Snapshot(
         new Chunks(version, era, config, List.copyOf(nodes.values()), List.copyOf(tables.values()),
-            new TreeMap<>(attachments), List.copyOf(tenants.values())),
+            attachments, List.copyOf(tenants.values())),
         version);
   }
 
@@ -316,7 +331,9 @@ public final class TopologyFeed {
     private final ClusterConfig config;
     private final List<NodeInfo> nodes;
     private final List<TableRecord> tables;
-    private final NavigableMap<AttachmentKey, Attachment> attachments;
+    /** Parallel lists in key order. Each stream has its own, and a copy of the map would take five times as much. */
+    private final List<AttachmentKey> keys;
+    private final List<Attachment> attachments;
     private final ArrayDeque<AttachmentsEntry> attached = new ArrayDeque<>();
     private final Iterator<TenantRecord> tenants;
     private int next;
@@ -326,7 +343,8 @@ public final class TopologyFeed {
     Chunks(long version, long era, ClusterConfig config, List<NodeInfo> nodes, List<TableRecord> tables,
         NavigableMap<AttachmentKey, Attachment> attachments, List<TenantRecord> tenants) {
       this.tenants = tenants.iterator();
-      this.attachments = attachments;
+      this.keys = List.copyOf(attachments.keySet());
+      this.attachments = List.copyOf(attachments.values());
       this.version = version;
       this.era = era;
       this.config = config;
@@ -378,10 +396,10 @@ public final class TopologyFeed {
       AttachmentsEntry none = AttachmentsEntry.newBuilder().setTable(table).setKind(kind.word())
           .setVersion(since).build();
       attached.add(none);
-      attachments.tailMap(new AttachmentKey(table, kind, "")).entrySet().stream()
-          .takeWhile(each -> each.getKey().table() == table && each.getKey().kind() == kind)
-          .forEach(each -> attached
-              .add(none.toBuilder().addPuts(TopologyCodec.encode(each.getValue())).build()));
+      int first = -Collections.binarySearch(keys, AttachmentKey.first(table, kind)) - 1;
+      for (int i = first; i < keys.size() && keys.get(i).isOf(table, kind); i++) {
+        attached.add(none.toBuilder().addPuts(TopologyCodec.encode(attachments.get(i))).build());
+      }
     }
   }
 }

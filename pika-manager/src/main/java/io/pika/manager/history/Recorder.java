@@ -13,6 +13,7 @@ import io.pika.manager.plan.Alerts;
 import io.pika.manager.scaling.CapacityReports;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.table.TableRecord;
+import io.pika.manager.status.MetadataAlerts;
 import io.pika.manager.status.ServerlessAlerts;
 import io.pika.manager.status.ServerlessStatus;
 import io.pika.manager.status.Tiering;
@@ -119,6 +120,7 @@ public final class Recorder implements AutoCloseable {
         node -> vitals(term, node), alone(term), term.controller().failover(), term.state().runningJobs(),
         term.controller()::waiting)));
     found.addAll(ServerlessAlerts.of(term.state(), ServerlessStatus.of(term)));
+    found.addAll(MetadataAlerts.of(term.state()));
     found.addAll(term.metering().alerts().list());
     List<AlertBook.Standing> after = book.next(found, now);
     differ(after, before)

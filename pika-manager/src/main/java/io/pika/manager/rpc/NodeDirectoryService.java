@@ -30,6 +30,8 @@ import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
 import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.TopologyUpdate;
+import io.pika.core.rpc.TopologyVersionReply;
+import io.pika.core.rpc.TopologyVersionRequest;
 import io.pika.core.rpc.WakeTableReply;
 import io.pika.core.rpc.WakeTableRequest;
 import io.pika.core.rpc.WatchTopologyRequest;
@@ -222,6 +224,15 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     } catch (StatusRuntimeException refused) {
       out.onError(refused);
     }
+  }
+
+  @Override
+  public void getTopologyVersion(TopologyVersionRequest request, StreamObserver<TopologyVersionReply> out) {
+    answer(out, () -> {
+      Term term = term();
+      checkCluster(term, request.getClusterId());
+      return TopologyVersionReply.newBuilder().setVersion(term.feed().version()).build();
+    });
   }
 
   @Override

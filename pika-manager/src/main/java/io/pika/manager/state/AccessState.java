@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the state about people. One thread evolves it, any thread reads it. */
@@ -18,6 +19,7 @@ public final class AccessState implements AccessView {
   private final ConcurrentHashMap<String, LoginRecord> logins = new ConcurrentHashMap<>();
 
   private final ConcurrentSkipListMap<Long, AuditRecord> audit = new ConcurrentSkipListMap<>();
+  private final AtomicLong auditBytes = new AtomicLong();
 
   void evolve(Change.OfAccess change) {
     switch (change) {
@@ -25,8 +27,9 @@ public final class AccessState implements AccessView {
       case Change.AccountGone gone -> accounts.remove(gone.name());
       case Change.LoginPut put -> logins.put(put.login().id(), put.login());
       case Change.LoginGone gone -> logins.remove(gone.id());
-      case Change.AuditPut put -> audit.put(put.entry().id(), put.entry());
-      case Change.AuditGone gone -> audit.remove(gone.id());
+      case Change.AuditPut put -> auditBytes
+          .addAndGet(Footprint.of(put.entry()) - Footprint.of(audit.put(put.entry().id(), put.entry())));
+      case Change.AuditGone gone -> auditBytes.addAndGet(-Footprint.of(audit.remove(gone.id())));
     }
   }
 
@@ -55,6 +58,21 @@ public final class AccessState implements AccessView {
   @Override
   public List<LoginRecord> logins() {
     return List.copyOf(logins.values());
+  }
+
+  @Override
+  public long auditBytes() {
+    return auditBytes.get();
+  }
+
+  @Override
+  public List<AuditRecord> oldestAudit(int count) {
+    return audit.values().stream().limit(count).toList();
+  }
+
+  @Nullable
+  AuditRecord auditEntry(long id) {
+    return audit.get(id);
   }
 
   /** What people have done, before an entry, the newest first. */

@@ -1,6 +1,7 @@
 package io.pika.manager.state;
 
 import io.pika.manager.state.access.AccountRecord;
+import io.pika.manager.state.access.AuditRecord;
 import io.pika.manager.state.access.LoginRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,4 +18,10 @@ public interface AccessView {
   LoginRecord login(String id);
 
   List<LoginRecord> logins();
+
+  /** See {@link Footprint}. */
+  long auditBytes();
+
+  /** Durable entries only, the oldest first. */
+  List<AuditRecord> oldestAudit(int count);
 }

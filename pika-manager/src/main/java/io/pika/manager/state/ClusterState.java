@@ -4,6 +4,7 @@ import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.BalancePolicy;
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.NodeRole;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import io.pika.manager.state.access.TenantRecord;
@@ -29,7 +30,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +39,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterState implements StateView {
   static final int KEPT_FINISHED_JOBS = 1000;
+  /** A drop ends the job that creates its table without evicting one, so later jobs have to catch up. */
+  private static final int EVICTED_JOBS_AT_ONCE = 4;
   private static final int INTERNED_PLACEMENTS = 4096;
 
   private final ConcurrentSkipListMap<Integer, TableRecord> tables = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<String, TableRecord> tablesByName = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<AttachmentKey, Attachment> attachments = new ConcurrentSkipListMap<>();
-  private final AtomicLong attachedBytes = new AtomicLong();
+  private final MetadataUse use = new MetadataUse(null);
+  private final long heapBytes;
+  /** By node id. Not durable: every heartbeat repeats it. */
+  private final ConcurrentHashMap<Integer, Long> nodeHeapBytes = new ConcurrentHashMap<>();
   private final ConcurrentSkipListMap<Integer, NodeRecord> nodes = new ConcurrentSkipListMap<>();
   private final ConcurrentHashMap<String, NodeRecord> nodesByStore = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, Long> slotsLed = new ConcurrentHashMap<>();
@@ -72,21 +77,29 @@ public final class ClusterState implements StateView {
 
   private record TableVersion(long version, int table) {}
 
+  public ClusterState() {
+    this(MemoryBudget.DEFAULT.managerHeapBytes());
+  }
+
+  /** The manager's heap sets the {@link MemoryBudget}. */
+  public ClusterState(long heapBytes) {
+    this.heapBytes = heapBytes;
+  }
+
   public void evolve(Change change) {
+    use.count(this, change);
     switch (change) {
       case Change.TablePut put -> put(put.table());
       case Change.TableGone gone -> removeTable(gone.id());
-      case Change.AttachmentPut put -> {
-        Attachment before = attachments.put(put.key(), put.attachment());
-        attachedBytes.addAndGet(size(put.attachment()) - size(before));
-      }
-      case Change.AttachmentGone gone -> attachedBytes.addAndGet(-size(attachments.remove(gone.key())));
+      case Change.AttachmentPut put -> attachments.put(put.key(), put.attachment());
+      case Change.AttachmentGone gone -> attachments.remove(gone.key());
       case Change.NodePut put -> {
         nodes.put(put.node().id(), put.node());
         nodesByStore.put(put.node().storeId(), put.node());
       }
       case Change.NodeGone gone -> {
         NodeRecord node = nodes.remove(gone.id());
+        nodeHeapBytes.remove(gone.id());
         if (node != null) {
           nodesByStore.remove(node.storeId());
         }
@@ -111,10 +124,6 @@ public final class ClusterState implements StateView {
       case Change.ConfigPut put -> config = put.config();
       case Change.CountersPut put -> counters = put.counters();
     }
-  }
-
-  private static long size(@Nullable Attachment attachment) {
-    return attachment == null ? 0 : attachment.content().size();
   }
 
   private void put(TableRecord changed) {
@@ -269,8 +278,30 @@ public final class ClusterState implements StateView {
   }
 
   @Override
-  public long attachedBytes() {
-    return attachedBytes.get();
+  public @Nullable Attachment attachment(AttachmentKey key) {
+    return attachments.get(key);
+  }
+
+  @Override
+  public MetadataUse use() {
+    return use;
+  }
+
+  @Override
+  public MemoryBudget budget() {
+    return new MemoryBudget(heapBytes, nodeHeapBytes.entrySet().stream()
+        .filter(node -> nodes.containsKey(node.getKey())).mapToLong(Map.Entry::getValue).min()
+        .orElse(Long.MAX_VALUE));
+  }
+
+  /** Earlier releases report 0. A compute node holds only one tenant's topology, and is not trusted. Any thread. */
+  public void noteHeap(int id, long bytes) {
+    NodeRecord node = nodes.get(id);
+    if (bytes > 0 && node != null && !node.has(NodeRole.COMPUTE)) {
+      nodeHeapBytes.put(id, bytes);
+    } else {
+      nodeHeapBytes.remove(id);
+    }
   }
 
   /** Tables that are not being dropped, by name. */
@@ -362,8 +393,13 @@ public final class ClusterState implements StateView {
   }
 
   @Override
-  public @Nullable JobRecord surplusJob() {
-    return finishedJobs.size() < KEPT_FINISHED_JOBS ? null : jobs.get(finishedJobs.first());
+  public List<JobRecord> surplusJobs() {
+    return surplusJobs(this, finishedJobs.size());
+  }
+
+  List<JobRecord> surplusJobs(StateView view, int finished) {
+    return finishedJobs.stream().map(view::job).filter(Objects::nonNull)
+        .limit(Math.clamp(finished + 1L - KEPT_FINISHED_JOBS, 0, EVICTED_JOBS_AT_ONCE)).toList();
   }
 
   /** Ids of the jobs that are over, the oldest first. */

@@ -47,6 +47,7 @@ public final class Draft implements StateView {
   private final Map<AttachmentKey, Optional<Attachment>> attachments = new TreeMap<>();
   private final Map<Integer, Optional<TenantRecord>> tenants = new HashMap<>();
   private final AccessDraft access;
+  private final MetadataUse use;
   private final long nextVersion;
   private ClusterRecord cluster;
   private Counters counters;
@@ -58,6 +59,7 @@ public final class Draft implements StateView {
   public Draft(ClusterState base) {
     this.base = base;
     this.access = new AccessDraft(base.access());
+    this.use = new MetadataUse(base.use());
     this.cluster = base.cluster();
     this.counters = base.counters();
     this.config = base.config();
@@ -65,7 +67,10 @@ public final class Draft implements StateView {
   }
 
   public void add(List<Change> more) {
-    more.forEach(this::add);
+    for (Change change : more) {
+      use.count(this, change);
+      add(change);
+    }
   }
 
   /** Adds an era, if there is something in this draft that needs one; says whether. */
@@ -312,8 +317,19 @@ public final class Draft implements StateView {
   }
 
   @Override
-  public long attachedBytes() {
-    return base.attachedBytes();
+  public @Nullable Attachment attachment(AttachmentKey key) {
+    Optional<Attachment> drafted = attachments.get(key);
+    return drafted == null ? base.attachment(key) : drafted.orElse(null);
+  }
+
+  @Override
+  public MetadataUse use() {
+    return use;
+  }
+
+  @Override
+  public MemoryBudget budget() {
+    return base.budget();
   }
 
   @Override
@@ -407,21 +423,12 @@ public final class Draft implements StateView {
   }
 
   @Override
-  public @Nullable JobRecord surplusJob() {
+  public List<JobRecord> surplusJobs() {
     int finished = base.finishedJobs().size();
     for (Optional<JobRecord> job : jobs.values()) {
       finished += job.isEmpty() ? -1 : job.get().isRunning() ? 0 : 1;
     }
-    if (finished < ClusterState.KEPT_FINISHED_JOBS) {
-      return null;
-    }
-    for (long id : base.finishedJobs()) {
-      JobRecord job = job(id);
-      if (job != null) {
-        return job;
-      }
-    }
-    return null;
+    return base.surplusJobs(this, finished);
   }
 
   @Override

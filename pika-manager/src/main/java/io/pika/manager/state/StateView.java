@@ -52,8 +52,17 @@ public interface StateView {
   /** A table's of one kind, by name; a copy. */
   Map<AttachmentKey, Attachment> attachments(int table, AttachmentKind kind);
 
-  /** Of all contents in the cluster, as far as they are durable. */
-  long attachedBytes();
+  @Nullable
+  Attachment attachment(AttachmentKey key);
+
+  /** Of all contents in the cluster. */
+  default long attachedBytes() {
+    return use().total().contentBytes();
+  }
+
+  MetadataUse use();
+
+  MemoryBudget budget();
 
   @Nullable
   NodeRecord node(int id);
@@ -86,9 +95,8 @@ public interface StateView {
 
   Collection<JobRecord> runningJobs();
 
-  /** The oldest job that is over, when more of them are kept than wanted. */
-  @Nullable
-  JobRecord surplusJob();
+  /** The oldest finished jobs that must go if one more finishes; a few at a time. */
+  List<JobRecord> surplusJobs();
 
   @Nullable
   TokenRecord token(int id);

@@ -77,9 +77,14 @@ public final class StateStore {
     return leads;
   }
 
-  /** Builds the state from everything that is in the store. */
+  /** Builds the state from everything that is in the store, with the memory budget of this process. */
   public ClusterState load() {
-    ClusterState state = new ClusterState();
+    return load(Runtime.getRuntime().maxMemory());
+  }
+
+  /** The heap limits only later growth: a store that is over its budget loads whole. */
+  public ClusterState load(long heapBytes) {
+    ClusterState state = new ClusterState(heapBytes);
     countersRevision = 0;
     store.scan(Layout.EVERY_LAYOUT, entry -> {
       if (entry.key().equals(Layout.COUNTERS)) {

@@ -7,6 +7,7 @@ import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.Route;
 import io.pika.manager.rest.http.TenantPermits;
+import io.pika.manager.state.rules.MemoryAdmission;
 import io.pika.manager.task.NodeChannels;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -19,7 +20,7 @@ public final class TenantGate {
   private static final Set<String> PUBLIC_CONFLICTS = Set.of("table_exists", "table_quota_exceeded",
       "table_not_ready",
       "database_name", "not_serverless", "outside_window", "too_many", "too_large_in_all", "too_many_tokens",
-      "too_many_accounts", "too_many_jobs", "too_many_backups", "no_session", "no_account");
+      "too_many_accounts", "too_many_jobs", "too_many_backups", "no_session", "no_account", MemoryAdmission.CODE);
 
   private final LongSupplier nowMs;
   /** Half of the controller's queue always stays free for nodes and operators. */

@@ -44,6 +44,11 @@ public final class ManagerMetrics {
         .description("1 while this manager leads").register(registry);
     gauge("pika_tables", "Tables, including those being dropped", term -> term.state().tables().size());
     gauge("pika_tenants", "Tenants, without the default one", term -> term.state().tenants().size());
+    gauge("pika_metadata_used_bytes", "Estimated heap of tables, users, functions, tenants, tokens and accounts",
+        term -> term.state().use().total().heapBytes());
+    gauge("pika_metadata_limit_bytes", "The metadata budget", term -> term.state().budget().limitBytes());
+    gauge("pika_metadata_share_bytes", "The size up to which one tenant's metadata may grow now",
+        term -> term.state().budget().shareBytes(term.state().use().total().heapBytes()));
     gauge("pika_key_ranges", "Key ranges of all range tables",
         term -> countRanges(term, ranges -> ranges.ranges().size()));
     gauge("pika_key_ranges_merged", "Ranges that existing tables have lost to merges",

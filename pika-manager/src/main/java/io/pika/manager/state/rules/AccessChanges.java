@@ -12,8 +12,11 @@ import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.Names;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Decides about accounts and logins. Whoever loses an account or its password is logged out by the same transaction. */
@@ -28,7 +31,8 @@ final class AccessChanges {
 
   static Decision decide(StateView state, Request.OfAccess request, long nowMs) {
     return switch (request) {
-      case Request.PutAccount put -> put(state, put, nowMs);
+      case Request.PutAccount put ->
+        MemoryAdmission.ofTenant(state, TenantNames.tenantOf(put.name()), put(state, put, nowMs));
       case Request.SetAccountPassword set -> setPassword(state, set, nowMs);
       case Request.RemoveAccount remove -> remove(state, remove);
       case Request.BeginLogin begin -> begin(state, begin, nowMs);
@@ -121,7 +125,23 @@ final class AccessChanges {
         .sorted(Comparator.comparingLong(LoginRecord::createdAtMs).thenComparing(LoginRecord::id)).toList();
     same.stream().limit(Math.max(0, same.size() + 1 - MAX_LOGINS))
         .forEach(oldest -> changes.add(new Change.LoginGone(oldest.id())));
+    if (changes.size() == 1 && all.size() >= state.budget().sessions()) {
+      changes.add(new Change.LoginGone(oldestOfLargestTenant(state, all).id()));
+    }
     return new Decision.Accepted(changes, 0);
+  }
+
+  /** A tenant with many sessions pushes out only its own. */
+  private static LoginRecord oldestOfLargestTenant(StateView state, List<LoginRecord> all) {
+    Map<String, List<LoginRecord>> byTenant = new TreeMap<>();
+    for (LoginRecord login : all) {
+      TokenRecord token = state.token(login.token());
+      String tenant = TenantNames.tenantOf(token == null ? login.account() : token.name());
+      byTenant.computeIfAbsent(tenant, _ -> new ArrayList<>()).add(login);
+    }
+    List<LoginRecord> most = Collections.max(byTenant.values(), Comparator.comparingInt(List::size));
+    return Collections.min(most,
+        Comparator.comparingLong(LoginRecord::createdAtMs).thenComparing(LoginRecord::id));
   }
 
   private static boolean isStillRight(StateView state, Request.BeginLogin begin, long nowMs) {

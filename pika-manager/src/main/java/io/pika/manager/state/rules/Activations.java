@@ -105,9 +105,13 @@ final class Activations {
   private static List<Change> released(StateView state, TableRecord table, int node, Activation reached) {
     Serverless before = table.asServerless();
     if (table.ranges().size() == 1) {
-      boolean fits = reached.idleWaits().size() <= Activation.MAX_IDLE_WAITS_BYTES;
-      return release(state, table,
-          before.with(fits ? reached : Activation.of(Phase.SUSPENDED, reached.keys())));
+      // Idle waits only save wakes, so a table without room for them suspends without them.
+      List<Change> withWaits = release(state, table, before.with(reached));
+      boolean fits = reached.idleWaits().size() <= Activation.MAX_IDLE_WAITS_BYTES && MemoryAdmission
+          .ofTable(state, table, new Decision.Accepted(withWaits, 0)) instanceof Decision.Accepted;
+      return fits
+          ? withWaits
+          : release(state, table, before.with(Activation.of(Phase.SUSPENDED, reached.keys())));
     }
     List<Integer> pending = table.layout().pending();
     if (!pending.contains(node)) {

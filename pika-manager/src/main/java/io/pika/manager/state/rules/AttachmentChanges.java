@@ -6,8 +6,9 @@ import io.pika.core.model.AttachmentEdit;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.TableState;
-import io.pika.core.model.Tenant;
+import io.pika.core.model.TenantNames;
 import io.pika.manager.state.Change;
+import io.pika.manager.state.MemoryBudget;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Refusal;
@@ -30,10 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class AttachmentChanges {
   /** Somebody was faster. */
   public static final String CONFLICT = "attachments_changed";
-  /** Every node and every manager keeps all of them in memory. */
+  /** Holds however large the {@link MemoryBudget} is: nodes of earlier releases do not report their heap. */
   static final long MAX_BYTES_IN_ALL = 256L << 20;
-  /** Keeps one tenant from using up {@link #MAX_BYTES_IN_ALL}. */
-  private static final long MAX_BYTES_PER_TENANT = 8L << 20;
   /** Of a dropped table, in one step of its job. */
   private static final int REMOVED_A_STEP = 48;
 
@@ -69,7 +68,14 @@ public final class AttachmentChanges {
           "read the current version and try again"));
     }
     Refusal tooMuch = tooMuch(state, request, now, due);
-    return tooMuch == null ? accepted(state, table, request.kind(), due) : rejected(tooMuch);
+    if (tooMuch != null) {
+      return rejected(tooMuch);
+    }
+    Decision decision = accepted(state, table, request.kind(), due);
+    // A tenant that is over its share still gets its backups.
+    return request.kind() == AttachmentKind.BACKUP
+        ? MemoryAdmission.withinTotal(state, decision)
+        : MemoryAdmission.ofTable(state, table, decision);
   }
 
   private static boolean isDone(AttachmentEdit edit, Map<AttachmentKey, Attachment> now,
@@ -134,9 +140,11 @@ public final class AttachmentChanges {
           + " data is limited to " + kind.maxBytesInAll() + " bytes", "");
     }
     if (after > before && kind != AttachmentKind.BACKUP
-        && bytesOfTenant(state, request.table()) + after - before > MAX_BYTES_PER_TENANT) {
+        && bytesOfTenant(state, request.table()) + after - before > MemoryBudget.MAX_TENANT_CONTENT_BYTES) {
       return Refusal.conflict("too_large_in_all",
-          "the users and functions of a tenant can take at most " + MAX_BYTES_PER_TENANT + " bytes", "");
+          "the users and functions of a tenant can take at most " + MemoryBudget.MAX_TENANT_CONTENT_BYTES
+              + " bytes; delete some first",
+          "");
     }
     return after <= before || state.attachedBytes() + after - before <= MAX_BYTES_IN_ALL
         ? null
@@ -148,12 +156,8 @@ public final class AttachmentChanges {
 
   /** Zero for the default tenant, which has no such limit. */
   private static long bytesOfTenant(StateView state, int table) {
-    int tenant = Objects.requireNonNull(state.table(table)).tenant();
-    return tenant == Tenant.DEFAULT_ID
-        ? 0
-        : state.tablesOf(tenant).stream()
-            .flatMap(own -> own.attached().keySet().stream().map(kind -> state.attachments(own.id(), kind)))
-            .mapToLong(AttachmentChanges::bytes).sum();
+    String name = Objects.requireNonNull(state.table(table)).name();
+    return TenantNames.isQualified(name) ? state.use().ofTenant(TenantNames.tenantOf(name)).contentBytes() : 0;
   }
 
   private static long bytes(Map<AttachmentKey, Attachment> attachments) {

@@ -1,6 +1,7 @@
 package io.pika.manager.state.rules;
 
 import io.pika.manager.state.Change;
+import io.pika.manager.state.Footprint;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.access.AuditRecord;
 import io.pika.manager.state.cluster.Counters;
@@ -9,6 +10,7 @@ import io.pika.manager.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,8 +19,9 @@ import java.util.TreeMap;
  * manager leads. What was changed is read off the changes themselves, so that a new kind of request is in the log without a word about it.
  */
 final class Audit {
-  /** Numbers are taken one after the other, so the entry that goes is known without looking. */
   static final long KEPT = 10_000;
+  /** With the largest change of attachments, it still fits one transaction. */
+  private static final int EVICTED_AT_ONCE = 12;
 
   private Audit() {}
 
@@ -43,12 +46,29 @@ final class Audit {
       }
     }
     long id = counters.nextAudit();
-    changes.add(new Change.AuditPut(entry(state, recorded, changes, id, nowMs)));
-    if (id > KEPT) {
-      changes.add(new Change.AuditGone(id - KEPT));
-    }
+    changes.addAll(append(state, entry(state, recorded, changes, id, nowMs)));
     changes.addFirst(new Change.CountersPut(counters.auditTaken()));
     return new Decision.Accepted(changes, accepted.answer());
+  }
+
+  /** The oldest entries make room. If too few can go at once, the new one loses its values, so that the log does not grow. */
+  private static List<Change> append(StateView state, AuditRecord entry) {
+    List<Change> changes = new ArrayList<>();
+    long room = state.budget().auditBytes() - state.access().auditBytes();
+    long needed = Footprint.of(entry);
+    long freed = 0;
+    for (AuditRecord oldest : state.access().oldestAudit(EVICTED_AT_ONCE)) {
+      if (oldest.id() > entry.id() - KEPT && needed <= room + freed) {
+        break;
+      }
+      changes.add(new Change.AuditGone(oldest.id()));
+      freed += Footprint.of(oldest);
+    }
+    changes.addFirst(new Change.AuditPut(needed <= Math.max(0, room) + freed
+        ? entry
+        : new AuditRecord(entry.id(), entry.atMs(), entry.by(), entry.from(), entry.action(), entry.subject(),
+            entry.outcome(), new TreeMap<>(), new TreeMap<>(Map.of("values", "omitted: too large")))));
+    return changes;
   }
 
   private static AuditRecord entry(StateView state, Request.Recorded recorded, List<Change> changes, long id,

@@ -69,7 +69,8 @@ public final class Decider {
       case Request.UndrainNode undrain -> Moving.undrain(state, undrain);
       case Request.FoundCluster found -> found(state, found, nowMs);
       case Request.CreateDefaultTable create -> createDefault(state, nowMs);
-      case Request.CreateToken create -> createToken(state, create, nowMs);
+      case Request.CreateToken create -> MemoryAdmission.ofTenant(state, TenantNames.tenantOf(create.name()),
+          createToken(state, create, nowMs));
       case Request.RevokeToken revoke -> revokeToken(state, revoke);
       case Request.IfSettings on -> {
         TableRecord table = state.table(on.table());
@@ -319,7 +320,7 @@ public final class Decider {
       changes.add(new Change.JobPut(job));
     } else {
       changes.add(new Change.TableGone(table.id()));
-      changes.add(new Change.JobPut(job.done(nowMs)));
+      changes.addAll(JobSteps.over(state, job.done(nowMs)));
     }
     return new Decision.Accepted(changes, job.id());
   }

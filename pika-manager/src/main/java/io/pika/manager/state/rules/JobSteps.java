@@ -178,11 +178,10 @@ final class JobSteps {
     return new Decision.Accepted(changes, job.id());
   }
 
-  /** A job that is over; the oldest one makes room for it. */
+  /** A job that is over; the oldest ones make room for it. */
   static List<Change> over(StateView state, JobRecord job) {
-    JobRecord surplus = state.surplusJob();
-    return surplus == null
-        ? List.of(new Change.JobPut(job))
-        : List.of(new Change.JobPut(job), new Change.JobGone(surplus.id()));
+    List<Change> changes = new ArrayList<>(List.of(new Change.JobPut(job)));
+    state.surplusJobs().forEach(surplus -> changes.add(new Change.JobGone(surplus.id())));
+    return changes;
   }
 }

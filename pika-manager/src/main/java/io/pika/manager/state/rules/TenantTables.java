@@ -25,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Gives tables their tenant, database number and limits, and enforces the table quota. */
+/** Gives tables their tenant, database number and limits, and enforces the table quota and the memory budget. */
 public final class TenantTables {
   private static final Pattern DATABASE_NAME = Pattern.compile("db(0|[1-9][0-9]?)");
   private static final Duration DATABASE_SUSPEND_AFTER = Duration.ofMinutes(5);
@@ -43,18 +43,21 @@ public final class TenantTables {
       return creation;
     }
     List<Change> changes = new ArrayList<>();
+    TableRecord created = null;
     for (Change change : accepted.changes()) {
       if (change instanceof Change.TablePut(TableRecord table)) {
         Refusal refusal = creationRefusal(state, table);
         if (refusal != null) {
           return new Decision.Rejected(refusal);
         }
+        created = table;
         changes.addAll(assign(state, table, inherited));
       } else {
         changes.add(change);
       }
     }
-    return new Decision.Accepted(changes, accepted.answer());
+    return MemoryAdmission.ofTable(state, Objects.requireNonNull(created),
+        new Decision.Accepted(changes, accepted.answer()));
   }
 
   private static @Nullable Refusal creationRefusal(StateView state, TableRecord table) {

@@ -7,6 +7,7 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.cluster.Counters;
+import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Expected;
@@ -15,6 +16,8 @@ import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.Names;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,6 +30,10 @@ public final class Tenants {
   /** Tokens per tenant, and likewise accounts. */
   private static final int MAX_CREDENTIALS = 32;
   private static final int MAX_RUNNING_TASKS = 4;
+  private static final int MAX_RUNNING_JOBS = 128;
+  /** Of all tenants. Above half of it, each may have {@link #MIN_RUNNING_JOBS}. */
+  private static final int MAX_RUNNING_JOBS_IN_ALL = 2048;
+  private static final int MIN_RUNNING_JOBS = 2;
   private static final int DESCRIPTORS_PER_STEP = 32;
 
   private Tenants() {}
@@ -36,9 +43,11 @@ public final class Tenants {
       return new Decision.Rejected(FeatureLevels.notFinalized("tenants and limits"));
     }
     return switch (request) {
-      case Request.CreateTenant create -> create(state, create, nowMs);
+      case Request.CreateTenant create ->
+        MemoryAdmission.ofTenant(state, create.settings().name(), create(state, create, nowMs));
       case Request.UpdateTenant update ->
-        ifActive(state, update.tenant(), update.expected(), tenant -> update(state, tenant, update));
+        ifActive(state, update.tenant(), update.expected(),
+            tenant -> MemoryAdmission.ofTenant(state, tenant.name(), update(state, tenant, update)));
       case Request.SetTenantPassword set -> ifActive(state, set.tenant(), set.expected(),
           tenant -> change(state, tenant,
               tenant.tenant().withPasswordHash(set.passwordHash())));
@@ -182,20 +191,35 @@ public final class Tenants {
         : ownerRefusal(state, qualifiedName);
   }
 
-  /** Branches, backups and restores occupy shared servers, so a tenant may start only a few at a time. */
+  /**
+   * Branches, backups and restores occupy shared servers, so a tenant may start only a few at a time. Other jobs pile up while they wait
+   * for a node. A drop is never refused: its table has paid for it.
+   */
   static @Nullable Refusal taskRefusal(StateView state, Request.Order order) {
     String by = order.origin().by();
-    if (!TenantNames.isQualified(by)
-        || !(order instanceof Request.StartTask || order instanceof Request.RestoreTable)) {
+    if (!TenantNames.isQualified(by) || order instanceof Request.DropTable) {
       return null;
     }
-    long running = state.runningJobs().stream()
-        .filter(job -> job.kind().runsTask() && job.tenantName().equals(TenantNames.tenantOf(by))).count();
-    return running < MAX_RUNNING_TASKS
+    String tenant = TenantNames.tenantOf(by);
+    Collection<JobRecord> running = state.runningJobs();
+    if ((order instanceof Request.StartTask || order instanceof Request.RestoreTable) && running.stream()
+        .filter(job -> job.kind().runsTask() && job.tenantName().equals(tenant)).count() >= MAX_RUNNING_TASKS) {
+      return Refusal.conflict("too_many_jobs",
+          "a tenant can run at most " + MAX_RUNNING_TASKS + " branch and backup jobs at a time",
+          "wait for one to end, or cancel it");
+    }
+    List<String> authors = running.stream().filter(job -> job.kind() != JobKind.DROP_TABLE)
+        .map(job -> job.origin().by()).filter(TenantNames::isQualified).map(TenantNames::tenantOf).toList();
+    if (authors.size() >= MAX_RUNNING_JOBS_IN_ALL) {
+      return Refusal.conflict("too_many_jobs",
+          "the cluster runs at most " + MAX_RUNNING_JOBS_IN_ALL + " jobs of tenants at a time",
+          "try again later");
+    }
+    int limit = authors.size() < MAX_RUNNING_JOBS_IN_ALL / 2 ? MAX_RUNNING_JOBS : MIN_RUNNING_JOBS;
+    return Collections.frequency(authors, tenant) < limit
         ? null
-        : Refusal.conflict("too_many_jobs",
-            "a tenant can run at most " + MAX_RUNNING_TASKS + " branch and backup jobs at a time",
-            "wait for one to end, or cancel it");
+        : Refusal.conflict("too_many_jobs", "a tenant can have at most " + limit + " unfinished jobs now",
+            "wait for one to end");
   }
 
   private static Refusal deleting(TenantRecord tenant) {

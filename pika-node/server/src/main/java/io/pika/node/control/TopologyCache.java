@@ -92,6 +92,11 @@ public final class TopologyCache implements Closeable {
     return List.copyOf(found);
   }
 
+  /** Frees what was read at opening, which would otherwise keep replaced tables and attachments in memory. */
+  void release() {
+    found.clear();
+  }
+
   /** Returns when the change is safe. */
   void append(TopologyChange change) throws IOException {
     journal.append(List.of(Bytes.of(TopologyCodec.encode(change).toByteArray())));
@@ -104,25 +109,25 @@ public final class TopologyCache implements Closeable {
   /** Returns when the snapshot has taken the place of all before it. */
   void replace(TopologyChange snapshot) throws IOException {
     TopologyUpdate whole = TopologyCodec.encode(snapshot);
-    List<Bytes> records = new ArrayList<>();
+    List<TopologyUpdate> records = new ArrayList<>();
     for (int from = 0; from < whole.getTablesCount(); from += TABLES_PER_RECORD) {
       int to = Math.min(from + TABLES_PER_RECORD, whole.getTablesCount());
-      records.add(Bytes.of(TopologyUpdate.newBuilder().setVersion(whole.getVersion()).setSnapshot(true)
-          .addAllTables(whole.getTablesList().subList(from, to)).build().toByteArray()));
+      records.add(TopologyUpdate.newBuilder().setVersion(whole.getVersion()).setSnapshot(true)
+          .addAllTables(whole.getTablesList().subList(from, to)).build());
     }
     for (int from = 0; from < whole.getTenantsCount(); from += TABLES_PER_RECORD) {
       int to = Math.min(from + TABLES_PER_RECORD, whole.getTenantsCount());
-      records.add(Bytes.of(TopologyUpdate.newBuilder().setVersion(whole.getVersion()).setSnapshot(true)
-          .addAllTenants(whole.getTenantsList().subList(from, to)).build().toByteArray()));
+      records.add(TopologyUpdate.newBuilder().setVersion(whole.getVersion()).setSnapshot(true)
+          .addAllTenants(whole.getTenantsList().subList(from, to)).build());
     }
     // Each set by itself: at its most it is as large as a record should be.
     for (AttachmentsEntry set : whole.getAttachmentsList()) {
-      records.add(Bytes.of(TopologyUpdate.newBuilder().setVersion(whole.getVersion()).setSnapshot(true)
-          .addAttachments(set).build().toByteArray()));
+      records.add(TopologyUpdate.newBuilder().setVersion(whole.getVersion()).setSnapshot(true)
+          .addAttachments(set).build());
     }
-    records.add(
-        Bytes.of(whole.toBuilder().clearTables().clearTenants().clearAttachments().build().toByteArray()));
-    journal.compact(records);
+    records.add(whole.toBuilder().clearTables().clearTenants().clearAttachments().build());
+    // The messages share the attachments' bytes with the topology, and are serialized one at a time.
+    journal.compact(() -> records.stream().map(update -> Bytes.of(update.toByteArray())).iterator());
   }
 
   @Override

@@ -34,6 +34,7 @@ final class TopologyKeeper {
   /** Applies what is on disk; false when there is nothing. */
   boolean load() {
     cache.load().stream().filter(change -> change.version() > 0).forEach(topology::apply);
+    cache.release();
     durableVersion = topology.version();
     return durableVersion > 0;
   }
@@ -48,6 +49,7 @@ final class TopologyKeeper {
   /** Instead of {@link #load}: nothing is known any more, also after a restart. */
   void forget() throws IOException {
     seen = Seen.getDefaultInstance();
+    cache.release();
     cache.replace(snapshot());
   }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The users of tables as this node's topology has them, each made ready once to judge requests. Any thread. */
+/** The users of tables as this node's topology has them, parsed on first use and cached. Any thread. */
 public final class TableUsers {
   private static final Logger LOG = LoggerFactory.getLogger(TableUsers.class);
   /** Who logs in with the table's own password. */
@@ -24,9 +24,16 @@ public final class TableUsers {
   /** Stands for one that was deleted. */
   private static final User GONE = withoutRights();
 
+  /** A parsed user with short rules takes many times its stored size. */
+  private static final int PARSED_BYTES_PER_BYTE = 24;
+  private static final int PARSED_BYTES = 512;
+
   private final Topology topology;
   private final PatternBudgets budgets;
-  private final Cache<Attachment, User> ready = Caffeine.newBuilder().weakKeys().build();
+  private final Cache<Attachment, User> ready = Caffeine.newBuilder().weakKeys().executor(Runnable::run)
+      .maximumWeight(Runtime.getRuntime().maxMemory() / 16)
+      .weigher((Attachment stored, User _) -> PARSED_BYTES + PARSED_BYTES_PER_BYTE * stored.content().size())
+      .build();
 
   public TableUsers(Topology topology) {
     this.topology = topology;
