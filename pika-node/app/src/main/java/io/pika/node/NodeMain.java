@@ -278,7 +278,7 @@ public final class NodeMain implements AutoCloseable {
         new ServerParts(self, settings, topology, served, engine,
             node.transport, peers, timer, clock, System::nanoTime, random, control.attachments(),
             control.activation()::wake, settings.get(NodeSettings.WAKE_TIMEOUT),
-            control.activation()::createDatabase));
+            control.activation()::createDatabase, control.barrier()));
     PeerService peerService = server.peerService(control.backing());
     PeerServer peerServer = closing(
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,

@@ -44,6 +44,7 @@ public final class ControlPlane implements AutoCloseable {
   private final TopologyKeeper keeper;
   private final TopologyFollower follower;
   private final Attachments attachments;
+  private final TopologyBarrier barrier;
   private final ControlStream orders;
   private final TableSweeper sweeper;
   private final SlotSweeper slotSweeper;
@@ -74,6 +75,10 @@ public final class ControlPlane implements AutoCloseable {
     this.slotSweeper = new SlotSweeper(topology, keeper::durableVersion, () -> identity.identity().nodeId(),
         promises, data);
     this.membership = new Membership(manager, address, identity, lease, new Facts(), startedAtMs, nanoTime);
+    membership.reporting(heartbeat -> heartbeat.setMaxHeapBytes(Runtime.getRuntime().maxMemory()));
+    this.barrier = address.profile().roles().contains(NodeRole.COMPUTE)
+        ? TopologyBarrier.NONE
+        : new ManagerBarrier(topology, () -> manager.topologyVersion(identity.identity().clusterId()));
     this.attachments = new ManagerAttachments(manager, identity, topology, keeper::seen, nanoTime);
     this.orders = new ControlStream(manager, membership, identity, positions, backing, startedAtMs);
     this.follower = new TopologyFollower(manager, membership, identity, topology, keeper, () -> {
@@ -232,6 +237,10 @@ public final class ControlPlane implements AutoCloseable {
 
   public Attachments attachments() {
     return attachments;
+  }
+
+  public TopologyBarrier barrier() {
+    return barrier;
   }
 
   /** What an operator should know, one sentence each; empty when all is well. */

@@ -28,6 +28,7 @@ import io.pika.core.rpc.Order;
 import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
 import io.pika.core.rpc.TopologyUpdate;
+import io.pika.core.rpc.TopologyVersionRequest;
 import io.pika.core.rpc.WakeTableReply;
 import io.pika.core.rpc.WakeTableRequest;
 import io.pika.core.rpc.WatchTopologyRequest;
@@ -37,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -158,6 +160,22 @@ public final class ManagerClient implements AutoCloseable {
   CreateDatabaseReply createDatabase(CreateDatabaseRequest request)
       throws ManagerRefusal, ManagerUnreachable {
     return call(channel -> stub(channel).createDatabase(request));
+  }
+
+  /**
+   * Clients cause this call, so its failure does not make the node leave the manager. Empty if the manager does not answer, and 0 if it is
+   * too old to know the call.
+   */
+  OptionalLong topologyVersion(String clusterId) {
+    try {
+      return OptionalLong.of(stub(channels.get(current.get()))
+          .getTopologyVersion(TopologyVersionRequest.newBuilder().setClusterId(clusterId).build())
+          .getVersion());
+    } catch (StatusRuntimeException failure) {
+      return failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+          ? OptionalLong.of(0)
+          : OptionalLong.empty();
+    }
   }
 
   ComputeReportReply report(ComputeReport report) throws ManagerRefusal, ManagerUnreachable {

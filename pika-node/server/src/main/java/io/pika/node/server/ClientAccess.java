@@ -12,6 +12,7 @@ import io.pika.node.server.auth.AclLog;
 import io.pika.node.server.auth.CommandChecks;
 import io.pika.node.server.auth.ConnectionQuotas;
 import io.pika.node.server.auth.Databases;
+import io.pika.node.server.auth.LoginChecks;
 import io.pika.node.server.auth.PasswordChecks;
 import io.pika.node.server.auth.TableAccess;
 import io.pika.node.server.auth.TableUsers;
@@ -48,7 +49,9 @@ final class ClientAccess implements MeterBinder {
     passwords = new PasswordChecks(parts.random(), hashing, clock);
     moves = new SessionMoves(tables, quotas, guard, subscriptions);
     relays = new Relays(parts.topology(), parts.transport(), parts.settings());
-    login = new LoginCommands(tables, users, passwords, statistics, moves, log,
+    LoginChecks logins = new LoginChecks(passwords, parts.topology(), parts.barrier(),
+        () -> parts.settings().get(NodeSettings.REQUEST_TIMEOUT));
+    login = new LoginCommands(tables, users, logins, statistics, moves, log,
         new RegionLogins(relays, tables, users, moves, guard));
     CommandChecks.Denials denials = (session, request, denial) -> {
       statistics.commandsDenied.increment();

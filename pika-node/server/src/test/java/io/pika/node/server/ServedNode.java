@@ -18,6 +18,7 @@ import io.pika.core.model.TableState;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
+import io.pika.node.control.TopologyBarrier;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseGrants;
@@ -77,6 +78,7 @@ public final class ServedNode implements AutoCloseable {
   public final NodeServer server;
   public volatile long peerDelayMs = 20;
   volatile DatabaseCreator databases = DatabaseCreator.NONE;
+  volatile TopologyBarrier barrier = TopologyBarrier.NONE;
   private final Store store;
   private final SlotExecutor executor;
   private final DiskReaders readers = new DiskReaders();
@@ -114,7 +116,7 @@ public final class ServedNode implements AutoCloseable {
         Clock.systemUTC(),
         System::nanoTime,
         RANDOM, attachments, Waker.NONE, Duration.ofSeconds(30),
-        (tenant, number) -> databases.create(tenant, number)));
+        (tenant, number) -> databases.create(tenant, number), timeout -> barrier.await(timeout)));
     address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     server.start();
   }

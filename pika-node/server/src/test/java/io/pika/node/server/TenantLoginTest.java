@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -106,6 +107,63 @@ class TenantLoginTest {
 
   private static String last(RespConnection connection, String... lines) throws IOException {
     return all(connection, lines).getLast();
+  }
+
+  /** The node learns of a change only when it catches up with the manager. */
+  private void lagBehind(Runnable change) {
+    node.barrier = _ -> CompletableFuture.supplyAsync(() -> {
+      change.run();
+      return true;
+    });
+  }
+
+  @Test
+  void aLoginWaitsForATenantOrPasswordThatTheNodeHasYetToLearn() throws IOException {
+    lagBehind(() -> put(tenant(3, "initech", HASH, 0)));
+    assertThat(last(client, "AUTH initech pw", "CLIENT INFO")).contains(" user=initech ");
+    lagBehind(() -> put(tenant(ACME, "acme", ServedNode.hash("new"), 0)));
+    assertThat(last(node.connect(), "HELLO 2 AUTH acme new", "CLIENT INFO")).contains(" user=acme ");
+    lagBehind(() -> node.put(table(ACME, "acme/shop", 16, ServedNode.hash("shop-new"), 0)));
+    assertThat(all(node.connect(), "AUTH acme/shop shop-new", "SET k v")).containsOnly("OK");
+  }
+
+  @Test
+  void aLoginOrSelectWaitsForATableThatTheNodeHasYetToLearn() throws IOException {
+    lagBehind(() -> node.put(table(ACME, "acme/a", 17, "", 0)));
+    assertThat(all(client, "AUTH acme/a pw", "SET k v")).containsOnly("OK");
+    lagBehind(() -> node.put(table(ACME, "acme/b", 18, "", 0)));
+    assertThat(all(client, "SELECT b", "SET k v")).containsOnly("OK");
+    lagBehind(() -> node.put(table(ACME, "acme/c", 19, ServedNode.hash("c-pw"), 0)));
+    assertThat(all(node.connect(), "AUTH acme/c c-pw", "SET k v")).containsOnly("OK");
+    lagBehind(() -> node.put(ServedNode.table(7, "locked", 1, HASH)));
+    assertThat(all(node.connect(), "AUTH pw", "SELECT locked", "SET k v")).containsOnly("OK");
+    lagBehind(() -> node.put(ServedNode.table(8, "open", 1, "")));
+    assertThat(all(node.connect(), "SELECT open", "SET k v")).containsOnly("OK");
+  }
+
+  @Test
+  void failuresBeforeATenantExistedDoNotThrottleTheLoginThatWaitsForIt() throws IOException {
+    String reply = "";
+    while (!reply.contains("too many")) {
+      reply = last(client, "AUTH initech pw");
+    }
+    lagBehind(() -> put(tenant(3, "initech", HASH, 0)));
+    assertThat(last(client, "AUTH initech pw")).isEqualTo("OK");
+  }
+
+  @Test
+  void everyFailedLoginWaitsAlikeAndNoSuccessfulOneDoes() throws IOException {
+    AtomicInteger waits = new AtomicInteger();
+    lagBehind(waits::incrementAndGet);
+    assertThat(all(client, "AUTH acme wrong", "AUTH nobody wrong", "AUTH acme/shop wrong", "AUTH acme/no wrong"))
+        .containsOnly("WRONGPASS invalid username-password pair or user is disabled.");
+    assertThat(last(client, "AUTH acme pw")).isEqualTo("OK");
+    assertThat(waits).hasValue(4);
+
+    node.barrier = _ -> CompletableFuture.completedFuture(false);
+    List<String> unconfirmed = all(node.connect(), "AUTH acme wrong", "AUTH nobody wrong");
+    assertThat(unconfirmed).containsOnly(unconfirmed.getFirst()).first().asString().startsWith("TRYAGAIN");
+    assertThat(last(node.connect(), "AUTH globex other")).isEqualTo("OK");
   }
 
   @Test

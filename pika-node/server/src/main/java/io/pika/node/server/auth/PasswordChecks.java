@@ -59,7 +59,9 @@ public final class PasswordChecks {
     /** Too many wrong passwords: not even looked at. */
     RATIONED,
     /** Too many checks at a time on this node. */
-    BUSY
+    BUSY,
+    /** It does not fit, but this node cannot tell whether its topology is current; see {@link LoginChecks}. */
+    UNCONFIRMED
   }
 
   /**
@@ -152,13 +154,24 @@ public final class PasswordChecks {
    */
   public void check(List<Candidate> candidates, byte[] password, String address, Answer answer) {
     Login login = new Login(Bytes.of(fastHash(candidates, password)), address);
+    // This and the check for room come before the fast hash answers: else it would tell who guesses which one is right.
+    if (proven.getIfPresent(login) == null
+        && !candidates.stream().allMatch(each -> mayTry(new Asker(each.table, address)))) {
+      answer.checked(Verdict.RATIONED, -1);
+    } else {
+      check(login, candidates, password, answer);
+    }
+  }
+
+  /** For a login whose candidates changed while it waited. It is not rationed, because the failures may have been this node's lag. */
+  void checkAgain(List<Candidate> candidates, byte[] password, String address, Answer answer) {
+    check(new Login(Bytes.of(fastHash(candidates, password)), address), candidates, password, answer);
+  }
+
+  private void check(Login login, List<Candidate> candidates, byte[] password, Answer answer) {
+    String address = login.address;
     String target = candidates.getFirst().target();
     Integer known = proven.getIfPresent(login);
-    // Both before the fast hash answers: else it would tell who guesses which one is right.
-    if (known == null && !candidates.stream().allMatch(each -> mayTry(new Asker(each.table, address)))) {
-      answer.checked(Verdict.RATIONED, -1);
-      return;
-    }
     if (known == null && !hasRoom(login, target)) {
       answer.checked(Verdict.BUSY, -1);
       return;

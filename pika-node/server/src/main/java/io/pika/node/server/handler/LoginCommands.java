@@ -1,8 +1,10 @@
 package io.pika.node.server.handler;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
 import io.pika.node.server.auth.AclLog;
+import io.pika.node.server.auth.LoginChecks;
 import io.pika.node.server.auth.LoginNames;
 import io.pika.node.server.auth.PasswordChecks;
 import io.pika.node.server.auth.TableAccess;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +48,9 @@ public final class LoginCommands {
   private static final Reply.Err RATIONED = Reply
       .error("WRONGPASS too many wrong passwords from your address; try again in a second");
   private static final Reply.Err BUSY = Reply.error("ERR too many logins at a time; try again in a second");
+  private static final Reply.Err UNCONFIRMED = Reply
+      .error("TRYAGAIN the login failed, but this node cannot confirm with the manager"
+          + " that its passwords are current");
   private static final Reply.Err HELLO_NEEDS_AUTH = Reply
       .error("NOAUTH HELLO must be called with the client already"
           + " authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client"
@@ -52,7 +58,7 @@ public final class LoginCommands {
 
   private final TableAccess access;
   private final TableUsers users;
-  private final PasswordChecks passwords;
+  private final LoginChecks checks;
   private final Statistics statistics;
   private final SessionMoves moves;
   private final LoginNames names;
@@ -60,13 +66,13 @@ public final class LoginCommands {
   private final AclLog log;
   private final RegionLogins regions;
 
-  public LoginCommands(TableAccess access, TableUsers users, PasswordChecks passwords, Statistics statistics,
+  public LoginCommands(TableAccess access, TableUsers users, LoginChecks checks, Statistics statistics,
       SessionMoves moves, AclLog log, RegionLogins regions) {
     this.regions = regions;
     this.access = access;
     this.users = users;
     this.log = log;
-    this.passwords = passwords;
+    this.checks = checks;
     this.statistics = statistics;
     this.moves = moves;
     this.names = new LoginNames(access, users);
@@ -106,43 +112,60 @@ public final class LoginCommands {
       done.accept(null);
       return;
     }
-    check(connection, List.of(names.tableUser(session, table, table.name(), null)), password,
-        (verdict, found) -> {
+    checks.checkBeforeSelect(
+        attempt(connection, password,
+            () -> List.of(names.tableUser(session, access.find(table.id()), table.name(), null))),
+        counted(session, (verdict, principals, found) -> {
           if (verdict == PasswordChecks.Verdict.RATIONED || verdict == PasswordChecks.Verdict.BUSY) {
             done.accept(error(verdict));
             return;
           }
           session.keep(password, null);
           if (verdict == PasswordChecks.Verdict.FITS) {
-            done.accept(moves.enter(connection, table, null));
+            done.accept(moves.enter(connection,
+                Objects.requireNonNull(((LoginNames.TableUser) principals.get(found)).table()), null));
           } else {
             session.lock();
             done.accept(null);
           }
-        });
+        }));
   }
 
   private void loginTo(ClientConnection connection, Credentials given, Consumer<Reply.@Nullable Err> done) {
     Session session = connection.session();
-    List<LoginNames.Principal> principals = names.resolve(session, given.user);
-    PasswordChecks.Answer conclude = (verdict, found) -> done.accept(
-        verdict == PasswordChecks.Verdict.FITS
-            ? enter(connection, principals.get(found), given)
-            : error(verdict));
+    LoginChecks.Attempt attempt = attempt(connection, given.password, () -> names.resolve(session, given.user));
+    LoginChecks.Answer conclude = (verdict, principals, found) -> {
+      if (verdict == PasswordChecks.Verdict.FITS) {
+        enterOnceKnown(connection, () -> enter(connection, principals.get(found), given), done);
+      } else {
+        done.accept(error(verdict));
+      }
+    };
     if (!LoginNames.mayPrecedeSelect(session, given.user)) {
-      check(connection, principals, given.password, conclude);
+      checks.check(attempt, counted(session, conclude));
       return;
     }
-    passwords.checkTentatively(candidates(principals), given.password, Addresses.source(session.address()),
-        onLoop(connection, (verdict, found) -> {
-          if (verdict == PasswordChecks.Verdict.REFUSED) {
-            session.keep(given.password, given.user);
-            session.lock();
-            done.accept(null);
-          } else {
-            conclude.checked(verdict, found);
-          }
-        }));
+    checks.checkTentatively(attempt, (verdict, principals, found) -> {
+      if (verdict == PasswordChecks.Verdict.REFUSED) {
+        session.keep(given.password, given.user);
+        session.lock();
+        done.accept(null);
+      } else {
+        countThrottled(verdict);
+        conclude.checked(verdict, principals, found);
+      }
+    });
+  }
+
+  /** A table that is missing may be one that this node has yet to learn of. */
+  private void enterOnceKnown(ClientConnection connection, Supplier<Reply.@Nullable Err> enter,
+      Consumer<Reply.@Nullable Err> done) {
+    Reply.Err error = enter.get();
+    if (SessionMoves.NO_NAME.equals(error) || SessionMoves.NO_INDEX.equals(error)) {
+      checks.afterCatchUp(connection::onLoop, () -> done.accept(enter.get()));
+    } else {
+      done.accept(error);
+    }
   }
 
   private Reply.@Nullable Err enter(ClientConnection connection, LoginNames.Principal principal,
@@ -191,24 +214,48 @@ public final class LoginCommands {
     Consumer<Reply.@Nullable Err> done = error -> reply.complete(error == null ? Reply.OK : error);
     Session session = connection.session();
     String name = request.text(1);
-    Table table = access.selected(session, name);
     byte[] password = session.keptPassword();
     if (session.ownerHash() != null) {
-      done.accept(selectAsOwner(connection, table, name));
-    } else if (table != null && isProvenFor(session, table)) {
-      done.accept(null);
-    } else if (table != null && table.isOpen() && access.servesOpenTables(session)) {
-      done.accept(moves.enter(connection, table, null));
-    } else if (password == null) {
-      done.accept(Numbers.isLong(request.arg(1)) ? NO_INDEX : NO_TABLE);
-    } else {
-      LoginNames.TableUser user = names.selected(session, name);
-      check(connection, List.of(user), password, (verdict, _) -> done.accept(switch (verdict) {
-        case FITS -> moves.enter(connection, Objects.requireNonNull(user.table()), user.user());
-        case REFUSED -> NO_TABLE;
-        case RATIONED, BUSY -> error(verdict);
-      }));
+      enterOnceKnown(connection, () -> selectAsOwner(connection, access.selected(session, name), name), done);
+      return;
     }
+    if (selectWithoutPassword(connection, name, done)) {
+      return;
+    }
+    if (password == null) {
+      Reply.Err missing = Numbers.isLong(request.arg(1)) ? NO_INDEX : NO_TABLE;
+      checks.afterCatchUp(connection::onLoop, () -> {
+        if (!selectWithoutPassword(connection, name, done)) {
+          done.accept(missing);
+        }
+      });
+      return;
+    }
+    checks.check(attempt(connection, password, () -> List.of(names.selected(session, name))),
+        counted(session, (verdict, principals, _) -> {
+          LoginNames.TableUser user = (LoginNames.TableUser) principals.getFirst();
+          done.accept(switch (verdict) {
+            case FITS -> moves.enter(connection, Objects.requireNonNull(user.table()), user.user());
+            case REFUSED -> NO_TABLE;
+            case RATIONED, BUSY, UNCONFIRMED -> error(verdict);
+          });
+        }));
+  }
+
+  /** Returns false, without an answer, if the table is missing or needs a password. */
+  private boolean selectWithoutPassword(ClientConnection connection, String name,
+      Consumer<Reply.@Nullable Err> done) {
+    Session session = connection.session();
+    Table table = access.selected(session, name);
+    if (table != null && isProvenFor(session, table)) {
+      done.accept(null);
+      return true;
+    }
+    if (table != null && table.isOpen() && access.servesOpenTables(session)) {
+      done.accept(moves.enter(connection, table, null));
+      return true;
+    }
+    return false;
   }
 
   private Reply.@Nullable Err selectAsOwner(ClientConnection connection, @Nullable Table table, String name) {
@@ -239,40 +286,39 @@ public final class LoginCommands {
     return switch (verdict) {
       case RATIONED -> RATIONED;
       case BUSY -> BUSY;
+      case UNCONFIRMED -> UNCONFIRMED;
       case REFUSED, FITS -> WRONG_PASSWORD;
     };
   }
 
-  private void check(ClientConnection connection, List<LoginNames.Principal> principals, byte[] password,
-      PasswordChecks.Answer then) {
-    Session session = connection.session();
-    passwords.check(candidates(principals), password, Addresses.source(session.address()),
-        onLoop(connection, (verdict, found) -> {
-          if (verdict != PasswordChecks.Verdict.FITS) {
-            statistics.passwordsRefused.increment();
-          }
-          for (LoginNames.Principal principal : principals) {
-            if (verdict == PasswordChecks.Verdict.REFUSED && principal instanceof LoginNames.TableUser user
-                && user.table() != null) {
-              log.loginRefused(session, user.table(),
-                  Objects.requireNonNullElse(user.user(), TableUsers.DEFAULT));
-            }
-          }
-          then.checked(verdict, found);
-        }));
+  private static LoginChecks.Attempt attempt(ClientConnection connection, byte[] password,
+      Supplier<List<LoginNames.Principal>> principals) {
+    return new LoginChecks.Attempt(principals, Bytes.of(password),
+        Addresses.source(connection.session().address()), connection::onLoop);
   }
 
-  private static List<PasswordChecks.Candidate> candidates(List<LoginNames.Principal> principals) {
-    return principals.stream().map(LoginNames.Principal::candidate).toList();
-  }
-
-  private PasswordChecks.Answer onLoop(ClientConnection connection, PasswordChecks.Answer then) {
-    return (verdict, found) -> {
-      if (verdict == PasswordChecks.Verdict.RATIONED || verdict == PasswordChecks.Verdict.BUSY) {
-        throttled.increment();
+  /** Records a failure in the statistics and the ACL log. */
+  private LoginChecks.Answer counted(Session session, LoginChecks.Answer then) {
+    return (verdict, principals, found) -> {
+      countThrottled(verdict);
+      if (verdict != PasswordChecks.Verdict.FITS) {
+        statistics.passwordsRefused.increment();
       }
-      connection.onLoop(() -> then.checked(verdict, found));
+      boolean wrong = verdict == PasswordChecks.Verdict.REFUSED
+          || verdict == PasswordChecks.Verdict.UNCONFIRMED;
+      for (LoginNames.Principal principal : principals) {
+        if (wrong && principal instanceof LoginNames.TableUser user && user.table() != null) {
+          log.loginRefused(session, user.table(), Objects.requireNonNullElse(user.user(), TableUsers.DEFAULT));
+        }
+      }
+      then.checked(verdict, principals, found);
     };
+  }
+
+  private void countThrottled(PasswordChecks.Verdict verdict) {
+    if (verdict == PasswordChecks.Verdict.RATIONED || verdict == PasswordChecks.Verdict.BUSY) {
+      throttled.increment();
+    }
   }
 
   public long throttled() {

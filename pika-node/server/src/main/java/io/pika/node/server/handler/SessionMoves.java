@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Moves an authenticated connection to a table, within the connection quotas. On the connection's event loop. */
 public final class SessionMoves {
-  private static final Reply.Err NO_INDEX = Reply.error("ERR DB index is out of range");
+  static final Reply.Err NO_INDEX = Reply.error("ERR DB index is out of range");
   static final Reply.Err NO_NAME = Reply.error("ERR this tenant has no such table");
 
   private final TableAccess access;

@@ -3,6 +3,7 @@ package io.pika.node.server.spi;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.node.control.Attachments;
+import io.pika.node.control.TopologyBarrier;
 import io.pika.node.engine.Engine;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.settings.NodeSettings;
@@ -25,12 +26,13 @@ import java.util.function.LongSupplier;
 public record ServerParts(int self, Settings settings, Topology topology, Leadership leadership,
     Engine engine, PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
     LongSupplier nanoTime, SecureRandom random, Attachments attachments, Waker waker,
-    Duration wakeTimeout, DatabaseCreator databases) {
+    Duration wakeTimeout, DatabaseCreator databases, TopologyBarrier barrier) {
   /** For a node that cannot wake serverless tables. */
   public ServerParts(int self, Settings settings, Topology topology, Leadership leadership, Engine engine,
       PeerTransport transport, Upstream upstream, PeerTimer timer, Clock clock,
       LongSupplier nanoTime, SecureRandom random, Attachments attachments) {
     this(self, settings, topology, leadership, engine, transport, upstream, timer, clock, nanoTime,
-        random, attachments, Waker.NONE, settings.get(NodeSettings.REQUEST_TIMEOUT), DatabaseCreator.NONE);
+        random, attachments, Waker.NONE, settings.get(NodeSettings.REQUEST_TIMEOUT), DatabaseCreator.NONE,
+        TopologyBarrier.NONE);
   }
 }
