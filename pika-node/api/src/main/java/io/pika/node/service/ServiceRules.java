@@ -83,7 +83,7 @@ public final class ServiceRules {
       case FENCE, APPEND, FRAGMENT, RELEASE ->
         caller.mayWrite(command.getTable(), request.getGroup(), command.getWriter());
       case EXTENT -> mayRead(caller, command.getTable());
-      case TRIM, DROP, SEED, OPERATION_NOT_SET -> false;
+      case TRIM, DROP, DROP_UNUSED, SEED, RESUME, OPERATION_NOT_SET -> false;
     };
   }
 }

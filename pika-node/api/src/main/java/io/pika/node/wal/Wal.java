@@ -11,6 +11,8 @@ import java.util.Optional;
 public interface Wal {
   /** The maximum record bytes in one command. Below half a G1 region, so that raft entries are not humongous objects. */
   int FRAGMENT_BYTES = 480 << 10;
+  /** Why a table is unavailable until {@link #resume}. */
+  String AWAITS_RESUME = "its group was recovered, and its storage server has not compared it with the object store yet";
 
   /**
    * A compute node's claim on some slots of a table.
@@ -42,6 +44,14 @@ public interface Wal {
    * @param released the previous writers all called {@link #release}, or there were none: no read lease is outstanding
    */
   record Fenced(Extent extent, List<SlotEnd> ends, boolean released) {}
+
+  /**
+   * What a log must agree with after a recovery of its group.
+   *
+   * @param offset where the table ends in the object store, with these slot ends
+   * @param fencedEpoch writers up to this epoch are from before the recovery
+   */
+  record Resumption(int recovery, long offset, List<SlotEnd> ends, long fencedEpoch) {}
 
   /** Durably shuts out writers of lower epochs, and other writers of the same epoch. */
   Fenced fence(Writer writer) throws WalException;
@@ -79,4 +89,14 @@ public interface Wal {
    * fails if that log has not reached the offset and the slot ends.
    */
   void seed(int table, long offset, List<SlotEnd> ends) throws WalException;
+
+  /** The log's extent, if its group was recovered from one member and the table is unavailable until {@link #resume}. */
+  default Optional<Extent> awaitingResume(int table) throws WalException {
+    return Optional.empty();
+  }
+
+  /** Keeps the log's records if they continue the object store's, and otherwise starts it where those end. A repeat changes nothing. */
+  default void resume(int table, Resumption resumption) throws WalException {
+    throw new IllegalStateException("table " + table + " does not await a resume");
+  }
 }

@@ -8,6 +8,7 @@ import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeRole;
 import io.pika.core.model.StorageRanking;
 import io.pika.core.model.Table;
+import io.pika.core.model.WalGroup;
 import io.pika.core.rate.Backoff;
 import io.pika.core.rpc.ReadsProto.ReadHeader;
 import io.pika.core.rpc.StorageReadsGrpc;
@@ -102,7 +103,7 @@ final class ReadRouter implements AutoCloseable {
         throw StorageException.unavailable("too many reads are waiting for the storage servers");
       }
       try {
-        return readWithinMemory(header, keys, deadline);
+        return readWithinMemory(withWalRecovery(header), keys, deadline);
       } finally {
         calls.release();
       }
@@ -110,6 +111,13 @@ final class ReadRouter implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw StorageException.unavailable("the read was interrupted");
     }
+  }
+
+  /** A server that has not heard of a recovery may have indexed records that the WAL has lost, and must not answer. */
+  private ReadHeader withWalRecovery(ReadHeader header) {
+    Table known = topology.table(table);
+    int recovery = known == null ? 0 : WalGroup.Recovery.of(topology.config(), known).number();
+    return recovery == 0 ? header : header.toBuilder().setWalRecovery(recovery).build();
   }
 
   /** A read that has waited for memory gets a new deadline. It repeats only for a larger value than before. */

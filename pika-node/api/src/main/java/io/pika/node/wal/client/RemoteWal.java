@@ -9,6 +9,7 @@ import io.pika.core.rpc.WalExtent;
 import io.pika.core.rpc.WalFragment;
 import io.pika.core.rpc.WalReadRequest;
 import io.pika.core.rpc.WalReply;
+import io.pika.core.rpc.WalResume;
 import io.pika.core.rpc.WalSeed;
 import io.pika.core.rpc.WalWriter;
 import io.pika.core.topology.Topology;
@@ -131,7 +132,20 @@ final class RemoteWal implements Wal, WalTail {
 
   @Override
   public Extent extent(int table) throws WalException {
-    return decode(execute(WalCommand.newBuilder().setTable(table).setExtent(true), TIMEOUT).getExtents(0));
+    WalExtent extent = fetchExtent(table);
+    if (extent.getAwaitsResume()) {
+      throw new WalException(WalException.Kind.UNAVAILABLE, "WAL of table " + table + ": " + AWAITS_RESUME);
+    }
+    return decode(extent);
+  }
+
+  @Override
+  public Optional<Extent> awaitingResume(int table) throws WalException {
+    return Optional.of(fetchExtent(table)).filter(WalExtent::getAwaitsResume).map(RemoteWal::decode);
+  }
+
+  private WalExtent fetchExtent(int table) throws WalException {
+    return execute(WalCommand.newBuilder().setTable(table).setExtent(true), TIMEOUT).getExtents(0);
   }
 
   @Override
@@ -167,10 +181,21 @@ final class RemoteWal implements Wal, WalTail {
 
   @Override
   public void seed(int table, long offset, List<SlotEnd> ends) throws WalException {
+    execute(WalCommand.newBuilder().setTable(table).setSeed(encodeSeed(table, offset, ends)), TIMEOUT);
+  }
+
+  @Override
+  public void resume(int table, Resumption resumption) throws WalException {
+    WalResume.Builder resume = WalResume.newBuilder().setRecovery(resumption.recovery())
+        .setStored(encodeSeed(table, resumption.offset(), resumption.ends())).setFencedEpoch(resumption.fencedEpoch());
+    execute(WalCommand.newBuilder().setTable(table).setResume(resume), TIMEOUT);
+  }
+
+  private WalSeed encodeSeed(int table, long offset, List<SlotEnd> ends) {
     WalSeed.Builder seed = WalSeed.newBuilder().setOffset(offset).setTopologyVersion(versionWith(table));
     ends.forEach(
         end -> seed.addEndsBuilder().setSlot(end.slot()).setIndex(end.index()).setDigest(end.digest()));
-    execute(WalCommand.newBuilder().setTable(table).setSeed(seed), TIMEOUT);
+    return seed.build();
   }
 
   private WalReply execute(WalCommand.Builder command, Duration timeout) throws WalException {

@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.WalGroup;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
 import io.pika.node.storage.read.TableReader;
 import io.pika.node.storage.read.TailBudget;
 import io.pika.node.storage.table.StoredTable;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +33,12 @@ final class OpenTables {
     volatile Instant damagedAt = Instant.EPOCH;
     private final AtomicReference<StoredTable> stored;
     private final AtomicBoolean indexWanted = new AtomicBoolean(true);
+    private final int walRecovery;
     private int users;
     private int idleSweeps;
 
-    private Handle(Table table) {
+    private Handle(Table table, int walRecovery) {
+      this.walRecovery = walRecovery;
       stored = new AtomicReference<>(stored(table));
       reader = new TableReader(table.id(), () -> requireNonNull(stored.get()), context.blocks(), budget);
     }
@@ -57,6 +61,8 @@ final class OpenTables {
   private final TailBudget budget;
   private final Rotation used;
   private final Map<Integer, Handle> open = new HashMap<>();
+  /** From before a recovery of their WAL group, so their tails may hold lost records. Closed after their last read. */
+  private final List<Handle> outdated = new ArrayList<>();
 
   OpenTables(StorageServer.Options options, StoredTable.Context context) {
     this.options = options;
@@ -65,13 +71,23 @@ final class OpenTables {
     budget = new TailBudget(options.cacheBytes() / 3);
   }
 
-  synchronized Handle acquire(int id) throws StorageException {
+  /** @param minWalRecovery the last recovery of the table's WAL group that the caller knows */
+  synchronized Handle acquire(int id, int minWalRecovery) throws StorageException {
     Table table = readable(id);
     if (table == null) {
       throw StorageException
           .unavailable("the storage server on node " + options.self() + " does not know the table");
     }
-    Handle handle = open.computeIfAbsent(id, absent -> new Handle(table));
+    int walRecovery = WalGroup.Recovery.of(options.topology().config(), table).number();
+    if (walRecovery < minWalRecovery) {
+      throw StorageException.unavailable("the topology of the storage server on node " + options.self() + " is behind");
+    }
+    Handle known = open.get(id);
+    if (known != null && known.walRecovery != walRecovery) {
+      outdated.add(known);
+      open.remove(id);
+    }
+    Handle handle = open.computeIfAbsent(id, absent -> new Handle(table, walRecovery));
     if (!requireNonNull(handle.stored.get()).storage().equals(requireNonNull(table.serverless()).storage())) {
       handle.stored.set(stored(table));
     }
@@ -107,6 +123,8 @@ final class OpenTables {
 
   /** Frees what suspended and dropped tables have left, and the unused tails of the others. */
   synchronized void sweep() {
+    outdated.stream().filter(handle -> handle.users == 0).forEach(handle -> handle.reader.close());
+    outdated.removeIf(handle -> handle.users == 0);
     for (int id : List.copyOf(open.keySet())) {
       Handle handle = requireNonNull(open.get(id));
       Table table = readable(id);
@@ -134,5 +152,7 @@ final class OpenTables {
   synchronized void close() {
     open.values().forEach(handle -> handle.reader.close());
     open.clear();
+    outdated.forEach(handle -> handle.reader.close());
+    outdated.clear();
   }
 }

@@ -232,7 +232,7 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
       read.finish(rows.finish(ReadEnd.newBuilder()));
       return;
     }
-    try (OpenTables.Handle table = tables.acquire(header.getTable())) {
+    try (OpenTables.Handle table = tables.acquire(header.getTable(), header.getWalRecovery())) {
       long misses = table.reader.misses();
       boolean complete = executeAndReport(table, header, keys, rows);
       boolean cached = table.reader.misses() == misses;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.TableUpload;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.fairness.FairExecutor;
@@ -61,6 +62,8 @@ final class TableScheduler implements AutoCloseable {
   private final FairExecutor uploads = new FairExecutor(uploadThreads, UPLOAD_THREADS, MAX_QUEUED_JOBS);
   private final FairExecutor folds = new FairExecutor(foldThreads, FOLD_THREADS, MAX_QUEUED_JOBS);
   private final FairExecutor merges = new FairExecutor(mergeThreads, MERGE_THREADS, MAX_QUEUED_JOBS);
+  /** Of all WAL groups, as of the last topology change. */
+  private int walRecoveries;
 
   /**
    * The tables of one WAL group.
@@ -86,7 +89,9 @@ final class TableScheduler implements AutoCloseable {
 
   private synchronized void topologyChanged(TopologyChange change) {
     (change.snapshot() ? workers.keySet() : change.removedTables()).forEach(this::retireIfMoved);
-    change.tables().forEach(this::tableChanged);
+    int recoveries = options.topology().config().walGroups().stream().mapToInt(group -> group.recovery().number()).sum();
+    (recoveries == walRecoveries ? change.tables() : options.topology().tables()).forEach(this::tableChanged);
+    walRecoveries = recoveries;
   }
 
   private synchronized void tableChanged(Table table) {
@@ -104,7 +109,9 @@ final class TableScheduler implements AutoCloseable {
   private void retireIfMoved(int id) {
     TableWorker worker = workers.get(id);
     if (worker != null && assigned(id)
-        .filter(table -> serverless(table).storage().equals(worker.stored().storage())).isEmpty()) {
+        .filter(table -> serverless(table).storage().equals(worker.stored().storage())
+            && recovery(table).number() == worker.walRecovery())
+        .isEmpty()) {
       workers.remove(id);
       worker.stored().retire();
     }
@@ -116,6 +123,10 @@ final class TableScheduler implements AutoCloseable {
 
   private boolean isAssigned(Table table) {
     return table.isServerless() && serverless(table).storage().node() == options.self();
+  }
+
+  private WalGroup.Recovery recovery(Table table) {
+    return WalGroup.Recovery.of(options.topology().config(), table);
   }
 
   private static Serverless serverless(Table table) {
@@ -131,7 +142,7 @@ final class TableScheduler implements AutoCloseable {
     int group = serverless(table).walGroup();
     return new TableWorker(table.id(), new StoredTable(context, table, options.wal().apply(group)),
         new TableUploader.Executors(thenPoll(folds, table), thenPoll(merges, table)),
-        options.uploadInterval(), meter, rules);
+        options.uploadInterval(), meter, rules, recovery(table));
   }
 
   /** Schedules a table's due work without waiting for the next poll. */
@@ -203,7 +214,7 @@ final class TableScheduler implements AutoCloseable {
     boolean mayPark = !active && table.state() != TableState.DROPPING;
     TableWorker worker = mayPark ? workers.get(table.id()) : worker(table.id()).orElse(null);
     if (worker == null) {
-      if (TableWorker.needsInspection(table)) {
+      if (TableWorker.needsInspection(table) || table.id() < recovery(table).firstNewTable()) {
         group.uninspected.add(table.id());
       }
       group.tables.park(due, PollSet.NEVER);

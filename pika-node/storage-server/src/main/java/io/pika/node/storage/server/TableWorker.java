@@ -3,8 +3,10 @@ package io.pika.node.storage.server;
 import static java.util.Objects.requireNonNull;
 
 import io.pika.core.model.Serverless;
+import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.ReadsProto.PinRequest;
 import io.pika.core.rpc.TableUpload;
 import io.pika.node.storage.StorageException;
@@ -47,6 +49,7 @@ final class TableWorker {
   private final Duration uploadInterval;
   private final StorageMeter meter;
   private final RetentionRules rules;
+  private final WalGroup.Recovery recovery;
   private final NodePins pins = new NodePins();
   /** Failed jobs since the last success. */
   private int retries;
@@ -67,9 +70,13 @@ final class TableWorker {
   private String error = "";
   private volatile String readError = "";
   private volatile boolean dropped;
+  /** The table's log is known not to wait for a resume. */
+  private volatile boolean resumed;
 
   TableWorker(int id, StoredTable stored, TableUploader.Executors executors, Duration uploadInterval,
-      StorageMeter meter, RetentionRules rules) {
+      StorageMeter meter, RetentionRules rules, WalGroup.Recovery recovery) {
+    this.recovery = recovery;
+    this.resumed = id >= recovery.firstNewTable();
     this.rules = rules;
     this.meter = meter;
     this.id = id;
@@ -80,6 +87,11 @@ final class TableWorker {
 
   StoredTable stored() {
     return stored;
+  }
+
+  /** A later recovery of the table's WAL group makes the offsets that this worker has seen void. */
+  int walRecovery() {
+    return recovery.number();
   }
 
   void pin(Table table, PinRequest request) {
@@ -209,6 +221,13 @@ final class TableWorker {
     boolean suspended = isSuspended(table);
     FoldPolicy policy = suspended ? FoldPolicy.SUSPENDED : FoldPolicy.ACTIVE;
     long windowStartMs = windowStartMs(table);
+    if (!resumed) {
+      return () -> {
+        uploader.resume(recovery.number(), lastEndedEpoch(table));
+        resumed = true;
+        return table.maxEpoch() == 1 || maintain(policy, windowStartMs);
+      };
+    }
     if (lagBytes() > 0 && !uploader.isStalled() && (suspended || walStart < urgentEnd
         || lagBytes() >= uploadAtBytes || lag().compareTo(uploadInterval) >= 0)) {
       return () -> upload(policy, windowStartMs);
@@ -255,6 +274,13 @@ final class TableWorker {
 
   private static boolean isSuspended(Table table) {
     return requireNonNull(table.serverless()).phase() == Serverless.Phase.SUSPENDED;
+  }
+
+  /** The manager ends all assignments before a recovery, so a current writer came after it. */
+  private static long lastEndedEpoch(Table table) {
+    return isSuspended(table)
+        ? table.maxEpoch()
+        : table.ranges().stream().mapToLong(SlotRange::epoch).min().orElseThrow() - 1;
   }
 
   /** A table in its first epoch has never been written, and a waking one has a client waiting. */

@@ -30,12 +30,7 @@ final class ManifestPublisher {
   Manifest current() throws StorageException {
     if (confirmed == null) {
       Manifest manifest = table.fetchManifest();
-      if (manifest.getGeneration() > table.storage.generation()) {
-        throw StorageException.unavailable(
-            "another storage server has taken over: manifest " + table.manifestKey(manifest.getNumber())
-                + " has generation " + manifest.getGeneration() + ", this server has "
-                + table.storage.generation());
-      }
+      checkGeneration(manifest);
       if (manifest.getPublisher() != id && manifest.getNumber() != newestForeign) {
         newestForeign = manifest.getNumber();
         archiveVersion++;
@@ -44,6 +39,14 @@ final class ManifestPublisher {
       confirmed = manifest;
     }
     return confirmed;
+  }
+
+  void checkGeneration(Manifest head) throws StorageException {
+    if (head.getGeneration() > table.storage.generation()) {
+      throw StorageException.unavailable(
+          "another storage server has taken over: manifest " + table.manifestKey(head.getNumber())
+              + " has generation " + head.getGeneration() + ", this server has " + table.storage.generation());
+    }
   }
 
   /** Whether another process has published since then. It may have deleted whatever this one uploaded and has not published. */

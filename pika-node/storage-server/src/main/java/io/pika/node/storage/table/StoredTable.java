@@ -200,6 +200,16 @@ public final class StoredTable {
   public Manifest fetchManifest() throws StorageException {
     // The start is read before the manifest and the end after it, so that concurrent progress is not mistaken for data loss.
     Wal.Extent extent = log.extent();
+    Manifest manifest = readHeadReaching(extent);
+    if (manifest.getWalEnd() > extent.end()) {
+      checkWalReaches(manifest, log.extent());
+    }
+    manifests.offer(storage, manifest);
+    return manifest;
+  }
+
+  /** The newest manifest, which must have all that the WAL has trimmed. */
+  Manifest readHeadReaching(Wal.Extent extent) throws StorageException {
     Manifest manifest = readHead();
     if (manifest.getWalEnd() < extent.start()) {
       String found = manifest.getNumber() == 0
@@ -209,10 +219,6 @@ public final class StoredTable {
           + ", but the table was uploaded up to WAL offset "
           + extent.start() + ": wrong bucket or directory, or objects are missing");
     }
-    if (manifest.getWalEnd() > extent.end()) {
-      checkWalReaches(manifest, log.extent());
-    }
-    manifests.offer(storage, manifest);
     return manifest;
   }
 

@@ -40,6 +40,27 @@ public final class TableUploader {
     this.retention = new Retention(table, publisher, jobs);
   }
 
+  /**
+   * Lets the table's log continue after a recovery of its WAL group, if it still waits for that. Must precede all other work.
+   *
+   * @param fencedEpoch see {@link Wal.Resumption}
+   */
+  public void resume(int recovery, long fencedEpoch) throws StorageException {
+    Optional<Wal.Extent> waiting = table.log.awaitingResume();
+    if (waiting.isEmpty()) {
+      return;
+    }
+    Manifest head = table.readHeadReaching(waiting.get());
+    boolean hadWriter = fencedEpoch > 1;
+    if (hadWriter) {
+      // Takes the next manifest number from an upload that read the lost log and is still in flight.
+      ManifestPublisher fence = new ManifestPublisher(table);
+      fence.checkGeneration(head);
+      fence.publish(head.toBuilder());
+    }
+    table.log.resume(recovery, head, fencedEpoch);
+  }
+
   /** Uploads committed records, publishes them and trims the WAL. Returns the offset at which the WAL now starts. */
   public long upload() throws StorageException {
     Manifest base = publisher.current();

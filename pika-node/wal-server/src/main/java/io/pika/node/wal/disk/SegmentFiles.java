@@ -9,14 +9,16 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -24,7 +26,8 @@ import org.apache.ratis.util.FileUtils;
 
 /**
  * Keeps each table's records in its own segment files, so a table that is not trimmed holds only its own bytes and never pins the raft log.
- * Snapshots share the files by hard links; a shared file is never modified. The directory is rebuilt from a snapshot at every start.
+ * Snapshots share the files by hard links. A shared file is never modified, and only the next snapshot deletes it, so a snapshot can link
+ * it while records are written. The directory is rebuilt from a snapshot at every start.
  */
 public final class SegmentFiles implements RecordStore, AutoCloseable {
   private static final int SEGMENT_BYTES = 8 << 20;
@@ -36,23 +39,61 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
   /** By table and start offset. A segment's content ends where the next one starts, even if its file is longer. */
   private final SortedMap<Integer, NavigableMap<Long, Segment>> tables = new TreeMap<>();
   private final LinkedHashMap<Segment, FileChannel> open = new LinkedHashMap<>(16, 0.75f, true);
+  /** Since {@link #freeze}. All other segments are shared. */
+  private Set<Segment> added = new HashSet<>();
+  /** The shared segments that were trimmed or replaced since {@link #freeze}. */
+  private List<Segment> removed = new ArrayList<>();
+  /** The segments of the last snapshot. Used by the thread that takes snapshots. */
+  private Set<Segment> linked = new HashSet<>();
+  private long files;
 
   private final class Segment {
     final int table;
     final long start;
+    /** Has a serial number, because a shared segment and its successor may have the same start. */
     final Path file;
-    final CRC32C checksum = new CRC32C();
+    /** Passes to the copy that continues this segment. */
+    CRC32C checksum = new CRC32C();
+    int crc;
     int length;
-    boolean shared;
 
     Segment(int table, long start) {
       this.table = table;
       this.start = start;
-      file = directory.resolve(name(table, start));
+      file = directory.resolve(name(table, start) + "." + files++);
     }
 
     boolean canAppendAt(long offset) {
-      return start + length == offset && length < (shared ? COPY_BYTES : SEGMENT_BYTES);
+      return start + length == offset && length < (added.contains(this) ? SEGMENT_BYTES : COPY_BYTES);
+    }
+  }
+
+  /** The segments at the moment of {@link #freeze}. */
+  public static final class Frozen {
+    private final Set<Segment> linked;
+    private final Set<Segment> added;
+    private final List<Segment> removed;
+
+    private Frozen(Set<Segment> linked, Set<Segment> added, List<Segment> removed) {
+      this.linked = linked;
+      this.added = added;
+      this.removed = removed;
+    }
+
+    /** Links them into a snapshot's directory, without syncing them. Call it once, before the next freeze. Needs no lock. */
+    public List<WalSnapshot.Segment> linkInto(Path snapshot) throws IOException {
+      linked.addAll(added);
+      removed.forEach(linked::remove);
+      for (Segment segment : removed) {
+        Files.deleteIfExists(segment.file);
+      }
+      List<WalSnapshot.Segment> saved = new ArrayList<>();
+      for (Segment segment : linked) {
+        Files.createLink(snapshot.resolve(name(segment.table, segment.start)), segment.file);
+        saved.add(describe(segment));
+      }
+      saved.sort(Comparator.comparingInt(WalSnapshot.Segment::getTable).thenComparingLong(WalSnapshot.Segment::getStart));
+      return saved;
     }
   }
 
@@ -68,38 +109,36 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
   public void restore(Path snapshot, List<WalSnapshot.Segment> saved) throws IOException {
     close();
     tables.clear();
+    added.clear();
+    removed.clear();
     FileUtils.deleteFully(directory);
     Files.createDirectories(directory);
     byte[] buffer = new byte[COPY_BYTES];
     for (WalSnapshot.Segment each : saved) {
       Segment segment = add(each.getTable(), each.getStart());
-      Path source = snapshot.resolve(segment.file.getFileName());
+      Path source = snapshot.resolve(name(segment.table, segment.start));
       try (InputStream in = Files.newInputStream(source)) {
         for (int read = in.read(buffer); read > 0; read = in.read(buffer)) {
           segment.checksum.update(buffer, 0, read);
           segment.length += read;
         }
       }
+      segment.crc = (int) segment.checksum.getValue();
       if (!describe(segment).equals(each)) {
         throw new IOException(source + " is damaged: wrong length or checksum");
       }
       Files.createLink(segment.file, source);
-      segment.shared = true;
     }
+    linked = added;
+    added = new HashSet<>();
   }
 
-  /** Links all segments into a snapshot's directory, without syncing them. */
-  public List<WalSnapshot.Segment> linkInto(Path snapshot) throws IOException {
-    close();
-    List<WalSnapshot.Segment> saved = new ArrayList<>();
-    for (NavigableMap<Long, Segment> segments : tables.values()) {
-      for (Segment segment : segments.values()) {
-        segment.shared = true;
-        Files.createLink(snapshot.resolve(segment.file.getFileName()), segment.file);
-        saved.add(describe(segment));
-      }
-    }
-    return saved;
+  /** Makes all segments shared. Takes constant time and does no I/O. */
+  public Frozen freeze() {
+    Frozen frozen = new Frozen(linked, added, removed);
+    added = new HashSet<>();
+    removed = new ArrayList<>();
+    return frozen;
   }
 
   @Override
@@ -108,14 +147,10 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
     delete(segments.tailMap(offset));
     Map.Entry<Long, Segment> last = segments.lastEntry();
     Segment segment = last != null && last.getValue().canAppendAt(offset)
-        ? last.getValue()
+        ? unshared(last.getValue())
         : add(table, offset);
-    if (segment.shared) {
-      Files.move(Files.copy(segment.file, directory.resolve("copy")), segment.file,
-          StandardCopyOption.REPLACE_EXISTING);
-      segment.shared = false;
-    }
     segment.checksum.update(bytes.duplicate());
+    segment.crc = (int) segment.checksum.getValue();
     FileChannel channel = channel(segment);
     while (bytes.hasRemaining()) {
       segment.length += channel.write(bytes, segment.length);
@@ -159,7 +194,20 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
   private Segment add(int table, long start) {
     Segment segment = new Segment(table, start);
     segments(table).put(start, segment);
+    added.add(segment);
     return segment;
+  }
+
+  private Segment unshared(Segment segment) throws IOException {
+    if (added.contains(segment)) {
+      return segment;
+    }
+    Segment copy = add(segment.table, segment.start);
+    Files.copy(segment.file, copy.file);
+    copy.checksum = segment.checksum;
+    copy.length = segment.length;
+    delete(segment);
+    return copy;
   }
 
   private FileChannel channel(Segment segment) throws IOException {
@@ -176,19 +224,26 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
 
   private void delete(Map<Long, Segment> segments) throws IOException {
     for (Segment segment : segments.values()) {
-      FileChannel channel = open.remove(segment);
-      if (channel != null) {
-        channel.close();
-      }
-      Files.delete(segment.file);
+      delete(segment);
     }
     segments.clear();
   }
 
+  private void delete(Segment segment) throws IOException {
+    FileChannel channel = open.remove(segment);
+    if (channel != null) {
+      channel.close();
+    }
+    if (added.remove(segment)) {
+      Files.delete(segment.file);
+    } else {
+      removed.add(segment);
+    }
+  }
+
   private static WalSnapshot.Segment describe(Segment segment) {
     return WalSnapshot.Segment.newBuilder().setTable(segment.table).setStart(segment.start)
-        .setLength(segment.length)
-        .setCrc32C((int) segment.checksum.getValue()).build();
+        .setLength(segment.length).setCrc32C(segment.crc).build();
   }
 
   /** Closes the open files. A later write opens them again. */

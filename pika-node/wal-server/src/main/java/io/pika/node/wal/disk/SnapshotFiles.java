@@ -16,8 +16,9 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.util.FileUtils;
 
 /**
- * A member's snapshots: {@code sm/snapshot-INDEX/} holds a state file and every segment with untrimmed records. A snapshot is built and
- * synced as a draft, then published by a rename. Ratis receives a leader's snapshot in {@code tmp/} and swaps it for all of {@code sm/}.
+ * A member's snapshots: {@code sm/snapshot-INDEX/} holds a state file, its base, and every segment with untrimmed records. A snapshot is
+ * built and synced as a draft, then published by a rename. Ratis receives a leader's snapshot in {@code tmp/} and swaps it for all of
+ * {@code sm/}.
  */
 public final class SnapshotFiles {
   private static final String STATE = "state";
@@ -64,7 +65,10 @@ public final class SnapshotFiles {
   public SnapshotInfo describe(WalSnapshot snapshot) {
     Stream<String> segments = snapshot.getSegmentsList().stream()
         .map(each -> SegmentFiles.name(each.getTable(), each.getStart()));
-    List<FileInfo> files = Stream.concat(Stream.of(STATE), segments)
+    Stream<String> state = snapshot.hasBaseIndex()
+        ? Stream.of(STATE, baseName(snapshot.getBaseIndex()))
+        : Stream.of(STATE);
+    List<FileInfo> files = Stream.concat(state, segments)
         .map(name -> new FileInfo(directory(snapshot.getIndex()).resolve(name), null)).toList();
     return new FileListSnapshotInfo(files, snapshot.getTerm(), snapshot.getIndex());
   }
@@ -73,6 +77,32 @@ public final class SnapshotFiles {
   public Path beginDraft() throws IOException {
     FileUtils.deleteFully(draft);
     return Files.createDirectory(draft);
+  }
+
+  /** Empty if the snapshot has no base. */
+  public static WalSnapshot readBase(WalSnapshot snapshot, Path directory) throws IOException {
+    return snapshot.hasBaseIndex()
+        ? WalFormat.decodeSnapshot(Files.readAllBytes(directory.resolve(baseName(snapshot.getBaseIndex()))))
+        : WalSnapshot.getDefaultInstance();
+  }
+
+  /** Shares the latest snapshot's base with the draft. Returns false if that has another, as after a draft that was not published. */
+  public boolean linkBase(long baseIndex) throws IOException {
+    List<Path> all = all();
+    String name = baseName(baseIndex);
+    if (all.isEmpty() || !Files.exists(all.getLast().resolve(name))) {
+      return false;
+    }
+    Files.createLink(draft.resolve(name), all.getLast().resolve(name));
+    return true;
+  }
+
+  public void writeBase(WalSnapshot base) throws IOException {
+    Files.write(draft.resolve(baseName(base.getBaseIndex())), WalFormat.encodeSnapshot(base));
+  }
+
+  private static String baseName(long index) {
+    return "base-" + index;
   }
 
   public void finishDraft(WalSnapshot snapshot) throws IOException {

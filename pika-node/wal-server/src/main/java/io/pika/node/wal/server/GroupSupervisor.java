@@ -1,6 +1,5 @@
 package io.pika.node.wal.server;
 
-import io.pika.core.model.TableState;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalGroupStatus;
@@ -15,13 +14,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,13 +36,11 @@ final class GroupSupervisor {
   private final WalMetrics metrics;
   private final Intervals intervals;
   private final Semaphore wakeUps = new Semaphore(0);
-  /** What the topology thread, which must not wait for the state machine, leaves for the next tick. */
-  private final Set<Integer> droppedTables = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean topologyReplaced = new AtomicBoolean();
   private final Thread thread;
   private volatile @Nullable Running running;
   private volatile String error = "";
   private volatile boolean closed;
+  private int cleanedRecovery;
   private int failedStarts;
   private long firstFailedStartNanos;
   private int loggedLeader;
@@ -57,7 +51,7 @@ final class GroupSupervisor {
   }
 
   private record Running(MemberDirectory directory, RaftMember member, WalGroupService service,
-      Membership membership, Compaction compaction) {}
+      Membership membership, Compaction compaction, DroppedTables dropped) {}
 
   GroupSupervisor(int id, WalServer.Options options, RaftTransport transport, WalMetrics metrics,
       Intervals intervals) {
@@ -103,21 +97,9 @@ final class GroupSupervisor {
 
   /** A member checks all tables when it starts, so only a running one needs to hear of drops. */
   void topologyChanged(TopologyChange change) {
-    if (running != null) {
-      topologyReplaced.compareAndSet(false, change.snapshot());
-      droppedTables.addAll(change.removedTables());
-      change.tables().stream().filter(table -> table.state() == TableState.DROPPING)
-          .forEach(table -> droppedTables.add(table.id()));
-    }
-  }
-
-  private void recheckDropped(WalStateMachine machine) {
-    if (topologyReplaced.getAndSet(false)) {
-      machine.recheckAll();
-    }
-    for (int table : List.copyOf(droppedTables)) {
-      droppedTables.remove(table);
-      machine.recheck(table);
+    Running now = running;
+    if (now != null) {
+      now.dropped().topologyChanged(change);
     }
   }
 
@@ -146,6 +128,11 @@ final class GroupSupervisor {
 
   private void tick(WalGroup group) {
     try {
+      Running before = running;
+      if (before != null && before.directory().recovery() < group.recovery().number()) {
+        stopMember();
+      }
+      deleteOutdatedLogs(group.recovery());
       if (running == null) {
         startMember(group);
       }
@@ -161,13 +148,42 @@ final class GroupSupervisor {
     logChanges();
   }
 
-  private void startMember(WalGroup group) throws IOException {
+  /** The directory on which this node's member runs; empty if it has none, or must wait for the survivor of a recovery. */
+  private Optional<MemberDirectory> chooseDirectory(WalGroup group) throws IOException {
+    WalGroup.Recovery recovery = group.recovery();
     Optional<MemberDirectory> found = MemberDirectory.find(options.directory(), id, options.self());
-    if (found.isEmpty() && !group.members().contains(options.self())) {
+    if (found.isPresent() && found.get().recovery() >= recovery.number()) {
+      return found;
+    }
+    if (recovery.survivor() == options.self()) {
+      MemberDirectory old = found.orElseThrow(() -> new IOException("the log to recover from has disappeared"));
+      LOG.warn("WAL group {}: recovering from {} alone", id, old.path());
+      return Optional.of(SurvivorLog.recover(old, group));
+    }
+    return group.members().contains(options.self()) && !recovery.isRunning()
+        ? Optional.of(MemberDirectory.fresh(options.directory(), group, options.self()))
+        : Optional.empty();
+  }
+
+  /** Once a recovery is over, the logs from before it must never be used again. */
+  private void deleteOutdatedLogs(WalGroup.Recovery recovery) throws IOException {
+    if (recovery.isRunning() || recovery.number() == cleanedRecovery) {
       return;
     }
-    MemberDirectory directory = found
-        .orElseGet(() -> MemberDirectory.fresh(options.directory(), group, options.self()));
+    for (MemberDirectory each : MemberDirectory.all(options.directory(), id, options.self())) {
+      if (each.recovery() < recovery.number()) {
+        LOG.warn("WAL group {}: deleting {}, which is from before the group's recovery", id, each.path());
+        each.delete();
+      }
+    }
+    cleanedRecovery = recovery.number();
+  }
+
+  private void startMember(WalGroup group) throws IOException {
+    MemberDirectory directory = chooseDirectory(group).orElse(null);
+    if (directory == null) {
+      return;
+    }
     RaftMember member;
     try {
       member = new RaftMember(directory, group.founders(), transport);
@@ -190,7 +206,7 @@ final class GroupSupervisor {
     WalGroupService service = new WalGroupService(member, new GroupCommit(id, member::propose, metrics),
         options.topology(), options.tableLimitBytes());
     running = new Running(directory, member, service, new Membership(member, transport),
-        new Compaction(member, intervals.snapshot()));
+        new Compaction(member, intervals.snapshot()), new DroppedTables(id, options.topology(), member.machine()));
   }
 
   private void maintain(Running now, WalGroup group) throws IOException {
@@ -213,7 +229,7 @@ final class GroupSupervisor {
       startMember(group);
       return;
     }
-    recheckDropped(member.machine());
+    now.dropped().recheck();
     now.service().refresh(options.directory().toFile().getUsableSpace());
     if (member.isLeader()) {
       lead(now, group);
@@ -225,8 +241,8 @@ final class GroupSupervisor {
 
   /** What fails here is tried again on the next tick. */
   private void lead(Running now, WalGroup group) throws IOException {
-    for (int table : now.member().machine().obsoleteTables(options.topology())) {
-      var _ = now.service().execute(WalCommand.newBuilder().setTable(table).setDrop(true).build());
+    for (WalCommand command : now.dropped().commands()) {
+      var _ = now.service().execute(command);
     }
     if (now.membership().reconcile(group)) {
       // Ratis notices that a newcomer has caught up only when it acknowledges an entry.
@@ -245,7 +261,7 @@ final class GroupSupervisor {
   private Optional<WalMemberStatus> otherLeader(WalGroup group) {
     return group.members().stream().filter(node -> node != options.self())
         .flatMap(node -> transport.status(node, id).stream())
-        .filter(WalMemberStatus::getLeader).findFirst();
+        .filter(status -> status.getLeader() && status.getRecovery() == group.recovery().number()).findFirst();
   }
 
   private void logChanges() {

@@ -1,7 +1,12 @@
 package io.pika.node.wal.server;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.WalCommand;
+import io.pika.core.rpc.WalEntry;
+import io.pika.core.rpc.WalMemberStatus;
 import io.pika.core.rpc.WalReply;
+import io.pika.core.rpc.WalStamp;
+import io.pika.core.topology.Topology;
 import io.pika.node.wal.disk.MemberDirectory;
 import io.pika.node.wal.disk.SegmentFiles;
 import io.pika.node.wal.state.WalFormat;
@@ -12,15 +17,37 @@ import java.util.concurrent.CompletableFuture;
 
 /** One running member of a WAL group. Thread-safe. */
 final class RaftMember extends RatisHost<WalStateMachine> {
+  private final Topology topology;
+  private final int recovery;
+
   RaftMember(MemberDirectory directory, List<Integer> founders, RaftTransport transport) throws IOException {
-    super(directory, founders, transport,
-        snapshots -> new WalStateMachine(new SegmentFiles(directory.path().resolve("records")), snapshots));
+    super(directory, founders, transport, snapshots -> new WalStateMachine(new SegmentFiles(directory.records()),
+        snapshots, () -> format(transport.topology())));
+    topology = transport.topology();
+    recovery = directory.recovery();
+  }
+
+  private static WalStateMachine.Format format(Topology topology) {
+    return topology.config().featureLevel() >= FeatureLevel.SAFEGUARDS
+        ? WalStateMachine.Format.WITH_BASE
+        : WalStateMachine.Format.WHOLE;
+  }
+
+  @Override
+  public WalMemberStatus status() {
+    return super.status().toBuilder().setRecovery(recovery).build();
+  }
+
+  int recovery() {
+    return recovery;
   }
 
   /** Commits one entry. If the future fails, the outcome is unknown. */
   CompletableFuture<List<WalReply>> propose(List<WalCommand> commands) {
+    WalStamp.Builder stamp = WalStamp.newBuilder().setTimeMs(System.currentTimeMillis())
+        .setTopologyVersion(topology.version());
     try {
-      return commit(WalFormat.encodeEntry(commands))
+      return commit(WalFormat.encodeEntry(WalEntry.newBuilder().addAllCommands(commands).setStamp(stamp).build()))
           .thenApply(reply -> ((WalStateMachine.Replies) reply).all());
     } catch (IOException error) {
       return CompletableFuture.failedFuture(error);

@@ -43,6 +43,10 @@ final class WalGroupService implements AutoCloseable {
     if (!member.isLeader()) {
       return CompletableFuture.completedFuture(notLeader());
     }
+    if (command.hasResume() && member.recovery() == 0) {
+      // Its entry format may be above the feature level.
+      return CompletableFuture.completedFuture(annotate(unavailable("it has not been recovered")));
+    }
     if (!budget.admits(command)) {
       return CompletableFuture.completedFuture(annotate(unavailable("its disk is full")));
     }

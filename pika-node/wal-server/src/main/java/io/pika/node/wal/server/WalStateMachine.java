@@ -1,29 +1,42 @@
 package io.pika.node.wal.server;
 
-import io.pika.core.rpc.WalCommand;
+import io.pika.core.model.WalGroup;
+import io.pika.core.rpc.WalEntry;
 import io.pika.core.rpc.WalExtent;
+import io.pika.core.rpc.WalIdRange;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalSnapshot;
+import io.pika.core.rpc.WalStamp;
 import io.pika.core.topology.Topology;
 import io.pika.node.wal.disk.SegmentFiles;
 import io.pika.node.wal.disk.SnapshotFiles;
+import io.pika.node.wal.state.SnapshotBuilder;
 import io.pika.node.wal.state.WalFormat;
 import io.pika.node.wal.state.WalState;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/** Connects {@link WalState} and its files to Ratis. The monitor guards both; snapshots are synced outside it. */
+/** Connects {@link WalState} and its files to Ratis. The monitor guards both; snapshots are built outside it. */
 final class WalStateMachine extends HostedStateMachine {
   private final SegmentFiles segments;
+  private final SnapshotFiles files;
+  private final Supplier<Format> format;
   private WalState state;
+  private SnapshotBuilder builder;
+
+  /** Of the snapshots that the feature level allows. */
+  enum Format {
+    WHOLE, WITH_BASE
+  }
 
   /** One per command of an entry. Handed to the proposer in this process, never serialized. */
   record Replies(List<WalReply> all) implements Message {
@@ -31,16 +44,55 @@ final class WalStateMachine extends HostedStateMachine {
     public ByteString getContent() { return ByteString.EMPTY; }
   }
 
-  WalStateMachine(SegmentFiles segments, SnapshotFiles snapshots) {
+  WalStateMachine(SegmentFiles segments, SnapshotFiles snapshots, Supplier<Format> format) {
     super(snapshots);
     this.segments = segments;
-    state = new WalState(WalSnapshot.getDefaultInstance(), segments);
+    this.files = snapshots;
+    this.format = format;
+    WalSnapshot empty = WalSnapshot.getDefaultInstance();
+    state = new WalState(empty, segments);
+    builder = new SnapshotBuilder(state, empty, empty);
   }
 
   @Override
   protected void restore(WalSnapshot snapshot, Path directory) throws IOException {
+    WalSnapshot base = SnapshotFiles.readBase(snapshot, directory);
     segments.restore(directory, snapshot.getSegmentsList());
-    state = new WalState(snapshot, segments);
+    state = new WalState(SnapshotBuilder.merge(snapshot, base), segments);
+    builder = new SnapshotBuilder(state, snapshot, base);
+  }
+
+  /** Without Ratis: starts from the latest snapshot of another member. */
+  synchronized void load(SnapshotFiles other) throws IOException {
+    Optional<WalSnapshot> found = other.readLatest();
+    WalSnapshot snapshot = found.orElse(WalSnapshot.getDefaultInstance());
+    restore(snapshot, other.directory(snapshot.getIndex()));
+    setLastAppliedTermIndex(TermIndex.valueOf(snapshot.getTerm(), found.isPresent() ? snapshot.getIndex() : -1));
+  }
+
+  /** Without Ratis: applies an entry, unless the loaded snapshot covers it. */
+  synchronized void replay(LogEntryProto entry) throws IOException {
+    long next = getLastAppliedTermIndex().getIndex() + 1;
+    if (entry.getIndex() > next) {
+      throw new IOException("the log is damaged: entry " + next + " is missing");
+    }
+    if (entry.getIndex() == next) {
+      if (entry.hasStateMachineLogEntry()) {
+        state.apply(decode(entry));
+      }
+      setLastAppliedTermIndex(TermIndex.valueOf(entry));
+    }
+  }
+
+  /** Without Ratis: counts as an entry of a new term. */
+  synchronized void beginRecovery(WalGroup.Recovery recovery) {
+    state.beginRecovery(recovery);
+    TermIndex last = getLastAppliedTermIndex();
+    setLastAppliedTermIndex(TermIndex.valueOf(last.getTerm() + 1, Math.max(0, last.getIndex()) + 1));
+  }
+
+  private static WalEntry decode(LogEntryProto entry) throws IOException {
+    return WalFormat.decodeEntry(entry.getStateMachineLogEntry().getLogData().toByteArray());
   }
 
   @Override
@@ -48,11 +100,7 @@ final class WalStateMachine extends HostedStateMachine {
     LogEntryProto entry = transaction.getLogEntry();
     try {
       checkUsable();
-      byte[] data = entry.getStateMachineLogEntry().getLogData().toByteArray();
-      List<WalReply> replies = new ArrayList<>();
-      for (WalCommand command : WalFormat.decodeEntry(data)) {
-        replies.add(state.apply(command));
-      }
+      List<WalReply> replies = state.apply(decode(entry));
       applied(entry);
       return CompletableFuture.completedFuture(new Replies(replies));
     } catch (IOException | RuntimeException error) {
@@ -87,12 +135,46 @@ final class WalStateMachine extends HostedStateMachine {
     return state.obsoleteTables(topology);
   }
 
+  synchronized int droppedRangeCount() {
+    return state.droppedRangeCount();
+  }
+
+  synchronized List<WalIdRange> gapsWithoutLogs() {
+    return state.gapsWithoutLogs();
+  }
+
+  synchronized WalStamp stamp() {
+    return state.stamp();
+  }
+
+  /** Holds the monitor for a constant time, and does no I/O under it. */
   @Override
-  protected synchronized WalSnapshot capture(Path directory) throws IOException {
-    checkUsable();
-    TermIndex applied = getLastAppliedTermIndex();
-    return state.save().setTerm(applied.getTerm()).setIndex(applied.getIndex())
-        .addAllSegments(segments.linkInto(directory)).build();
+  protected WalSnapshot capture(Path directory) throws IOException {
+    TermIndex applied;
+    WalState.Changes changes;
+    SegmentFiles.Frozen frozen;
+    SnapshotBuilder current;
+    synchronized (this) {
+      checkUsable();
+      applied = getLastAppliedTermIndex();
+      changes = state.takeChanges();
+      frozen = segments.freeze();
+      current = builder;
+    }
+    current.update(changes);
+    List<WalSnapshot.Segment> linked = frozen.linkInto(directory);
+    return build(current, applied.getIndex()).setTerm(applied.getTerm()).setIndex(applied.getIndex())
+        .addAllSegments(linked).build();
+  }
+
+  private WalSnapshot.Builder build(SnapshotBuilder current, long index) throws IOException {
+    if (format.get() == Format.WHOLE && current.baseIndex().isEmpty()) {
+      return current.whole();
+    }
+    if (current.isBaseDue() || !files.linkBase(current.baseIndex().orElseThrow())) {
+      files.writeBase(current.newBase(index));
+    }
+    return current.sinceBase();
   }
 
   @Override

@@ -17,7 +17,7 @@ final class AppendCheck {
   private static final int HEADER_BYTES = 42;
 
   private final int table;
-  private final WalWriter writer;
+  private final @Nullable WalWriter writer;
   private final Map<Integer, Wal.SlotEnd> before;
   private final SortedMap<Integer, Wal.SlotEnd> after = new TreeMap<>();
   private final byte[] header = new byte[HEADER_BYTES];
@@ -29,7 +29,8 @@ final class AppendCheck {
   private boolean malformed;
   private @Nullable String error;
 
-  AppendCheck(int table, WalWriter writer, Map<Integer, Wal.SlotEnd> before) {
+  /** @param writer null for records that are already in the log, which any writer may have appended */
+  AppendCheck(int table, @Nullable WalWriter writer, Map<Integer, Wal.SlotEnd> before) {
     this.table = table;
     this.writer = writer;
     this.before = before;
@@ -76,8 +77,7 @@ final class AppendCheck {
     if (end == null) {
       end = before.getOrDefault(slot, new Wal.SlotEnd(slot, 0, Digest.NONE));
     }
-    if (record.table() != table || slot < writer.getFromSlot() || slot > writer.getToSlot()
-        || record.position().epoch() != writer.getEpoch()) {
+    if (record.table() != table || !isClaimed(record)) {
       error = "record " + record.position() + " of table " + record.table() + ", slot " + slot
           + " is outside the writer's claim";
     } else if (record.position().index() != end.index() + 1) {
@@ -88,8 +88,13 @@ final class AppendCheck {
     }
   }
 
+  private boolean isClaimed(RecordHeader record) {
+    return writer == null || (record.slot() >= writer.getFromSlot() && record.slot() <= writer.getToSlot()
+        && record.position().epoch() == writer.getEpoch());
+  }
+
   boolean isOf(WalWriter other) {
-    return writer.equals(other);
+    return other.equals(writer);
   }
 
   /** The bytes so far end on a record boundary. */

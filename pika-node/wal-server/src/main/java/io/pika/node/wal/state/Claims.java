@@ -28,6 +28,15 @@ final class Claims {
     return true;
   }
 
+  /** Shuts out every known writer, and all others up to an epoch. Their leases may still run. */
+  void fenceAll(long epoch) {
+    long highest = claims.stream().mapToLong(claim -> claim.getWriter().getEpoch()).reduce(epoch, Math::max);
+    claims.clear();
+    if (highest > 0) {
+      claims.add(Claim.newBuilder().setWriter(WalWriter.newBuilder().setToSlot(Table.MAX_SLOTS - 1).setEpoch(highest)));
+    }
+  }
+
   /** Whether the writer's fence would shut out an earlier writer that has not released its slots. */
   boolean wouldPreempt(WalWriter writer) {
     return owners(writer.getFromSlot(), writer.getToSlot()).stream()

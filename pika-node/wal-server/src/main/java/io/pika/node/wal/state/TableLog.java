@@ -6,6 +6,7 @@ import io.pika.core.rpc.WalExtent;
 import io.pika.core.rpc.WalFragment;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalReply.Status;
+import io.pika.core.rpc.WalResume;
 import io.pika.core.rpc.WalSeed;
 import io.pika.core.rpc.WalSlotEnd;
 import io.pika.core.rpc.WalSnapshot;
@@ -32,10 +33,12 @@ final class TableLog {
   private final RecordStore store;
   private final Claims claims;
   private final ConcurrentUploads uploads;
-  private final NavigableMap<Integer, Wal.SlotEnd> ends = new TreeMap<>();
+  private NavigableMap<Integer, Wal.SlotEnd> ends;
   private long start;
   private long end;
   private long topologyVersion;
+  /** The group's last recovery after which this log was resumed. */
+  private int recovery;
   /** Id of the append that is being staged; 0 if there is none. */
   private long upload;
   private int stagedBytes;
@@ -47,8 +50,8 @@ final class TableLog {
     id = saved.getId();
     claims = new Claims(saved.getClaimsList());
     uploads = new ConcurrentUploads(saved.getUploadsList(), store, streamsInUse);
-    saved.getEndsList().forEach(
-        each -> ends.put(each.getSlot(), new Wal.SlotEnd(each.getSlot(), each.getIndex(), each.getDigest())));
+    ends = decode(saved.getEndsList());
+    recovery = saved.getRecovery();
     start = saved.getStart();
     end = saved.getEnd();
     topologyVersion = saved.getTopologyVersion();
@@ -58,9 +61,16 @@ final class TableLog {
 
   WalSnapshot.Table save() {
     return WalSnapshot.Table.newBuilder().setId(id).setStart(start).setEnd(end)
-        .setTopologyVersion(topologyVersion)
+        .setTopologyVersion(topologyVersion).setRecovery(recovery)
         .addAllClaims(claims.save()).addAllEnds(encode(ends.values())).setUpload(upload)
         .setStagedBytes(stagedBytes).addAllUploads(uploads.save()).build();
+  }
+
+  /** The copy takes this log's place, which must not change any more. */
+  TableLog copy(BitSet streamsInUse) {
+    TableLog copy = new TableLog(save(), store, streamsInUse);
+    copy.stagedCheck = stagedCheck;
+    return copy;
   }
 
   WalReply fence(WalWriter writer, long seenInVersion) throws IOException {
@@ -177,10 +187,12 @@ final class TableLog {
   }
 
   private AppendCheck checkStaged(WalWriter writer) throws IOException {
-    AppendCheck check = new AppendCheck(id, writer, ends);
-    for (long at = 0; at < stagedBytes; at += Wal.FRAGMENT_BYTES) {
-      check.feed(ByteBuffer
-          .wrap(store.read(id, end + at, (int) Math.min(Wal.FRAGMENT_BYTES, stagedBytes - at))));
+    return readInto(new AppendCheck(id, writer, ends), end, end + stagedBytes);
+  }
+
+  private AppendCheck readInto(AppendCheck check, long from, long to) throws IOException {
+    for (long at = from; at < to; at += Wal.FRAGMENT_BYTES) {
+      check.feed(ByteBuffer.wrap(store.read(id, at, (int) Math.min(Wal.FRAGMENT_BYTES, to - at))));
     }
     return check;
   }
@@ -206,6 +218,37 @@ final class TableLog {
     stagedBytes = 0;
     stagedCheck = null;
     store.retain(id, start, end);
+  }
+
+  /** Keeps the records if they continue the object store's. Otherwise the log starts again where those end. */
+  WalReply resume(WalResume resume) throws IOException {
+    WalSeed stored = resume.getStored();
+    if (!continues(stored)) {
+      start = stored.getOffset();
+      end = start;
+      ends = decode(stored.getEndsList());
+    }
+    discardStaged();
+    uploads.discard(_ -> true);
+    claims.fenceAll(resume.getFencedEpoch());
+    topologyVersion = Math.max(topologyVersion, stored.getTopologyVersion());
+    recovery = resume.getRecovery();
+    return ok();
+  }
+
+  /** A longer log is no proof: it may end in entries that were never committed, and that a later leader replaced. */
+  private boolean continues(WalSeed stored) throws IOException {
+    if (stored.getOffset() <= start || stored.getOffset() > end) {
+      return stored.getOffset() <= start;
+    }
+    NavigableMap<Integer, Wal.SlotEnd> reached = decode(stored.getEndsList());
+    AppendCheck check = readInto(new AppendCheck(id, null, reached), stored.getOffset(), end);
+    reached.putAll(check.ends());
+    return check.error() == null && reached.equals(ends);
+  }
+
+  int recovery() {
+    return recovery;
   }
 
   void drop() throws IOException {
@@ -263,6 +306,12 @@ final class TableLog {
   private WalReply fenced(WalWriter writer) {
     return refusal(Status.FENCED, "the writer of epoch " + writer.getEpoch()
         + (claims.heldBy(writer) == null ? " is fenced" : " has released its slots"));
+  }
+
+  private static NavigableMap<Integer, Wal.SlotEnd> decode(List<WalSlotEnd> saved) {
+    NavigableMap<Integer, Wal.SlotEnd> ends = new TreeMap<>();
+    saved.forEach(end -> ends.put(end.getSlot(), new Wal.SlotEnd(end.getSlot(), end.getIndex(), end.getDigest())));
+    return ends;
   }
 
   private static List<WalSlotEnd> encode(Collection<Wal.SlotEnd> ends) {

@@ -8,19 +8,21 @@ import io.pika.core.rpc.WalEntry;
 import io.pika.core.rpc.WalSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
  * The WAL's persisted formats. Ratis checksums the entries.
  *
  * <pre>
- * raft entry: | version 1 | WalEntry |
- * snapshot:   | "PWAL" | version 1 | CRC32C of the rest 4 | WalSnapshot |
+ * raft entry:     | version 1 | WalEntry |
+ * snapshot, base: | "PWAL" | version 1 | CRC32C of the rest 4 | WalSnapshot |
  * </pre>
+ *
+ * Each is written in the lowest version that has its content. Version 2 needs feature level 3.
  */
 public final class WalFormat {
-  private static final byte VERSION = 1;
+  private static final byte FIRST_VERSION = 1;
+  private static final byte VERSION = 2;
   private static final int MAGIC = 0x5057414C;
   private static final int SNAPSHOT_HEADER_BYTES = 9;
 
@@ -29,32 +31,37 @@ public final class WalFormat {
     private static final long serialVersionUID = 1L;
 
     NewerFormatException(String what, int version) {
-      super("a WAL " + what + " has format version " + version + ", but this release reads only version "
+      super("a WAL " + what + " has format version " + version + ", but this release reads only up to version "
           + VERSION + "; upgrade this node");
     }
   }
 
   private WalFormat() {}
 
-  public static byte[] encodeEntry(List<WalCommand> commands) throws IOException {
-    WalEntry entry = WalEntry.newBuilder().addAllCommands(commands).build();
+  public static byte[] encodeEntry(WalEntry entry) throws IOException {
     byte[] bytes = new byte[1 + entry.getSerializedSize()];
-    bytes[0] = VERSION;
+    bytes[0] = FIRST_VERSION;
+    for (WalCommand command : entry.getCommandsList()) {
+      if (command.hasDropUnused() || command.hasResume()) {
+        bytes[0] = VERSION;
+      }
+    }
     entry.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
     return bytes;
   }
 
   /** The commands share the array. */
-  public static List<WalCommand> decodeEntry(byte[] bytes) throws IOException {
+  public static WalEntry decodeEntry(byte[] bytes) throws IOException {
     checkVersion("entry", bytes[0]);
     CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes, 1, bytes.length - 1).newCodedInput();
     in.enableAliasing(true);
-    return WalEntry.parseFrom(in).getCommandsList();
+    return WalEntry.parseFrom(in);
   }
 
   public static byte[] encodeSnapshot(WalSnapshot snapshot) {
     byte[] body = snapshot.toByteArray();
-    return ByteBuffer.allocate(SNAPSHOT_HEADER_BYTES + body.length).putInt(MAGIC).put(VERSION)
+    return ByteBuffer.allocate(SNAPSHOT_HEADER_BYTES + body.length).putInt(MAGIC)
+        .put(snapshot.hasBaseIndex() ? VERSION : FIRST_VERSION)
         .putInt(checksum(ByteBuffer.wrap(body))).put(body).array();
   }
 

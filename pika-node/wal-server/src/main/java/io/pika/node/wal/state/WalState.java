@@ -2,13 +2,18 @@ package io.pika.node.wal.state;
 
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.WalCommand;
+import io.pika.core.rpc.WalEntry;
 import io.pika.core.rpc.WalExtent;
 import io.pika.core.rpc.WalFragment;
+import io.pika.core.rpc.WalIdRange;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalReply.Status;
+import io.pika.core.rpc.WalResume;
 import io.pika.core.rpc.WalSeed;
 import io.pika.core.rpc.WalSnapshot;
+import io.pika.core.rpc.WalStamp;
 import io.pika.core.rpc.WalWriter;
 import io.pika.core.topology.Topology;
 import io.pika.node.wal.Wal;
@@ -28,18 +33,48 @@ public final class WalState {
   private final SortedMap<Integer, TableLog> tables = new TreeMap<>();
   private final SortedMap<Integer, TableLog> backlog = new TreeMap<>();
   /** Kept for good, so that a stale writer cannot recreate a table. */
-  private final SortedSet<Integer> dropped;
+  private final IdRanges dropped = new IdRanges();
   /** The tables that may be obsolete, so that idle ones cost no periodic work. Not replicated. */
   private final SortedSet<Integer> unchecked = new TreeSet<>();
+  /** Since {@link #takeChanges}. A snapshot may be reading any other table, so that one is copied before it changes. */
+  private SortedMap<Integer, TableLog> changed = new TreeMap<>();
+  private IdRanges newlyDropped = new IdRanges();
+  private WalStamp stamp;
+  private int recovery;
+  private int firstNewTable;
 
-  /** @param store holds the bytes that the snapshot refers to */
+  /** What has changed between two snapshots. Immutable. */
+  public static final class Changes {
+    final WalSnapshot header;
+    final SortedMap<Integer, TableLog> tables;
+    final IdRanges dropped;
+
+    private Changes(WalSnapshot header, SortedMap<Integer, TableLog> tables, IdRanges dropped) {
+      this.header = header;
+      this.tables = tables;
+      this.dropped = dropped;
+    }
+  }
+
+  /**
+   * Loads a state.
+   *
+   * @param snapshot {@linkplain SnapshotBuilder#merge merged} with its base
+   * @param store holds the bytes that the snapshot refers to
+   */
   public WalState(WalSnapshot snapshot, RecordStore store) {
     this.store = store;
-    dropped = new TreeSet<>(snapshot.getDroppedList());
-    for (WalSnapshot.Table saved : snapshot.getTablesList()) {
-      tables.put(saved.getId(), new TableLog(saved, store, streamsInUse));
-      unchecked.add(saved.getId());
-      updateBacklog(saved.getId());
+    stamp = snapshot.getStamp();
+    recovery = snapshot.getRecovery();
+    firstNewTable = snapshot.getFirstNewTable();
+    snapshot.getDroppedList().forEach(id -> dropped.add(IdRanges.range(id, id)));
+    snapshot.getDroppedRangesList().forEach(dropped::add);
+    for (WalSnapshot.Table saved : snapshot.getTablesList().reversed()) {
+      if (!tables.containsKey(saved.getId()) && !dropped.contains(saved.getId())) {
+        tables.put(saved.getId(), new TableLog(saved, store, streamsInUse));
+        unchecked.add(saved.getId());
+        updateBacklog(saved.getId());
+      }
     }
   }
 
@@ -55,64 +90,151 @@ public final class WalState {
           case FRAGMENT ->
             claim && fragment.getUpload() != 0 && fragment.getOffset() >= 0 && !fragment.getData().isEmpty()
                 && (long) fragment.getOffset() + fragment.getData().size() <= fragment.getTotalBytes();
-          case SEED -> command.getSeed().getOffset() >= 0 && command.getSeed().getEndsList().stream()
-              .allMatch(end -> end.getSlot() >= 0 && end.getSlot() < Table.MAX_SLOTS && end.getIndex() > 0);
+          case SEED -> isWellFormed(command.getSeed());
+          case RESUME -> isWellFormed(command.getResume().getStored());
           case TRIM, EXTENT -> true;
-          case DROP, OPERATION_NOT_SET -> false;
+          case DROP, DROP_UNUSED, OPERATION_NOT_SET -> false;
         };
   }
 
-  /** After an exception the state is undefined and must be rebuilt from a snapshot. */
-  public WalReply apply(WalCommand command) throws IOException {
+  private static boolean isWellFormed(WalSeed seed) {
+    return seed.getOffset() >= 0 && seed.getEndsList().stream()
+        .allMatch(end -> end.getSlot() >= 0 && end.getSlot() < Table.MAX_SLOTS && end.getIndex() > 0);
+  }
+
+  /** One reply per command. After an exception the state is undefined and must be rebuilt from a snapshot. */
+  public List<WalReply> apply(WalEntry entry) throws IOException {
+    List<WalReply> replies = new ArrayList<>(entry.getCommandsCount());
+    for (WalCommand command : entry.getCommandsList()) {
+      replies.add(apply(command));
+    }
+    if (entry.hasStamp()) {
+      stamp = entry.getStamp();
+    }
+    return replies;
+  }
+
+  WalReply apply(WalCommand command) throws IOException {
     int id = command.getTable();
-    TableLog table = table(id);
-    if (dropped.contains(id)) {
+    if (!command.hasDropUnused() && dropped.contains(id)) {
       return refuseDropped(id);
     }
-    WalReply reply = switch (command.getOperationCase()) {
-      case FENCE -> {
-        tables.put(id, table);
-        unchecked.add(id);
-        yield command.getIfReleased()
-            ? table.fenceIfReleased(command.getWriter(), command.getFence())
-            : table.fence(command.getWriter(), command.getFence());
-      }
-      case APPEND -> table.append(command.getWriter(), command.getAppend());
-      case FRAGMENT -> table.stage(command.getWriter(), command.getFragment());
-      case RELEASE -> table.release(command.getWriter());
-      case TRIM -> table.trim(command.getTrim());
-      case SEED -> seed(id, command.getSeed());
-      case EXTENT -> table.ok();
-      case DROP -> {
-        tables.remove(id);
-        unchecked.remove(id);
-        dropped.add(id);
-        table.drop();
-        yield table.ok();
-      }
-      case OPERATION_NOT_SET ->
-        throw new IOException("the WAL holds a command that this release does not know");
-    };
+    WalReply reply = awaitsResume(id) ? applyBeforeResume(id, command) : execute(id, command);
     updateBacklog(id);
     return reply;
   }
 
+  private WalReply execute(int id, WalCommand command) throws IOException {
+    WalWriter writer = command.getWriter();
+    return switch (command.getOperationCase()) {
+      case FENCE -> command.getIfReleased()
+          ? created(id).fenceIfReleased(writer, command.getFence())
+          : created(id).fence(writer, command.getFence());
+      case APPEND -> (command.getAppend().isEmpty() ? table(id) : changing(id)).append(writer, command.getAppend());
+      case FRAGMENT -> changing(id).stage(writer, command.getFragment());
+      case RELEASE -> changing(id).release(writer);
+      case TRIM -> changing(id).trim(command.getTrim());
+      case SEED -> seed(id, command.getSeed());
+      case EXTENT, RESUME -> table(id).ok();
+      case DROP -> drop(id);
+      case DROP_UNUSED -> {
+        command.getDropUnused().getRangesList().stream().filter(this::hasNoLog).forEach(this::markDropped);
+        yield table(id).ok();
+      }
+      case OPERATION_NOT_SET ->
+        throw new IOException("the WAL holds a command that this release does not know");
+    };
+  }
+
+  /** Every table that existed at the recovery, also one of which the surviving member knew nothing. */
+  private boolean awaitsResume(int id) {
+    return id < firstNewTable && table(id).recovery() < recovery;
+  }
+
+  /** Nothing may read or extend the log before it has been compared with the object store. */
+  private WalReply applyBeforeResume(int id, WalCommand command) throws IOException {
+    return switch (command.getOperationCase()) {
+      case RESUME -> command.getResume().getRecovery() == recovery
+          ? created(id).resume(command.getResume())
+          : refuseUntilResumed(id);
+      case SEED ->
+        created(id).resume(WalResume.newBuilder().setRecovery(recovery).setStored(command.getSeed()).build());
+      case EXTENT -> WalReply.newBuilder().setStatus(Status.OK)
+          .addExtents(table(id).extent().toBuilder().setAwaitsResume(true)).build();
+      case APPEND, FRAGMENT, RELEASE -> table(id).refusal(Status.FENCED, "its group was recovered from one member");
+      case FENCE, TRIM -> refuseUntilResumed(id);
+      case DROP, DROP_UNUSED, OPERATION_NOT_SET -> execute(id, command);
+    };
+  }
+
+  /** Each table with a lower id than the first new one then waits for a resume command. */
+  public void beginRecovery(WalGroup.Recovery begun) {
+    recovery = begun.number();
+    firstNewTable = begun.firstNewTable();
+  }
+
   private WalReply seed(int id, WalSeed seed) {
-    TableLog table = tables.computeIfAbsent(id, _ -> new TableLog(WalSnapshot.Table.newBuilder().setId(id)
-        .setStart(seed.getOffset()).setEnd(seed.getOffset()).addAllEnds(seed.getEndsList())
-        .setTopologyVersion(seed.getTopologyVersion()).build(), store, streamsInUse));
+    if (!tables.containsKey(id)) {
+      put(id, new TableLog(WalSnapshot.Table.newBuilder().setId(id)
+          .setStart(seed.getOffset()).setEnd(seed.getOffset()).addAllEnds(seed.getEndsList())
+          .setTopologyVersion(seed.getTopologyVersion()).build(), store, streamsInUse));
+    }
     unchecked.add(id);
+    TableLog table = table(id);
     return table.hasReached(seed)
         ? table.ok()
         : table.refusal(Status.OUT_OF_ORDER, "the log is in use and cannot be seeded");
   }
 
-  public WalReply read(int table, long offset) throws IOException {
-    return dropped.contains(table) ? refuseDropped(table) : table(table).read(offset);
+  private WalReply drop(int id) throws IOException {
+    TableLog table = changing(id);
+    tables.remove(id);
+    changed.remove(id);
+    unchecked.remove(id);
+    markDropped(IdRanges.range(id, id));
+    table.drop();
+    return table.ok();
   }
 
+  private void markDropped(WalIdRange range) {
+    dropped.add(range);
+    newlyDropped.add(range);
+  }
+
+  private boolean hasNoLog(WalIdRange range) {
+    return within(tables, range).isEmpty();
+  }
+
+  static <V> SortedMap<Integer, V> within(SortedMap<Integer, V> byId, WalIdRange range) {
+    SortedMap<Integer, V> from = byId.tailMap(range.getFirst());
+    return range.getLast() == Integer.MAX_VALUE ? from : from.headMap(range.getLast() + 1);
+  }
+
+  public WalReply read(int table, long offset) throws IOException {
+    if (dropped.contains(table)) {
+      return refuseDropped(table);
+    }
+    return awaitsResume(table) ? refuseUntilResumed(table) : table(table).read(offset);
+  }
+
+  /** Leaves out the logs that wait for their resume, which may discard their records. */
   public List<WalExtent> backlog() {
-    return backlog.values().stream().map(TableLog::extent).toList();
+    return backlog.values().stream().map(TableLog::extent).filter(extent -> !awaitsResume(extent.getTable()))
+        .toList();
+  }
+
+  /** The state has every write that was acknowledged before this. All zero if unknown. */
+  public WalStamp stamp() {
+    return stamp;
+  }
+
+  public int droppedRangeCount() {
+    return dropped.rangeCount();
+  }
+
+  /** The ids between two ranges of dropped ids, where the group has no log among them. */
+  public List<WalIdRange> gapsWithoutLogs() {
+    return dropped.gaps().stream().filter(this::hasNoLog).toList();
   }
 
   /** Must be called when a table is dropped or removed in the topology, or {@link #obsoleteTables} may miss it. */
@@ -144,9 +266,44 @@ public final class WalState {
     return obsolete;
   }
 
-  public WalSnapshot.Builder save() {
-    return WalSnapshot.newBuilder().addAllTables(tables.values().stream().map(TableLog::save).toList())
-        .addAllDropped(dropped);
+  /** What has changed since the last call. Takes constant time. */
+  public Changes takeChanges() {
+    Changes changes = new Changes(header(), changed, newlyDropped);
+    changed = new TreeMap<>();
+    newlyDropped = new IdRanges();
+    return changes;
+  }
+
+  /** What belongs to no table. */
+  WalSnapshot header() {
+    WalSnapshot.Builder header = WalSnapshot.newBuilder().setRecovery(recovery).setFirstNewTable(firstNewTable);
+    return (stamp.getTimeMs() == 0 ? header : header.setStamp(stamp)).build();
+  }
+
+  SortedMap<Integer, TableLog> tables() {
+    return tables;
+  }
+
+  List<WalIdRange> droppedRanges() {
+    return dropped.toList();
+  }
+
+  /** Like {@link #changing}, and keeps the log of a table that had none. */
+  private TableLog created(int id) {
+    unchecked.add(id);
+    return put(id, changing(id));
+  }
+
+  /** The log to which a command may write. */
+  private TableLog changing(int id) {
+    TableLog table = table(id);
+    return changed.containsKey(id) || !tables.containsKey(id) ? table : put(id, table.copy(streamsInUse));
+  }
+
+  private TableLog put(int id, TableLog table) {
+    tables.put(id, table);
+    changed.put(id, table);
+    return table;
   }
 
   private TableLog table(int id) {
@@ -158,6 +315,10 @@ public final class WalState {
 
   private WalReply refuseDropped(int id) {
     return table(id).refusal(Status.FENCED, "the table was dropped");
+  }
+
+  private WalReply refuseUntilResumed(int id) {
+    return table(id).refusal(Status.UNAVAILABLE, Wal.AWAITS_RESUME);
   }
 
   private void updateBacklog(int id) {

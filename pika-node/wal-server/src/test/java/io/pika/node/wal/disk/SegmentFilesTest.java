@@ -41,7 +41,10 @@ class SegmentFilesTest {
         assertHolds(files, start, content);
         if (random.nextInt(5) == 0) {
           Path directory = Files.createDirectory(root.resolve("snapshot-" + step));
-          snapshots.add(new Saved(directory, files.linkInto(directory), start, content));
+          SegmentFiles.Frozen frozen = files.freeze();
+          files.write(1, content.size(), ByteBuffer.allocate(1));
+          snapshots.add(new Saved(directory, frozen.linkInto(directory), start, content));
+          content = content.concat(ByteString.copyFrom(new byte[1]));
         }
       }
       for (Saved saved : snapshots) {
@@ -50,6 +53,7 @@ class SegmentFilesTest {
         assertHolds(files, saved.start(), saved.content());
       }
       files.retain(1, 0, 0);
+      assertThat(files.freeze().linkInto(root)).isEmpty();
       assertThat(root.resolve("records")).isEmptyDirectory();
     }
   }
@@ -61,7 +65,7 @@ class SegmentFilesTest {
       for (int table = 0; table < 100; table++) {
         files.write(table, 0, ByteBuffer.allocate(1));
       }
-      List<WalSnapshot.Segment> saved = files.linkInto(root);
+      List<WalSnapshot.Segment> saved = files.freeze().linkInto(root);
       Files.write(root.resolve("table-99-0"), new byte[]{1});
       assertThatThrownBy(() -> files.restore(root, saved)).hasMessageContaining("table-99-0 is damaged");
     }

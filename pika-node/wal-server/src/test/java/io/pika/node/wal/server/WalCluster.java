@@ -115,9 +115,13 @@ final class WalCluster implements AutoCloseable {
   }
 
   void members(List<Integer> members) {
+    members(members, WalGroup.Recovery.NONE);
+  }
+
+  void members(List<Integer> members, WalGroup.Recovery recovery) {
     topology.apply(new TopologyChange(topology.version() + 1, 0, false, List.of(), List.of(), List.of(),
         List.of(), List.of(),
-        new ClusterConfig(FeatureLevel.SERVERLESS, List.of(new WalGroup(1, FOUNDERS, members)))));
+        new ClusterConfig(FeatureLevel.MAX, List.of(new WalGroup(1, FOUNDERS, members, recovery)))));
   }
 
   Path directory(int id) {

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.pika.core.rpc.WalCommand;
+import io.pika.core.rpc.WalEntry;
 import io.pika.core.rpc.WalFragment;
 import io.pika.core.rpc.WalReply.Status;
+import io.pika.core.rpc.WalResume;
+import io.pika.core.rpc.WalSeed;
 import io.pika.core.rpc.WalSnapshot;
+import io.pika.core.rpc.WalStamp;
+import io.pika.core.rpc.WalUnusedIds;
 import io.pika.node.wal.TestRecords;
 import io.pika.node.wal.Wal;
 import java.io.IOException;
@@ -16,7 +21,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The fixtures are bytes of format version 1. Never regenerate them. */
+/** The fixtures are bytes of format versions 1 and 2. Never regenerate them. */
 class WalFormatTest {
   private static final String ENTRY = "010a150807120f080210021803216200000000000000180a0a150807120f080210021803"
       + "21620000000000000030010a150807120f080110011803216300000000000000180a0a3f"
@@ -54,26 +59,50 @@ class WalFormatTest {
     for (WalCommand command : commands) {
       assertThat(state.apply(command).getStatus()).isEqualTo(Status.OK);
     }
-    return state.save().setTerm(2).setIndex(9)
+    return Snapshots.of(state).setTerm(2).setIndex(9)
         .addSegments(WalSnapshot.Segment.newBuilder().setTable(7).setStart(42).setLength(44).setCrc32C(1))
         .build();
   }
 
   @Test
   void aVersion1EntryLeadsToTheVersion1Snapshot() throws IOException {
-    List<WalCommand> commands = WalFormat.decodeEntry(HexFormat.of().parseHex(ENTRY));
+    List<WalCommand> commands = WalFormat.decodeEntry(HexFormat.of().parseHex(ENTRY)).getCommandsList();
     assertThat(commands).isEqualTo(everyKindOfCommand());
     assertThat(snapshotAfter(commands))
         .isEqualTo(WalFormat.decodeSnapshot(HexFormat.of().parseHex(SNAPSHOT)));
   }
 
   @Test
+  void version2IsReadAndWrittenUnchanged() throws IOException {
+    WalStamp stamp = WalStamp.newBuilder().setTimeMs(5).setTopologyVersion(10).build();
+    byte[] entry = HexFormat.of().parseHex("020a0862060a040808100c0a0c08076a08080112020864180312040805100a");
+    assertThat(WalFormat.decodeEntry(entry)).isEqualTo(WalEntry.newBuilder().setStamp(stamp)
+        .addCommands(WalCommand.newBuilder().setDropUnused(WalUnusedIds.newBuilder().addRanges(IdRanges.range(8, 12))))
+        .addCommands(WalCommand.newBuilder().setTable(7).setResume(
+            WalResume.newBuilder().setRecovery(1).setStored(WalSeed.newBuilder().setOffset(100)).setFencedEpoch(3)))
+        .build());
+    assertThat(WalFormat.encodeEntry(WalFormat.decodeEntry(entry))).isEqualTo(entry);
+
+    byte[] snapshot = HexFormat.of().parseHex("5057414c021237fe6f080210091a040807500132040805100a380342040808100c48015014");
+    assertThat(WalFormat.decodeSnapshot(snapshot)).isEqualTo(WalSnapshot.newBuilder().setTerm(2).setIndex(9)
+        .addTables(WalSnapshot.Table.newBuilder().setId(7).setRecovery(1)).setStamp(stamp).setBaseIndex(3)
+        .addDroppedRanges(IdRanges.range(8, 12)).setRecovery(1).setFirstNewTable(20).build());
+    assertThat(WalFormat.encodeSnapshot(WalFormat.decodeSnapshot(snapshot))).isEqualTo(snapshot);
+  }
+
+  @Test
+  void anEntryOfEarlierCommandsKeepsVersion1() throws IOException {
+    assertThat(WalFormat.encodeEntry(WalEntry.newBuilder().addAllCommands(everyKindOfCommand()).build()))
+        .isEqualTo(HexFormat.of().parseHex(ENTRY));
+  }
+
+  @Test
   void newerVersionsAreRefused() {
     byte[] snapshot = HexFormat.of().parseHex(SNAPSHOT);
-    snapshot[4] = 2;
-    assertThatThrownBy(() -> WalFormat.decodeSnapshot(snapshot)).hasMessageContainingAll("version 2",
+    snapshot[4] = 3;
+    assertThatThrownBy(() -> WalFormat.decodeSnapshot(snapshot)).hasMessageContainingAll("version 3",
         "upgrade this node");
-    assertThatThrownBy(() -> WalFormat.decodeEntry(new byte[]{2})).hasMessageContainingAll("version 2",
+    assertThatThrownBy(() -> WalFormat.decodeEntry(new byte[]{3})).hasMessageContainingAll("version 3",
         "upgrade this node");
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.pika.core.rpc.WalCommand;
+import io.pika.core.rpc.WalEntry;
 import io.pika.core.rpc.WalFragment;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalReply.Status;
@@ -150,12 +151,15 @@ class WalStatePropertyTest {
     }
 
     private WalReply send(WalCommand.Builder builder) throws IOException {
-      WalCommand command = WalFormat.decodeEntry(WalFormat.encodeEntry(List.of(builder.build()))).getFirst();
+      WalCommand command = WalFormat
+          .decodeEntry(WalFormat.encodeEntry(WalEntry.newBuilder().addCommands(builder).build())).getCommands(0);
       assertThat(WalState.isWellFormed(command)).isTrue();
       sent.add(command);
       WalReply reply = state.apply(command);
       if (random.nextBoolean()) {
-        state = new WalState(WalFormat.decodeSnapshot(WalFormat.encodeSnapshot(state.save().build())), store);
+        state = new WalState(WalFormat.decodeSnapshot(WalFormat.encodeSnapshot(Snapshots.of(state).build())), store);
+      } else if (random.nextBoolean()) {
+        var _ = state.takeChanges();
       }
       assertThat(state.apply(command)).as("the reply to a retry").isEqualTo(reply);
       return reply;

@@ -42,7 +42,7 @@ class WalStateTest {
   void anAppendWithOneBadRecordChangesNothing() throws IOException {
     ByteString good = TestRecords.record(WRITER, 0, 1, 10);
     ByteString next = TestRecords.record(WRITER, 0, 2, 10);
-    WalSnapshot before = state.save().build();
+    WalSnapshot before = Snapshots.of(state).build();
     for (ByteString bad : List.of(good, TestRecords.record(WRITER, 0, 3, 10),
         TestRecords.record(WRITER, 2, 1, 10),
         TestRecords.record(new Wal.Writer(8, 0, 1, 3, 99), 0, 2, 10),
@@ -50,7 +50,7 @@ class WalStateTest {
         next.substring(0, 20), next.substring(0, 50), ByteString.copyFrom(new byte[60]),
         ByteString.fromHex("7fffffff".repeat(20)))) {
       assertThat(append(good.concat(bad))).isEqualTo(Status.OUT_OF_ORDER);
-      assertThat(state.save().build()).isEqualTo(before);
+      assertThat(Snapshots.of(state).build()).isEqualTo(before);
     }
   }
 
@@ -83,7 +83,7 @@ class WalStateTest {
     state.apply(WalCommand.newBuilder().setTable(7).setDrop(true).build());
     assertThat(store.bytes(7)).isEmpty();
     assertThat(state.backlog()).isEmpty();
-    WalState reloaded = new WalState(state.save().build(), store);
+    WalState reloaded = new WalState(Snapshots.of(state).build(), store);
     assertThat(reloaded.apply(TestRecords.command(WRITER).setFence(10).build()).getStatus())
         .isEqualTo(Status.FENCED);
     assertThat(reloaded.read(7, 0).getMessage()).contains("dropped");
@@ -118,15 +118,15 @@ class WalStateTest {
 
   @Test
   void aLogInUseIsNotSeeded() throws IOException {
-    WalSnapshot before = state.save().build();
+    WalSnapshot before = Snapshots.of(state).build();
     assertThat(state.apply(seed(7)).getStatus()).isEqualTo(Status.OUT_OF_ORDER);
-    assertThat(state.save().build()).isEqualTo(before);
+    assertThat(Snapshots.of(state).build()).isEqualTo(before);
   }
 
   @Test
   void aStoredSeedStaysReadable() throws IOException {
     assertThat(WalFormat
-        .decodeEntry(HexFormat.of().parseHex("010a17080852130864120d08011005190900000000000000180a")))
+        .decodeEntry(HexFormat.of().parseHex("010a17080852130864120d08011005190900000000000000180a")).getCommandsList())
         .containsExactly(seed(8));
   }
 
@@ -152,7 +152,7 @@ class WalStateTest {
     state.apply(TestRecords.command(RIGHT).setAppend(small).build());
     state.apply(fragment(RIGHT, right, 0));
 
-    WalState reloaded = new WalState(state.save().build(), store);
+    WalState reloaded = new WalState(Snapshots.of(state).build(), store);
     reloaded.apply(fragment(RIGHT, right, 50));
     reloaded.apply(fragment(LEFT, left, 50));
 
@@ -179,14 +179,14 @@ class WalStateTest {
     state.apply(TestRecords.command(WRITER).setRelease(true).build());
     List<WalCommand> commands = WalFormat.decodeEntry(HexFormat.of().parseHex(
         "010a13080712" + writer + "180a5801" + "0a21080712" + writer
-            + "2a10090600000000000000182a2201002801"));
+            + "2a10090600000000000000182a2201002801")).getCommandsList();
     assertThat(commands).startsWith(fenceIfReleased(LEFT));
     for (WalCommand command : commands) {
       state.apply(command);
     }
     WalSnapshot.Table stored = WalSnapshot.Table
         .parseFrom(ByteString.fromHex("4a1a0a" + writer + "11060000000000000018012001"));
-    assertThat(state.save().getTables(0).getUploadsList()).hasSize(1).isEqualTo(stored.getUploadsList());
+    assertThat(Snapshots.of(state).getTables(0).getUploadsList()).hasSize(1).isEqualTo(stored.getUploadsList());
   }
 
   private static WalCommand fenceIfReleased(Wal.Writer writer) {
