@@ -1,0 +1,110 @@
+package io.pika.core.time;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices pauses and CPU starvation by how late a sleeping thread wakes, as jHiccup does.
+ *
+ * <p>The clock stops when a sample is overdue, so a thread that runs first after a pause does not see the pause either. The extension follows
+ * the recent lateness: a steady 15 ms per sample gives about 3 s. A single pause adds little, however long it is.
+ */
+public final class PauseMonitor implements TimeoutClock, MeterBinder {
+  static final Duration INTERVAL = Duration.ofMillis(100);
+  /** How far the clock runs past a sample. */
+  private static final long MAX_STEP_NANOS = 2 * INTERVAL.toNanos();
+  /** The rest of a longer pause counts, so that no request is replayed after its stored reply has been deleted. */
+  private static final long MAX_PAUSE_NANOS = Duration.ofMinutes(30).toNanos();
+  /** Waiting for another thread's time slice is no sign of overload. */
+  private static final long IGNORED_LATENESS_NANOS = Duration.ofMillis(4).toNanos();
+  private static final long MAX_LATENESS_NANOS = Duration.ofMillis(300).toNanos();
+  private static final int LATENESS_FACTOR = 6;
+  /** Each sample takes this fraction off the extension, which halves it in 3.5 s. */
+  private static final int DECAY_DIVISOR = 50;
+  private static final long STARVED_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long RECOVERED_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  private final LongSupplier nanoTime;
+  private volatile Sample last;
+  /** As last logged. */
+  private boolean starved;
+
+  /** @param pausedNanos the total that the clock has skipped */
+  private record Sample(long atNanos, long pausedNanos, long extensionNanos) {}
+
+  private static final class Holder {
+    static final PauseMonitor SYSTEM = new PauseMonitor(System::nanoTime);
+
+    static {
+      Thread.ofPlatform().daemon().name("pause-monitor").start(SYSTEM::run);
+    }
+  }
+
+  PauseMonitor(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.last = new Sample(nanoTime.getAsLong(), 0, 0);
+  }
+
+  public static PauseMonitor system() {
+    return Holder.SYSTEM;
+  }
+
+  @Override
+  public long nanos() {
+    Sample sample = last;
+    return sample.atNanos - sample.pausedNanos + Math.min(nanoTime.getAsLong() - sample.atNanos, MAX_STEP_NANOS);
+  }
+
+  @Override
+  public long extensionNanos() {
+    return last.extensionNanos;
+  }
+
+  /** One thread calls this, an {@link #INTERVAL} after the previous call. */
+  void sample() {
+    Sample before = last;
+    long now = nanoTime.getAsLong();
+    long elapsed = now - before.atNanos;
+    long lateness = Math.clamp(elapsed - INTERVAL.toNanos() - IGNORED_LATENESS_NANOS, 0, MAX_LATENESS_NANOS);
+    long extension = before.extensionNanos - Math.ceilDiv(before.extensionNanos, DECAY_DIVISOR)
+        + LATENESS_FACTOR * lateness;
+    last = new Sample(now, before.pausedNanos + Math.clamp(elapsed - MAX_STEP_NANOS, 0, MAX_PAUSE_NANOS),
+        Math.min(extension, MAX_EXTENSION.toNanos()));
+  }
+
+  /** No timeout of the process expires without this thread, so it must neither end nor wait for the log's disk. */
+  private void run() {
+    while (true) {
+      LockSupport.parkNanos(INTERVAL.toNanos());
+      try {
+        sample();
+        if (starved ? extensionNanos() < RECOVERED_NANOS : extensionNanos() > STARVED_NANOS) {
+          starved = !starved;
+          String message = starved
+              ? "this process is short of CPU time and extends its timeouts"
+              : "this process has enough CPU time again";
+          Thread.startVirtualThread(() -> LoggerFactory.getLogger(PauseMonitor.class).info(message));
+        }
+      } catch (OutOfMemoryError full) {
+        // The next sample covers this interval too.
+      }
+    }
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    Gauge.builder("process.timeout.extension", this, monitor -> monitor.extensionNanos() / NANOS_PER_SECOND)
+        .baseUnit("seconds").description("Added to timeouts because the process is short of CPU time")
+        .register(registry);
+    FunctionCounter.builder("process.paused", this, monitor -> monitor.last.pausedNanos / NANOS_PER_SECOND)
+        .baseUnit("seconds").description("Time in which the process did not run, and that timeouts do not count")
+        .register(registry);
+  }
+}

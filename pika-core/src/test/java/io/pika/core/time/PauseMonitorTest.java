@@ -1,0 +1,91 @@
+package io.pika.core.time;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+class PauseMonitorTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private long now = Long.MAX_VALUE - 1_000;
+  private final PauseMonitor clock = new PauseMonitor(() -> now);
+  private final long started = clock.nanos();
+
+  private void run(int samples, long lateMs) {
+    for (int i = 0; i < samples; i++) {
+      now += PauseMonitor.INTERVAL.plusMillis(lateMs).toNanos();
+      clock.sample();
+    }
+  }
+
+  private Duration elapsed() {
+    return Duration.ofNanos(clock.nanos() - started);
+  }
+
+  @Test
+  void onAnIdleMachineTimeoutsAreExact() {
+    run(29, 3);
+    assertThat(clock.extensionNanos()).isZero();
+    now += TimeUnit.MILLISECONDS.toNanos(12);
+    assertThat(clock.hasExpired(started, TIMEOUT)).isFalse();
+    now += TimeUnit.MILLISECONDS.toNanos(1);
+    assertThat(clock.hasExpired(started, TIMEOUT)).isTrue();
+  }
+
+  @Test
+  void aPauseIsSkippedEvenBeforeTheMonitorHasSeenIt() {
+    now += TimeUnit.MINUTES.toNanos(1);
+    assertThat(elapsed()).hasMillis(200);
+    clock.sample();
+    assertThat(elapsed()).hasMillis(200);
+    assertThat(clock.extensionMs()).isEqualTo(1800);
+
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    clock.bindTo(registry);
+    assertThat(registry.get("process.paused").functionCounter().count()).isEqualTo(59.8);
+    assertThat(registry.get("process.timeout.extension").gauge().value()).isEqualTo(1.8);
+  }
+
+  @Test
+  void onlyHalfAnHourOfAPauseIsSkipped() {
+    run(1, TimeUnit.HOURS.toMillis(2));
+    assertThat(elapsed().toMinutes()).isEqualTo(90);
+  }
+
+  @Test
+  void theExtensionFollowsTheStarvationUpToItsBound() {
+    run(1000, 14);
+    assertThat(clock.extensionMs()).isBetween(2990L, 3000L);
+    run(1000, 500);
+    assertThat(clock.extend(TIMEOUT)).isEqualTo(TIMEOUT.plus(TimeoutClock.MAX_EXTENSION));
+    run(600, 0);
+    assertThat(clock.extensionMs()).isZero();
+  }
+
+  @Test
+  void aTimeoutThatBeganBeforeTheStarvationIsExtendedAndStillExpires() {
+    run(200, 50);
+    assertThat(clock.hasExpired(started, Duration.ofSeconds(20))).isFalse();
+    run(30, 50);
+    assertThat(clock.hasExpired(started, Duration.ofSeconds(20))).isTrue();
+  }
+
+  @Test
+  void aWaitGoesOnAfterAPauseUntilItsTimeoutHasPassed() {
+    CompletableFuture<String> silent = new CompletableFuture<>() {
+      @Override
+      public String get(long timeout, TimeUnit unit) throws TimeoutException {
+        run(1, elapsed().isZero() ? 60_000 : 0);
+        throw new TimeoutException();
+      }
+    };
+    assertThatThrownBy(() -> clock.await(silent, TIMEOUT)).isInstanceOf(TimeoutException.class);
+    assertThat(elapsed()).isBetween(TIMEOUT, TIMEOUT.plusSeconds(2));
+  }
+}
