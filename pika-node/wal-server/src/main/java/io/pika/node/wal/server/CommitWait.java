@@ -1,5 +1,6 @@
 package io.pika.node.wal.server;
 
+import io.pika.core.time.TimeoutClock;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -24,7 +25,7 @@ public final class CommitWait {
       result = entry.get(stallNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException slow) {
       var _ = proposeFiller.get();
-      result = entry.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      result = TimeoutClock.system().await(entry, TIMEOUT);
     }
     record(System.nanoTime() - started);
     return result;

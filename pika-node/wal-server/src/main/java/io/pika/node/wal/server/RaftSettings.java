@@ -12,6 +12,8 @@ final class RaftSettings {
       {"rpc.timeout.max", "1000ms"},
       {"rpc.first-election.timeout.min", "200ms"},
       {"rpc.first-election.timeout.max", "600ms"},
+      // RaftLiveness holds back pre-votes while a leader is merely slow.
+      {"leaderelection.pre-vote", "true"},
       // By default, a pause of a minute closes the server.
       {"close.threshold", "3650d"},
       // Without an extra entry per commit, a restarted member learns the commit index from the leader.

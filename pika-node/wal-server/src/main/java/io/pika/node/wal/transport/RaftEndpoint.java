@@ -18,15 +18,17 @@ import org.jspecify.annotations.Nullable;
 final class RaftEndpoint implements RaftNetwork.Handler {
   private final RaftServer server;
   private final RaftRpc.Local local;
+  private final RaftLiveness liveness;
   /** A retried request must not be acknowledged while the first attempt is still syncing the same entries. */
   private final ReentrantLock writing = new ReentrantLock();
   /** Id of the snapshot transfer in progress. */
   private String transfer = "";
   private volatile RaftRpc.@Nullable Progress leaderCommit;
 
-  RaftEndpoint(RaftServer server, RaftRpc.Local local) {
+  RaftEndpoint(RaftServer server, RaftRpc.Local local, RaftLiveness liveness) {
     this.server = server;
     this.local = local;
+    this.liveness = liveness;
   }
 
   @Override
@@ -37,6 +39,7 @@ final class RaftEndpoint implements RaftNetwork.Handler {
         checkDisk();
         var request = RequestVoteRequestProto.parseFrom(frame.body);
         checkAddressee(request.getServerRequest());
+        checkPreVote(request);
         // A removed candidate is stopped by its own node, once that has confirmed the removal.
         // Given lastEntry, Ratis ignores a voter with an empty log in case it lost its disk. Incarnations rule that out.
         byte[] reply = server.requestVote(request).toBuilder().setShouldShutdown(false).clearLastEntry()
@@ -78,7 +81,19 @@ final class RaftEndpoint implements RaftNetwork.Handler {
     if (!local.mayCampaign()) {
       throw new IOException("this member could not serve as the leader");
     }
+    checkPreVote(request);
     syncVote(request);
+  }
+
+  /** A leadership transfer has no pre-vote, so it is not held up. */
+  private void checkPreVote(RequestVoteRequestProto request) throws IOException {
+    if (request.getPreVote()) {
+      liveness.checkPreVote(sender(request.getServerRequest()));
+    }
+  }
+
+  private static int sender(RaftRpcRequestProto request) {
+    return MemberId.parse(request.getRequestorId().toStringUtf8()).node();
   }
 
   /** Both the candidate and the voter call this before the vote leaves the node. */
@@ -103,6 +118,9 @@ final class RaftEndpoint implements RaftNetwork.Handler {
     var request = AppendEntriesRequestProto.parseFrom(frame.body);
     checkAddressee(request.getServerRequest());
     AppendEntriesReplyProto reply = server.appendEntries(request);
+    if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
+      liveness.heardLeader(sender(request.getServerRequest()), request.getServerRequest().getTimeoutMs());
+    }
     if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
       leaderCommit = new RaftRpc.Progress(request.getLeaderCommit(), System.nanoTime());
     }
@@ -112,7 +130,7 @@ final class RaftEndpoint implements RaftNetwork.Handler {
   private byte[] installSnapshot(Frame frame) throws IOException {
     var request = InstallSnapshotRequestProto.parseFrom(frame.body);
     checkAddressee(request.getServerRequest());
-    int leader = MemberId.parse(request.getServerRequest().getRequestorId().toStringUtf8()).node();
+    int leader = sender(request.getServerRequest());
     if (!local.isReadyForSnapshot(leader, request.getSnapshotChunk().getTermIndex().getIndex())) {
       return InstallSnapshotReplyProto.newBuilder().setResult(InstallSnapshotResult.IN_PROGRESS).build()
           .toByteArray();

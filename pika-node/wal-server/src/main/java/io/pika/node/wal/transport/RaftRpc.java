@@ -43,6 +43,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
   private final RaftNetwork transport;
   private final int group;
   private final int self;
+  private final RaftLiveness liveness;
   private final Map<Integer, String> errors = new ConcurrentHashMap<>();
   private final Map<Integer, Progress> followers = new ConcurrentHashMap<>();
   private volatile @Nullable RaftEndpoint endpoint;
@@ -94,6 +95,8 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     this.transport = transport;
     this.group = group;
     this.self = self;
+    this.liveness = new RaftLiveness(transport.clock(), System::nanoTime,
+        leader -> transport.hasStoppedLeading(leader, group));
   }
 
   /** A builder for the server that will use this adapter. */
@@ -105,7 +108,8 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
   }
 
   public void open(RaftServer server, Local local) {
-    RaftEndpoint opened = new RaftEndpoint(server, local);
+    RatisTimeouts.install(server, liveness);
+    RaftEndpoint opened = new RaftEndpoint(server, local, liveness);
     endpoint = opened;
     transport.register(group, opened);
   }
@@ -158,8 +162,8 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
   @Override
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
     requireOpen().checkLeads(request.getLeaderTerm());
-    var reply = AppendEntriesReplyProto.parseFrom(
-        call(request.getServerRequest(), Frame.APPEND_ENTRIES, request.toByteArray(), RaftNetwork.TIMEOUT));
+    var reply = AppendEntriesReplyProto.parseFrom(call(request.getServerRequest(), Frame.APPEND_ENTRIES,
+        withExtension(request).toByteArray(), RaftNetwork.TIMEOUT));
     if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
       long index = request.getEntriesCount() == 0
           ? request.getPreviousLog().getIndex()
@@ -167,6 +171,15 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
       followers.put(addressee(request.getServerRequest()), new Progress(index, System.nanoTime()));
     }
     return reply;
+  }
+
+  /** Tells the follower how starved this leader is, in a field that Ratis uses only in the requests of clients. */
+  private AppendEntriesRequestProto withExtension(AppendEntriesRequestProto request) {
+    long extensionMs = transport.clock().extensionMs();
+    return extensionMs == 0
+        ? request
+        : request.toBuilder().setServerRequest(request.getServerRequest().toBuilder().setTimeoutMs(extensionMs))
+            .build();
   }
 
   @Override
@@ -202,7 +215,8 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     requireOpen();
     int node = addressee(header);
     try {
-      byte[] reply = transport.call(node, new Frame(type, group, body), timeout);
+      byte[] reply = transport.call(node, new Frame(type, group, body), transport.clock().extend(timeout));
+      liveness.heardReply(node);
       errors.remove(node);
       return reply;
     } catch (IOException error) {

@@ -35,7 +35,7 @@ public final class RaftTransport implements RaftNetwork, AutoCloseable {
   private final Authenticator authenticator;
   private final ServerSocket listener = new ServerSocket();
   private final Thread acceptor = Thread.ofPlatform().daemon().name("raft-acceptor").unstarted(this::accept);
-  private final SocketDeadlines deadlines = new SocketDeadlines();
+  private final SocketDeadlines deadlines = new SocketDeadlines(clock());
   private final Semaphore inbound = new Semaphore(MAX_INBOUND);
   private final Map<Integer, Queue<Connection>> idle = new ConcurrentHashMap<>();
   private final Map<Integer, Handler> handlers = new ConcurrentHashMap<>();
@@ -81,14 +81,14 @@ public final class RaftTransport implements RaftNetwork, AutoCloseable {
   @Override
   public byte[] call(int node, Frame request, Duration timeout) throws IOException {
     Queue<Connection> pool = idle.computeIfAbsent(node, _ -> new ArrayBlockingQueue<>(MAX_IDLE_PER_NODE));
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long deadline = clock().nanos() + timeout.toNanos();
     while (true) {
       Connection pooled = pool.poll();
       Frame reply;
       try {
         reply = exchange(pooled == null ? connect(node) : pooled, request, timeout, pool);
       } catch (IOException error) {
-        if (System.nanoTime() - deadline > 0) {
+        if (clock().nanos() - deadline > 0) {
           throw new IOException("no answer within " + timeout.toSeconds() + " s", error);
         }
         if (pooled == null || Thread.currentThread().isInterrupted()) {
@@ -126,7 +126,7 @@ public final class RaftTransport implements RaftNetwork, AutoCloseable {
     // A channel's socket is interruptible. Ratis interrupts its senders and waits for them when a leader steps down.
     Socket socket = SocketChannel.open().socket();
     try {
-      deadlines.set(socket, TIMEOUT);
+      deadlines.set(socket, clock().extend(TIMEOUT));
       socket.connect(new InetSocketAddress(peer.host(), peer.profile().raftPort()));
       return new Connection(socket, authenticator.asClient(socket, peer.host()));
     } catch (IOException error) {
@@ -156,7 +156,7 @@ public final class RaftTransport implements RaftNetwork, AutoCloseable {
 
   private void serve(Socket socket) {
     try {
-      deadlines.set(socket, TIMEOUT);
+      deadlines.set(socket, clock().extend(TIMEOUT));
       Authenticator.Streams streams = authenticator.asServer(socket);
       while (true) {
         deadlines.set(socket, IDLE_TIMEOUT);

@@ -1,5 +1,6 @@
 package io.pika.node.wal.transport;
 
+import io.pika.core.time.TimeoutClock;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -13,17 +14,22 @@ final class SocketDeadlines {
   private static final Logger LOG = LoggerFactory.getLogger(SocketDeadlines.class);
 
   private final Map<Socket, Long> deadlines = new ConcurrentHashMap<>();
+  private final TimeoutClock clock;
   private volatile boolean closed;
 
+  SocketDeadlines(TimeoutClock clock) {
+    this.clock = clock;
+  }
+
   void set(Socket socket, Duration timeout) {
-    deadlines.put(socket, System.nanoTime() + timeout.toNanos());
+    deadlines.put(socket, clock.nanos() + timeout.toNanos());
     if (closed) {
       close(socket);
     }
   }
 
   void closeOverdue() {
-    long now = System.nanoTime();
+    long now = clock.nanos();
     deadlines.forEach((socket, deadline) -> {
       if (now - deadline > 0) {
         close(socket);
