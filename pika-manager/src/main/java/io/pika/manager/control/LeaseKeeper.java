@@ -12,6 +12,9 @@ import org.slf4j.LoggerFactory;
  * Keeps a lease alive, and knows by this process's own clock how long it is sure to run: from the moment before it was asked
  * for, not from the answer, and a tenth less, in case the store's clock goes faster. The store's word is not needed to stop in
  * time, and comes too late to a process that was stopped or cut off.
+ *
+ * <p>A lease that is no longer sure is lost only if the next renewal fails. One that the store still renews has never ended there, so no
+ * other manager has led meanwhile.
  */
 final class LeaseKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
@@ -38,10 +41,10 @@ final class LeaseKeeper {
 
   boolean isSure() { return !over && sureUntil - nanoTime.getAsLong() > 0; }
 
-  /** What is to be done, once or more often, when it is sure no more; at once when that is so already. */
+  /** What is to be done, once or more often, when it is lost; at once when that is so already. */
   void whenLost(Runnable action) {
     whenLost = action;
-    if (!isSure()) {
+    if (over) {
       action.run();
     }
   }
@@ -50,10 +53,12 @@ final class LeaseKeeper {
   void keep() {
     try {
       long pause = sureNanos / RENEWALS;
-      while (isSure()) {
+      boolean renewed;
+      do {
         TimeUnit.NANOSECONDS.sleep(Math.min(pause, Math.max(0, sureUntil - nanoTime.getAsLong())));
-        pause = sureNanos / (renew() ? RENEWALS : HURRIED_RENEWALS);
-      }
+        renewed = renew();
+        pause = sureNanos / (renewed ? RENEWALS : HURRIED_RENEWALS);
+      } while (renewed || isSure());
     } catch (InterruptedException termIsOver) {
       return;
     }
@@ -69,9 +74,7 @@ final class LeaseKeeper {
         over = true;
         return false;
       }
-      if (isSure()) {
-        sureUntil = begun + sureNanos;
-      }
+      sureUntil = begun + sureNanos;
       troubleTold = false;
       return true;
     } catch (MetadataException trouble) {

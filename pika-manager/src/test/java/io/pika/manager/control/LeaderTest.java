@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -103,6 +104,25 @@ class LeaderTest {
     assertThat(keeper.isSure()).isTrue();
     clock.addAndGet(LEASE.toNanos() * 9 / 10);
     assertThat(keeper.isSure()).isFalse();
+  }
+
+  @Test
+  void aLeaseThatTheStoreStillRenewsAfterAPauseIsKept() throws InterruptedException {
+    AtomicLong clock = new AtomicLong();
+    AtomicBoolean lost = new AtomicBoolean();
+    Lease lease = store.grant(Duration.ofHours(1));
+    LeaseKeeper keeper = new LeaseKeeper(lease, LEASE, clock::get, clock.get());
+    keeper.whenLost(() -> lost.set(true));
+    clock.addAndGet(Duration.ofMinutes(1).toNanos());
+    assertThat(keeper.isSure()).isFalse();
+
+    Thread keeping = Thread.ofPlatform().daemon().start(keeper::keep);
+    await().atMost(Duration.ofMinutes(1)).until(keeper::isSure);
+    assertThat(lost).isFalse();
+
+    lease.revoke();
+    keeping.join();
+    assertThat(lost).isTrue();
   }
 
   /** The way to the store, which can be cut. */

@@ -126,7 +126,7 @@ public final class Activator {
     return holdQueue(table, deadlineMs, () -> 1, failure -> {
       Table waking = tableToWake(table);
       callback.resume(
-          failure == null && waking != null && timer.nowMs() >= deadlineMs ? timedOut(waking) : failure);
+          failure == null && waking != null && timer.hasExpired(deadlineMs) ? timedOut(waking) : failure);
     });
   }
 
@@ -182,8 +182,7 @@ public final class Activator {
         activations.remove(activation.table, activation);
         return;
       }
-      long nowMs = timer.nowMs();
-      expired = activation.holds.stream().filter(hold -> hold.deadlineMs <= nowMs).toList();
+      expired = activation.holds.stream().filter(hold -> timer.hasExpired(hold.deadlineMs)).toList();
       expired.forEach(activation.holds::remove);
       activation.callDue |= !activation.calling;
     }

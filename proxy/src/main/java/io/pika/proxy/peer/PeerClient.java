@@ -45,6 +45,8 @@ final class PeerClient {
   private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
   /** How late a deadline may be noticed. */
   private static final long SWEEP_MS = 20;
+  /** A starved process sweeps less often. */
+  private static final int SWEEPS_PER_EXTENSION = 50;
   /** A connection over which a deadline passed is given up if nothing was heard for so long. */
   private static final long SILENCE_MS = 5000;
   /** Silence after which a {@link LivenessProbe} is sent, and the minimum time that it gets for its answer. */
@@ -279,7 +281,8 @@ final class PeerClient {
     int timeoutMs = Math.toIntExact(shared.options().connectTimeout().toMillis());
     Connection connection = new Connection();
     Bootstrap bootstrap = new Bootstrap().group(loop).channel(shared.transport().socket())
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs).option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeoutMs + shared.timer().extensionMs()))
+        .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.ALLOCATOR, shared.transport().allocator())
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(256 << 10, 1 << 20))
         .handler(new ChannelInitializer<Channel>() {
@@ -299,7 +302,7 @@ final class PeerClient {
         connectFailed(String.valueOf(connected.cause().getMessage()));
         return;
       }
-      shared.timer().after(timeoutMs, () -> loop.execute(() -> {
+      shared.timer().afterTimeout(timeoutMs, () -> loop.execute(() -> {
         if (state == State.CONNECTING && channel == connected.channel()) {
           connected.channel().close();
         }
@@ -404,7 +407,8 @@ final class PeerClient {
   private void sweepSoon() {
     if (!sweeping && !(sent.isEmpty() && unsent.isEmpty())) {
       sweeping = true;
-      shared.timer().after(SWEEP_MS, () -> loop.execute(this::sweep));
+      shared.timer().after(SWEEP_MS + shared.timer().extensionMs() / SWEEPS_PER_EXTENSION,
+          () -> loop.execute(this::sweep));
     }
   }
 
@@ -415,11 +419,12 @@ final class PeerClient {
       fence.clear();
     }
     long nowMs = shared.timer().nowMs();
+    long expiredUpToMs = nowMs - shared.timer().extensionMs();
     List<Pending> late = new ArrayList<>();
-    unsent.removeIf(pending -> pending.deadlineMs <= nowMs && late.add(pending));
+    unsent.removeIf(pending -> pending.deadlineMs <= expiredUpToMs && late.add(pending));
     late.forEach(pending -> failUnsent(pending, PeerOutcome.NotSent.Cause.DEADLINE));
     late.clear();
-    sent.values().removeIf(pending -> pending.deadlineMs <= nowMs && late.add(pending));
+    sent.values().removeIf(pending -> pending.deadlineMs <= expiredUpToMs && late.add(pending));
     for (Pending pending : late) {
       shared.stats().unknown().increment();
       complete(pending, new PeerOutcome.Unknown(PeerOutcome.Unknown.Cause.DEADLINE));
@@ -433,7 +438,7 @@ final class PeerClient {
   /** Tagged requests have long deadlines, but need not wait for them: they can be replayed on a new connection. */
   private void closeForReplay(long nowMs) {
     Channel open = channel;
-    if (open != null && probedAtMs >= 0 && nowMs - probedAtMs >= SILENCE_MS
+    if (open != null && probedAtMs >= 0 && shared.timer().hasExpired(probedAtMs + SILENCE_MS)
         && sent.values().stream().anyMatch(pending -> pending.request.tag() != null)) {
       LOG.warn("Node {} has not answered a probe for {} ms: reconnecting", node.id(), nowMs - probedAtMs);
       open.close();

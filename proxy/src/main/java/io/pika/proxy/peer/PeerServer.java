@@ -107,7 +107,7 @@ public final class PeerServer implements AutoCloseable {
     }
     strangers.add(channel);
     channel.pipeline().addLast(new ServerHandshake(new Handshake(secret, self, random), this));
-    timer.after(options.connectTimeout().toMillis(), () -> {
+    timer.afterTimeout(options.connectTimeout().toMillis(), () -> {
       if (strangers.contains(channel)) {
         refused(channel, "it did not authenticate in time");
       }

@@ -41,7 +41,8 @@ public final class PeerStreams {
     Handshake handshake = new Handshake(secret.sharedWith(node), self, random, Handshake.Kind.STREAM);
     int timeoutMs = Math.toIntExact(options.connectTimeout().toMillis());
     new Bootstrap().group(transport.group()).channel(transport.socket())
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs).option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeoutMs + timer.extensionMs()))
+        .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.ALLOCATOR, transport.allocator())
         .handler(new ChannelInitializer<Channel>() {
           @Override
@@ -59,7 +60,7 @@ public final class PeerStreams {
             return;
           }
           Channel channel = connected.channel();
-          timer.after(timeoutMs, () -> channel.eventLoop().execute(() -> {
+          timer.afterTimeout(timeoutMs, () -> channel.eventLoop().execute(() -> {
             if (channel.pipeline().get(ClientHandshake.class) != null) {
               channel.close();
             }

@@ -6,6 +6,8 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,9 @@ public sealed interface Reply {
 
   /** A refusal: a code, a blank, a text for people. Held as bytes because it may quote what the client sent. */
   record Err(byte[] bytes) implements Reply {
+    private static final Pattern WRITE_OUTCOME = Pattern
+        .compile("; the (outcome of (a|this) write is unknown|write may be kept or lost)$");
+
     public String text() {
       return new String(bytes, StandardCharsets.UTF_8);
     }
@@ -50,6 +55,15 @@ public sealed interface Reply {
     /** The first word: ERR, WRONGTYPE, MOVED... */
     public String code() {
       return firstWord(text());
+    }
+
+    /** The error as the sender of that command gets it: a read is told nothing about the outcome of writes. */
+    public Err forCommand(@Nullable Command command) {
+      if (command == null || command.access() != Access.READ) {
+        return this;
+      }
+      Matcher outcome = WRITE_OUTCOME.matcher(text());
+      return outcome.find() ? error(outcome.replaceFirst("")) : this;
     }
 
     @Override

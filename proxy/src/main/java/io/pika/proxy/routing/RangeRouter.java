@@ -124,7 +124,7 @@ final class RangeRouter {
   /** Why nothing is asked any more; null: go on. */
   Reply.@Nullable Err end(Call call) {
     Reply.Err error = RouteErrors.ofTable(topology.table(call.table()));
-    if (error == null && timer.nowMs() >= call.deadlineMs()) {
+    if (error == null && timer.hasExpired(call.deadlineMs())) {
       stats.notServed().increment();
       return RouteErrors.notServed(table(call), activator);
     }

@@ -123,7 +123,7 @@ final class SlotCaller {
         if (gone != null || known == null) {
           return gone == null ? RouteErrors.DROPPED : gone;
         }
-        if (timer.nowMs() >= deadlineMs) {
+        if (timer.hasExpired(deadlineMs)) {
           stats.notServed().increment();
           return RouteErrors.notServed(known, activator);
         }
@@ -220,10 +220,23 @@ final class SlotCaller {
       }
     }
 
+    private Optional<Reply> awaitAnswer(long deadlineMs)
+        throws InterruptedException, ExecutionException, TimeoutException {
+      while (true) {
+        try {
+          return answer.get(Math.max(deadlineMs + timer.extensionMs() - timer.nowMs(), 1), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException late) {
+          if (timer.hasExpired(deadlineMs)) {
+            throw late;
+          }
+        }
+      }
+    }
+
     @Nullable
     Reply await(long forMs) {
       try {
-        return answer.get(Math.max(forMs, 1), TimeUnit.MILLISECONDS).orElse(null);
+        return awaitAnswer(timer.nowMs() + forMs).orElse(null);
       } catch (TimeoutException late) {
         if (id != null) {
           id.abandonAttempt();

@@ -293,12 +293,12 @@ final class SlotRouter {
       SlotRange range = range(table, lane.slot);
       if (table == null || range == null || !lane.mayFollow(range)
           || lane.inFlight > 0 && range.leader() == self) {
-        wakeAt(stripe, lane, lane.waiting.element().deadlineMs);
+        wakeAt(stripe, lane, firstExpiryMs(lane));
         break;
       }
       if (!firstBelongsHere(lane, table)) {
         if (lane.inFlight + lane.away > 0 && goesAlone(table, lane.waiting.element())) {
-          wakeAt(stripe, lane, lane.waiting.element().deadlineMs);
+          wakeAt(stripe, lane, firstExpiryMs(lane));
           break;
         }
         lane.executing = true;
@@ -313,6 +313,10 @@ final class SlotRouter {
     }
     stripe.closeIfIdle(lane);
     return null;
+  }
+
+  private long firstExpiryMs(Lane lane) {
+    return lane.waiting.element().deadlineMs + timer.extensionMs();
   }
 
   private void hold(Lanes.Stripe stripe, Lane lane) {
@@ -424,7 +428,7 @@ final class SlotRouter {
   private boolean dropDead(Lane lane, List<Runnable> after) {
     for (Routed head = lane.waiting.peek(); head != null; head = lane.waiting.peek()) {
       Reply.Err error = RouteErrors.ofTable(topology.table(lane.table));
-      if (error == null && timer.nowMs() >= head.deadlineMs) {
+      if (error == null && timer.hasExpired(head.deadlineMs)) {
         stats.notServed().increment();
         error = RouteErrors.notServed(topology.table(lane.table), activator);
       }

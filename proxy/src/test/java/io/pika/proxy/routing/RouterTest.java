@@ -8,11 +8,15 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.topology.TopologyChange;
+import io.pika.proxy.peer.PeerOutcome;
+import io.pika.proxy.peer.Upstream;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -148,6 +152,26 @@ final class RouterTest {
     assertThat(table.ask("DBSIZE")).isEqualTo(Reply.of(16));
     table.refusals = Integer.MAX_VALUE;
     assertThat(table.ask("DBSIZE")).isEqualTo(Reply.error("CLUSTERDOWN Hash slot not served"));
+  }
+
+  @Test
+  void aStarvedRouterHoldsARequestForItsExtensionToo() {
+    Upstream unreachable = (_, request, callback) -> {
+      request.command().release();
+      table.timer.after(1, () -> callback.done(new PeerOutcome.NotSent(PeerOutcome.NotSent.Cause.UNREACHABLE)));
+    };
+    Router router = new Router(1, table.topology, table, Runnable::run, unreachable, table.timer, new Random(1),
+        RouterOptions.DEFAULTS);
+    List<Reply> replies = new ArrayList<>();
+    String keyOfNode2 = FakeTable.spreadKeys(16).get(4);
+    router.route(Objects.requireNonNull(table.topology.table(7)), Request.of("GET", keyOfNode2), 2, table,
+        replies::add);
+    table.timer.extensionMs = 20_000;
+    while (replies.isEmpty()) {
+      assertThat(table.timer.step()).isTrue();
+    }
+    assertThat(replies).containsExactly(RouteErrors.NOT_SERVED);
+    assertThat(table.timer.nowMs()).isBetween(25_000L, 25_300L);
   }
 
   @Test

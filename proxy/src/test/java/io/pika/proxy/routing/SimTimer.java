@@ -10,12 +10,18 @@ final class SimTimer implements PeerTimer {
       Comparator.comparingLong(Task::atMs).thenComparingLong(Task::number));
   private long nowMs;
   private long number;
+  long extensionMs;
 
   private record Task(long atMs, long number, Runnable run) {}
 
   @Override
   public long nowMs() {
     return nowMs;
+  }
+
+  @Override
+  public long extensionMs() {
+    return extensionMs;
   }
 
   @Override

@@ -232,6 +232,7 @@ final class Assignment implements TableRole {
   /** Null if the table is suspended or handed over before it could be served. */
   private @Nullable Attached attach() throws EndedException, InterruptedException {
     long started = System.nanoTime();
+    long firstTry = parts.commits().clock().nanos();
     while (!isLeaving()) {
       try {
         Attached open = fenceAndAttach();
@@ -239,10 +240,10 @@ final class Assignment implements TableRole {
         return open;
       } catch (WalException error) {
         retryAfter(error, error.kind() == WalException.Kind.UNAVAILABLE ? OUTAGE_GRACE : Duration.ZERO,
-            started);
+            firstTry);
       } catch (StorageException error) {
         retryAfter(error, error.kind() == StorageException.Kind.UNAVAILABLE ? OUTAGE_GRACE : Duration.ZERO,
-            started);
+            firstTry);
       }
     }
     return null;
@@ -293,7 +294,7 @@ final class Assignment implements TableRole {
 
   private void retryAfter(Exception error, Duration grace, long startedNanos)
       throws EndedException, InterruptedException {
-    if (System.nanoTime() - startedNanos < grace.toNanos()) {
+    if (grace.isPositive() && !parts.commits().clock().hasExpired(startedNanos, grace)) {
       pause(TICK);
       return;
     }

@@ -1,5 +1,6 @@
 package io.pika.node.compute;
 
+import io.pika.core.time.TimeoutClock;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.wal.Wal;
 import io.pika.proxy.protocol.Reply;
@@ -37,12 +38,14 @@ final class CommitQueue {
   private static final Reply.Err BEHIND = Reply
       .error("TRYAGAIN too many writes are waiting for the WAL; nothing was changed");
 
+  /** The lease is compared with {@code sinceNanos} in real time, but the deadline is a reading of the timeout clock. */
   private record Waiter(long position, long sinceNanos, long deadlineNanos, Followers.Kept then) {}
 
   private final LongSupplier logEnd;
   private final LongSupplier uncommittedBytes;
   private final Runnable wakeShipper;
   private final LongSupplier nanoTime;
+  private final TimeoutClock clock;
   private final Duration timeout;
   private List<Waiter> waiters = new ArrayList<>();
   /** A position of the node log. */
@@ -62,13 +65,18 @@ final class CommitQueue {
    * @param timeout after which a reply is replaced by an error; extended by the transfer time of the records before it
    */
   CommitQueue(LongSupplier logEnd, LongSupplier uncommittedBytes, Runnable wakeShipper, LongSupplier nanoTime,
-      Duration timeout) {
+      TimeoutClock clock, Duration timeout) {
     this.logEnd = logEnd;
     this.uncommittedBytes = uncommittedBytes;
     this.wakeShipper = wakeShipper;
     this.nanoTime = nanoTime;
+    this.clock = clock;
     this.timeout = timeout;
     this.leaseEndNanos = nanoTime.getAsLong();
+  }
+
+  TimeoutClock clock() {
+    return clock;
   }
 
   /** The time that a deadline allows for sending so many bytes to the WAL. */
@@ -113,7 +121,7 @@ final class CommitQueue {
         if (aborted) {
           error = ABORTED;
         } else if (mustWait(position)) {
-          long deadline = now + timeout.toNanos() + transferNanos(uncommittedBytes.getAsLong());
+          long deadline = clock.nanos() + timeout.toNanos() + transferNanos(uncommittedBytes.getAsLong());
           waiters.add(new Waiter(own(position), now, deadline, then));
           return;
         }
@@ -169,8 +177,8 @@ final class CommitQueue {
 
   /** Fails the replies that have waited too long, and returns their number. */
   int expire() {
-    long now = nanoTime.getAsLong();
-    List<Waiter> late = take(waiter -> waiter.deadlineNanos() - now <= 0);
+    long expiredUpTo = clock.nanos() - clock.extensionNanos();
+    List<Waiter> late = take(waiter -> waiter.deadlineNanos() - expiredUpTo <= 0);
     if (!late.isEmpty()) {
       settle(late, Reply.error("IOERR " + Objects.requireNonNullElse(outage, "no WAL quorum answered in time")
           + "; the outcome of a write is unknown"));

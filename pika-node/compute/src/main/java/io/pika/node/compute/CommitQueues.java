@@ -1,5 +1,6 @@
 package io.pika.node.compute;
 
+import io.pika.core.time.TimeoutClock;
 import io.pika.node.engine.spi.Followers;
 import io.pika.node.log.TableFrames;
 import io.pika.proxy.protocol.Reply;
@@ -26,18 +27,29 @@ public final class CommitQueues implements Followers {
 
   private final Map<Integer, Latest> tables = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
+  private final TimeoutClock clock;
   private final Duration timeout;
 
   /** Replies that wait for longer than the timeout are replaced by an error. */
   public CommitQueues(LongSupplier nanoTime, Duration timeout) {
+    this(nanoTime, TimeoutClock.of(nanoTime), timeout);
+  }
+
+  /** Leases are measured by {@code nanoTime}, and timeouts by the clock. */
+  public CommitQueues(LongSupplier nanoTime, TimeoutClock clock, Duration timeout) {
     this.nanoTime = nanoTime;
+    this.clock = clock;
     this.timeout = timeout;
+  }
+
+  TimeoutClock clock() {
+    return clock;
   }
 
   /** Starts the queue of an assignment, before it admits a command. */
   CommitQueue open(int table, TableFrames frames, int walMembers) {
     CommitQueue queue = new CommitQueue(frames::endPosition, frames::unshippedBytes, frames.signal()::tell,
-        nanoTime, timeout);
+        nanoTime, clock, timeout);
     Latest previous = tables.get(table);
     long from = previous != null && previous.queue.isSealed() ? previous.fromPosition : frames.endPosition();
     tables.put(table, new Latest(queue, from, walMembers / 2 + 1));

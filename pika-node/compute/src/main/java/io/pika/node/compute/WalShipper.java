@@ -117,8 +117,9 @@ final class WalShipper implements AutoCloseable {
 
   private void ship(ByteBuffer batch) throws WalException, InterruptedException {
     long firstTry = System.nanoTime();
-    long giveUpAt = firstTry + MAX_OUTAGE.toNanos() + CommitQueue.transferNanos(batch.remaining());
+    long outageFrom = commits.clock().nanos() + CommitQueue.transferNanos(batch.remaining());
     while (!stopped) {
+      boolean isLastTry = commits.clock().hasExpired(outageFrom, MAX_OUTAGE);
       long started = System.nanoTime();
       try {
         Wal.Extent extent = wal.append(writer, batch);
@@ -132,7 +133,7 @@ final class WalShipper implements AutoCloseable {
         }
         return;
       } catch (WalException error) {
-        if (error.kind() != WalException.Kind.UNAVAILABLE || started - giveUpAt > 0) {
+        if (error.kind() != WalException.Kind.UNAVAILABLE || isLastTry) {
           throw error;
         }
         commits.unavailable(String.valueOf(error.getMessage()));

@@ -2,6 +2,7 @@ package io.pika.node.compute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.time.TimeoutClock;
 import io.pika.node.wal.Wal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,10 +14,22 @@ class CommitQueueTest {
   private static final long LEASE = CommitQueue.LEASE.toNanos();
 
   private long now;
+  private long paused;
+  private long extension;
   private long logEnd;
   private final List<String> replies = new ArrayList<>();
   private final CommitQueue queue = new CommitQueue(() -> logEnd, () -> logEnd, () -> {}, () -> now,
-      Duration.ofSeconds(4));
+      new TimeoutClock() {
+        @Override
+        public long nanos() {
+          return now - paused;
+        }
+
+        @Override
+        public long extensionNanos() {
+          return extension;
+        }
+      }, Duration.ofSeconds(4));
 
   private void reply(String name, long position) {
     logEnd = Math.max(logEnd, position);
@@ -35,6 +48,30 @@ class CommitQueueTest {
 
     queue.commit(20, now, ROOM);
     assertThat(replies).containsExactly("read of another slot", "write", "read of it", "second write");
+  }
+
+  @Test
+  void aPauseEndsTheLeaseButRepliesWaitForItsRenewal() {
+    queue.commit(0, now, ROOM);
+    reply("write", 10);
+    paused = Duration.ofMinutes(1).toNanos();
+    now += paused;
+    reply("read", 0);
+    assertThat(queue.expire()).isZero();
+    assertThat(replies).isEmpty();
+
+    queue.commit(10, now, ROOM);
+    assertThat(replies).containsExactly("read", "write");
+  }
+
+  @Test
+  void starvationExtendsTheTimeoutOfRepliesThatWaitAlready() {
+    reply("write", 10);
+    extension = Duration.ofSeconds(6).toNanos();
+    now += Duration.ofSeconds(10).toNanos() - 1;
+    assertThat(queue.expire()).isZero();
+    now++;
+    assertThat(queue.expire()).isOne();
   }
 
   @Test

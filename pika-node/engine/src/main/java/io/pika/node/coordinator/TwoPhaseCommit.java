@@ -95,7 +95,7 @@ final class TwoPhaseCommit {
 
   /** Returns false if the outcome is unknown. The prepared slots then ask the primary themselves. */
   private boolean decide(Slot primary, Message.Decide decide, Reply reply) {
-    long startMs = node.timer().nowMs();
+    long startMs = node.timer().realMs();
     Delivery first = calls.await(
         home == null ? calls.send(primary.slot(), decide, timeoutMs) : home.decide(decide, reply), timeoutMs);
     Delivery outcome = first;
@@ -106,7 +106,7 @@ final class TwoPhaseCommit {
           timeoutMs);
     }
     if (first == Delivery.Unanswered.REFUSED
-        || (outcome.is(Response.ABORTED) && node.timer().nowMs() - startMs < MAX_DECISION_MS)) {
+        || (outcome.is(Response.ABORTED) && node.timer().realMs() - startMs < MAX_DECISION_MS)) {
       throw AbortException.of(primary.slot(), first);
     }
     return outcome.is(Response.COMMITTED);

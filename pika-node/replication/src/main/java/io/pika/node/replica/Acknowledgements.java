@@ -235,7 +235,7 @@ public final class Acknowledgements implements Followers, Topology.Listener {
     if (here.lackingSinceMs < 0) {
       here.lackingSinceMs = nowMs;
     }
-    return nowMs - here.lackingSinceMs >= timeout.get().toMillis();
+    return timer.hasExpired(here.lackingSinceMs + timeout.get().toMillis());
   }
 
   private Reply.Err refusal(int needed, int there) {
@@ -402,7 +402,7 @@ public final class Acknowledgements implements Followers, Topology.Listener {
       ready.add(() -> here.kept = Math.max(here.kept, kept));
     }
     for (Wait first = here.waits.peek(); first != null
-        && first.deadlineMs() <= nowMs; first = here.waits.peek()) {
+        && first.deadlineMs() <= nowMs - timer.extensionMs(); first = here.waits.peek()) {
       here.waits.remove();
       late.increment();
       tell(first, unknown(needed, followersAt(range, slot, first.position())));
@@ -429,7 +429,7 @@ public final class Acknowledgements implements Followers, Topology.Listener {
           ? needed(table, range)
           : Math.min(each.followers, range.counting() - 1);
       if (keptUpTo(range, slot, needed) < each.wait.position()) {
-        if (each.wait.deadlineMs() > nowMs) {
+        if (each.wait.deadlineMs() > nowMs - (each.followers == AS_TABLE_ASKS ? timer.extensionMs() : 0)) {
           return false;
         }
         late.add(each.followers == AS_TABLE_ASKS ? 1 : 0);

@@ -11,6 +11,7 @@ import io.pika.core.rpc.WalExecuteRequest;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalServiceGrpc;
 import io.pika.core.rpc.WalServiceGrpc.WalServiceStub;
+import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.ServiceChannels;
 import io.pika.node.wal.WalException;
@@ -34,16 +35,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers a request to a group's leader. It goes to the last known leader first. If that one refuses or is slow, the request is hedged
  * to all other members in rounds, so a paused leader costs no more than the election of its successor. A command takes the append stream
- * for its first attempt, if one is open; all other attempts use gRPC. Thread-safe.
+ * for its first attempt, if one is open; all other attempts use gRPC. On a starved machine it waits longer and hedges less often,
+ * because every attempt adds load. Thread-safe.
  */
 final class LeaderCalls {
   private static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** The hedging intervals grow by this fraction of the timeout extension. */
+  private static final int EXTENSION_DIVISOR = 8;
 
   private final int group;
   private final Topology topology;
   private final ServiceChannels channels;
   private final LeaderStream stream;
+  private final TimeoutClock clock;
   /** Node id; 0 if unknown. */
   private volatile int leader;
 
@@ -55,27 +60,39 @@ final class LeaderCalls {
   /** @param reply null if the node was not reached */
   private record Outcome(int node, @Nullable WalReply reply, String detail) {}
 
-  LeaderCalls(int group, Topology topology, ServiceChannels channels, LeaderStream stream) {
+  LeaderCalls(int group, Topology topology, ServiceChannels channels, LeaderStream stream, TimeoutClock clock) {
     this.group = group;
     this.topology = topology;
     this.channels = channels;
     this.stream = stream;
+    this.clock = clock;
   }
 
   /** An attempt on the append stream that was refused or is slow. */
   private record Streamed(int node, AppendStream.Call call) {}
 
+  /** A timeout that began at a reading of the clock. */
+  private record Deadline(long startedNanos, Duration timeout) {}
+
+  private long remainingNanos(Deadline deadline) {
+    return clock.remainingNanos(deadline.startedNanos, deadline.timeout);
+  }
+
+  private long stretch(long intervalNanos) {
+    return intervalNanos + clock.extensionNanos() / EXTENSION_DIVISOR;
+  }
+
   /** The request may share a buffer of the caller, which is not read after the return. A hot path. */
   WalReply execute(WalExecuteRequest request, Duration timeout) throws WalException {
-    long started = System.nanoTime();
-    long deadline = started + timeout.toNanos();
+    Deadline deadline = new Deadline(clock.nanos(), timeout);
     int known = leader;
     AppendStream open = stream.to(known);
     if (open == null) {
       return call(overGrpc(request), null, deadline);
     }
-    try (AppendStream.Call call = open.send(request, started + HEDGE_NANOS)) {
-      WalReply reply = call.await(started + HEDGE_NANOS);
+    long hedgeAt = System.nanoTime() + stretch(HEDGE_NANOS);
+    try (AppendStream.Call call = open.send(request, hedgeAt)) {
+      WalReply reply = call.await(hedgeAt);
       return reply != null && reply.getStatus() != WalReply.Status.UNAVAILABLE
           ? reply
           : call(overGrpc(request), new Streamed(known, call), deadline);
@@ -104,10 +121,10 @@ final class LeaderCalls {
   }
 
   WalReply call(Request request, Duration timeout) throws WalException {
-    return call(request, null, System.nanoTime() + timeout.toNanos());
+    return call(request, null, new Deadline(clock.nanos(), timeout));
   }
 
-  private WalReply call(Request request, @Nullable Streamed first, long deadline) throws WalException {
+  private WalReply call(Request request, @Nullable Streamed first, Deadline deadline) throws WalException {
     // Closing the context cancels the attempts that are still open, which enforces the deadline without a timer.
     try (Context.CancellableContext context = Context.ROOT.withCancellation()) {
       return new Attempts(request, context).run(first, deadline);
@@ -141,21 +158,22 @@ final class LeaderCalls {
       this.context = context;
     }
 
-    WalReply run(@Nullable Streamed first, long deadline) throws WalException, InterruptedException {
+    WalReply run(@Nullable Streamed first, Deadline deadline) throws WalException, InterruptedException {
       long nextRound = System.nanoTime();
       int known = leader;
       if (first != null) {
-        adopt(first, deadline);
+        adopt(first, System.nanoTime() + remainingNanos(deadline));
       } else if (known != 0) {
         send(known);
-        nextRound += HEDGE_NANOS;
+        nextRound += stretch(HEDGE_NANOS);
       }
-      for (long now = System.nanoTime(); now - deadline < 0; now = System.nanoTime()) {
-        Outcome outcome = outcomes.poll(Math.min(nextRound - now, deadline - now), TimeUnit.NANOSECONDS);
+      for (long left = remainingNanos(deadline); left > 0; left = remainingNanos(deadline)) {
+        long now = System.nanoTime();
+        Outcome outcome = outcomes.poll(Math.min(nextRound - now, left), TimeUnit.NANOSECONDS);
         if (outcome == null) {
           candidates.addAll(members());
           candidates.forEach(this::send);
-          nextRound = System.nanoTime() + ROUND_NANOS;
+          nextRound = System.nanoTime() + stretch(ROUND_NANOS);
           continue;
         }
         WalReply reply = outcome.reply();

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.pika.core.time.PauseMonitor;
 import io.pika.node.server.stats.Counters;
 import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
@@ -33,6 +34,7 @@ final class NodeMetrics implements AutoCloseable {
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
+    PauseMonitor.system().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     ManagementFactory.getGarbageCollectorMXBeans().forEach(this::pauses);
   }

@@ -17,13 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Lets out what batches came to when what they saw is safe: in this node's log, where the table asks for it at followers too, and
- * all the time under one lease. Until then nobody is told anything, not even of what was only read.
+ * under a lease, for whose renewal it waits if need be. Until then nobody is told anything, not even of what was only read.
  */
 public final class DelayedReplies {
   private static final Logger LOG = LoggerFactory.getLogger(DelayedReplies.class);
@@ -75,15 +76,15 @@ public final class DelayedReplies {
       }
       Reply.Err unknown = failure == null ? null : SlotExecutor.misconf(failure);
       announce(executed.announcements(), failure);
-      boolean led = leadership.holds(executed.lease());
       @Nullable Reply[] replies = executed.replies();
       for (int i = 0; i < replies.length; i++) {
         Reply reply = replies[i];
         if (reply != null && reply != BlockedClients.PARKED) {
-          answer(tasks.get(i), reply, unknown, led);
+          answer(tasks.get(i), reply, unknown, executed.lease());
         }
       }
-      executed.served().forEach(waiter -> answer(waiter.task, BlockedClients.reply(waiter), unknown, led));
+      executed.served().forEach(waiter -> answer(waiter.task, BlockedClients.reply(waiter), unknown,
+          executed.lease()));
     });
   }
 
@@ -117,12 +118,16 @@ public final class DelayedReplies {
     followers.whenKept(table, slot, slot, epoch, position, then);
   }
 
-  /** The last step. Null if the lease was held since the commands ran, or none of the slots needs one. */
-  public Reply.@Nullable Err leaseError(long lease, int table, int... slots) {
-    return leadership.holds(lease)
-        || Arrays.stream(slots).noneMatch(slot -> leadership.needsLease(table, slot))
+  /** The last step. If the lease has run out since the commands ran, its renewal tells whether the slots are still led here. */
+  public void whenLeased(long lease, int table, int[] slots, Followers.Kept then) {
+    if (leadership.holds(lease) || Arrays.stream(slots).noneMatch(slot -> leadership.needsLease(table, slot))) {
+      then.settled(null);
+      return;
+    }
+    leadership.whenRenewed(() -> then.settled(Arrays.stream(slots)
+        .allMatch(slot -> !leadership.needsLease(table, slot) || leadership.hasLedSince(lease, table, slot))
             ? null
-            : SlotExecutor.NO_LEASE;
+            : SlotExecutor.NO_LEASE));
   }
 
   /** What followers need not have is told at once, whoever shares a batch with it. */
@@ -154,21 +159,24 @@ public final class DelayedReplies {
     if (unknown == null) {
       announce(share.announcements, null);
     }
-    boolean led = leadership.holds(lease);
     for (int i = 0; i < share.replies.size(); i++) {
-      answer(share.tasks.get(i), share.replies.get(i), unknown, led);
+      answer(share.tasks.get(i), share.replies.get(i), unknown, lease);
     }
   }
 
-  /** @param led false: the lease has run out since it ran; by now another node may have done other things */
-  private void answer(SlotTask task, Reply reply, Reply.@Nullable Err unknown, boolean led) {
-    Reply.Err instead = unknown != null || led || !leadership.needsLease(task.table(), task.slot())
-        ? unknown
-        : SlotExecutor.NO_LEASE;
+  private void answer(SlotTask task, Reply reply, Reply.@Nullable Err unknown, long lease) {
+    if (unknown != null || leadership.holds(lease)) {
+      deliver(task, reply, unknown);
+    } else {
+      whenLeased(lease, task.table(), new int[] {task.slot()}, lost -> deliver(task, reply, lost));
+    }
+  }
+
+  private static void deliver(SlotTask task, Reply reply, Reply.@Nullable Err instead) {
     if (instead != null) {
       reply.release();
     }
-    tellOne(task, instead == null ? reply : instead);
+    tellOne(task, instead == null ? reply : instead.forCommand(task.request().command()));
   }
 
   /** What was announced in one slot. */
@@ -208,9 +216,9 @@ public final class DelayedReplies {
         task.reply().done(SlotExecutor.misconf(failure));
       } else if (followers.areAsked()) {
         followers.whenKept(task.table(), task.from(), task.to(), task.epoch(), position,
-            unknown -> task.reply().done(unknown == null ? underLease(task, reply, lease) : unknown));
+            unknown -> answer(task, reply, unknown, lease));
       } else {
-        task.reply().done(underLease(task, reply, lease));
+        answer(task, reply, null, lease);
       }
     });
   }
@@ -236,13 +244,19 @@ public final class DelayedReplies {
     }
   }
 
-  private Reply underLease(RangeTask task, Reply reply, long lease) {
-    // The position was read after the command ran, so a later activation of the table may have confirmed it.
-    if (followers.isSharedLog()
+  private void answer(RangeTask task, Reply reply, Reply.@Nullable Err unknown, long lease) {
+    if (unknown != null) {
+      task.reply().done(unknown);
+    } else if (followers.isSharedLog()
         && leadership.check(task.table(), task.from(), task.epoch()) == Verdict.WRONG_EPOCH) {
-      return SlotExecutor.NO_LEASE;
+      // The position was read after the command ran, so a later activation of the table may have confirmed it.
+      task.reply().done(SlotExecutor.NO_LEASE);
+    } else if (leadership.holds(lease)) {
+      task.reply().done(reply);
+    } else {
+      whenLeased(lease, task.table(), IntStream.rangeClosed(task.from(), task.to()).toArray(),
+          lost -> task.reply().done(Objects.requireNonNullElse(lost, reply)));
     }
-    return Objects.requireNonNullElse(leaseError(lease, task.table(), task.from()), reply);
   }
 
   /** One receiver that fails does not take the others' replies with it. */

@@ -119,7 +119,8 @@ public final class FastPathBatch {
     Reply.Err own = pending == null
         ? null
         : pending.error(command == 0 ? 0 : rowEnds[command - 1], rowEnds[command]);
-    return own == null ? sharedError : own;
+    Reply.Err error = own == null ? sharedError : own;
+    return error == null ? null : error.forCommand(commands[command]);
   }
 
   /**

@@ -352,8 +352,8 @@ public final class FastPathExecutor implements FastPath {
       return;
     }
     DelayedReplies answers = general.answers();
-    Runnable committed = () -> then
-        .accept(streak.settle(answers.leaseError(streak.lease, streak.table(), streak.slots)));
+    Runnable committed = () -> answers.whenLeased(streak.lease, streak.table(), streak.slots,
+        lost -> then.accept(streak.settle(lost)));
     answers.whenLogged(streak.position, error -> {
       if (error != null) {
         then.accept(streak.settle(error));

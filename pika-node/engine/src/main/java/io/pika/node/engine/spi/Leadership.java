@@ -10,6 +10,16 @@ public interface Leadership {
   /** Whether that lease has been held all the time since its number was read: what was done meanwhile, was done under it. */
   boolean holds(long lease);
 
+  /** Calls back on any thread, once the node holds a lease again or has waited for too long. Not under slot locks. */
+  default void whenRenewed(Runnable then) {
+    then.run();
+  }
+
+  /** Whether the node holds a lease now, and nobody else has led the slot since that lease's number was read. */
+  default boolean hasLedSince(long lease, int table, int slot) {
+    return holds(lease);
+  }
+
   /** Whether what was done in the slot may be told only if it was done under a lease. */
   boolean needsLease(int table, int slot);
 

@@ -347,7 +347,7 @@ class SlotExecutorTest {
     };
     engine.executor().run(List.of(engine.task(1, pauses,
         new EngineBench.Told(0, (number, text) -> told.add(text)), "GET", "a")));
-    assertThat(told).containsExactly("-" + SlotExecutor.NO_LEASE.text());
+    assertThat(told).containsExactly("-IOERR the node's lease expired while this command ran");
     assertThat(engine.run(engine.get(1, "a"))).containsExactly("0 " + Reply.NIL);
   }
 

@@ -167,11 +167,12 @@ class FastPathCommitTest {
 
   @Test
   void theLeaseMustOutlastTheWait() throws LogException {
-    List<String> replies = send("SET a 1");
+    List<String> replies = send("SET a 1", "GET a");
     engine.lease++;
     followers.settle(1, null);
 
-    assertThat(replies).containsExactly("-" + SlotExecutor.NO_LEASE.text());
+    assertThat(replies).containsExactly("-" + SlotExecutor.NO_LEASE.text(),
+        "-IOERR the node's lease expired while this command ran");
   }
 
   @Test

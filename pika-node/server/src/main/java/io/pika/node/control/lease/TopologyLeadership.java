@@ -3,6 +3,7 @@ package io.pika.node.control.lease;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.engine.spi.Verdict;
@@ -13,10 +14,15 @@ import org.jspecify.annotations.Nullable;
  * can have its data. Any thread; a hot path.
  */
 public final class TopologyLeadership implements Leadership {
+  /** The engine's lease numbers hold the number of the {@link Lease} above a topology version. */
+  private static final int VERSION_BITS = 32;
+  private static final long VERSION_MASK = (1L << VERSION_BITS) - 1;
+
   private final Topology topology;
   private final Lease lease;
   private final EpochFences promises;
   private final PausedSlots holds = new PausedSlots();
+  private final LeaseWaiters waiters;
   private final int self;
   private volatile @Nullable RaftTerms raft;
 
@@ -24,6 +30,7 @@ public final class TopologyLeadership implements Leadership {
   public TopologyLeadership(Topology topology, Lease lease, EpochFences promises, int self) {
     this.topology = topology;
     this.lease = lease;
+    this.waiters = new LeaseWaiters(lease, TimeoutClock.system());
     this.promises = promises;
     topology.listen(change -> change.removedTables().forEach(promises::forget));
     this.self = self;
@@ -60,12 +67,28 @@ public final class TopologyLeadership implements Leadership {
 
   @Override
   public long lease() {
-    return lease.number();
+    return lease.number() << VERSION_BITS | (topology.version() & VERSION_MASK);
   }
 
   @Override
   public boolean holds(long number) {
-    return lease.isHeld(number);
+    return lease.isHeld(number >>> VERSION_BITS);
+  }
+
+  @Override
+  public void whenRenewed(Runnable then) {
+    waiters.add(then);
+  }
+
+  /** The manager renews the lease of a deposed leader only after that has learned of its successor, or has fenced itself. */
+  @Override
+  public boolean hasLedSince(long number, int table, int slot) {
+    if (!lease.isHeld()) {
+      return false;
+    }
+    SlotRange range = range(table, slot);
+    return range != null && range.leader() == self && range.since() <= (number & VERSION_MASK)
+        && isMine(table, slot, range);
   }
 
   /** Whether this node has a lease now. */

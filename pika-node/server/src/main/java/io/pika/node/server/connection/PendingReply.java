@@ -51,8 +51,9 @@ public final class PendingReply implements ReplySink {
       answer.release();
       throw new IllegalStateException("two replies to one " + request);
     }
-    reply = answer;
-    heard.replied(answer);
+    Reply told = answer instanceof Reply.Err error ? error.forCommand(request.command()) : answer;
+    reply = told;
+    heard.replied(told);
   }
 
   /** The reply to a command that runs as a part of this one. */

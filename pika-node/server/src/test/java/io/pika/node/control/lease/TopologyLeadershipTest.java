@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.engine.spi.Verdict;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +61,43 @@ class TopologyLeadershipTest {
     nowNanos += TimeUnit.MILLISECONDS.toNanos(100);
     assertThat(leadership.check(SHARED, 0, 1)).isEqualTo(Verdict.NOT_LEADER);
     assertThat(leadership.check(ALONE, 0, 1)).isEqualTo(Verdict.LEADS);
+  }
+
+  @Test
+  void aRenewalConfirmsWhatRanBeforeAPauseUnlessTheSlotWasLedElsewhere() {
+    version = 10;
+    told(shared(1, SELF, 10));
+    lease(100);
+    long before = leadership.lease();
+    assertThat(leadership.holds(before)).isTrue();
+    nowNanos += TimeUnit.MINUTES.toNanos(1);
+    assertThat(leadership.hasLedSince(before, SHARED, 0)).isFalse();
+
+    lease(100);
+    assertThat(leadership.holds(before)).isFalse();
+    assertThat(leadership.hasLedSince(before, SHARED, 0)).isTrue();
+
+    assertThat(promises.promise(SHARED, 4, 0, 2)).isTrue();
+    assertThat(leadership.hasLedSince(before, SHARED, 0)).as("fenced").isFalse();
+    told(shared(2, 2, version + 1));
+    assertThat(leadership.hasLedSince(before, SHARED, 1)).as("led elsewhere").isFalse();
+    told(shared(3, SELF, version + 1));
+    assertThat(leadership.hasLedSince(before, SHARED, 1)).as("led here again").isFalse();
+  }
+
+  @Test
+  void repliesWaitForARenewalUntilTheirTimeout() {
+    AtomicLong clock = new AtomicLong();
+    LeaseWaiters waiters = new LeaseWaiters(lease, TimeoutClock.of(clock::get));
+    CompletableFuture<Long> timedOut = new CompletableFuture<>();
+    waiters.add(() -> timedOut.complete(clock.get()));
+    clock.set(LeaseWaiters.TIMEOUT.toNanos());
+    assertThat(timedOut).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(clock.get());
+
+    CompletableFuture<Boolean> held = new CompletableFuture<>();
+    waiters.add(() -> held.complete(lease.isHeld()));
+    lease(100);
+    assertThat(held).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(true);
   }
 
   @Test
