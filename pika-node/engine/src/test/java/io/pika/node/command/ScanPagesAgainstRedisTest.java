@@ -7,6 +7,7 @@ import io.pika.node.command.args.Limits;
 import io.pika.node.type.InMemoryKeySpace;
 import io.pika.proxy.protocol.Reply;
 import io.pika.testkit.differential.Call;
+import io.pika.testkit.redis.CurrentServer;
 import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** HSCAN, SSCAN and ZSCAN ignore COUNT for the same collections as a redis-server, on both sides of each threshold. */
+/** HSCAN, SSCAN and ZSCAN ignore COUNT for the same collections as Redis 8.8, on both sides of each threshold. */
 class ScanPagesAgainstRedisTest {
   private static final int COUNT = 20;
 
@@ -33,8 +34,8 @@ class ScanPagesAgainstRedisTest {
 
   @BeforeAll
   static void startRedis() {
-    assumeTrue(RedisServer.program().isPresent(), "redis-server is not installed");
-    redis = RedisServer.start(directory);
+    assumeTrue(CurrentServer.REDIS.program().isPresent(), "Redis 8.8 is not installed");
+    redis = CurrentServer.REDIS.start(directory);
   }
 
   @AfterAll
@@ -55,8 +56,9 @@ class ScanPagesAgainstRedisTest {
       HSET, HSCAN, 513, f%d v
       SADD, SSCAN, 512, %d
       SADD, SSCAN, 513, %d
-      SADD, SSCAN,  72, %04d
-      SADD, SSCAN,  72, m%d
+      SADD, SSCAN, 200, %04d
+      SADD, SSCAN, 128, %064d
+      SADD, SSCAN, 129, m%d
       SADD, SSCAN,  72, %065d
       ZADD, ZSCAN, 128, 1 %064d
       ZADD, ZSCAN, 129, 1 m%d

@@ -36,6 +36,8 @@ public final class Sets {
   private static final int RANDOM_STEPS = 16;
   /** Redis keeps no more numbers sorted. */
   private static final int NUMBERS_MAX = 512;
+  private static final int LISTPACK_MEMBERS = 128;
+  private static final int LISTPACK_MEMBER_BYTES = 64;
 
   private Sets() {}
 
@@ -193,7 +195,7 @@ public final class Sets {
     if (set == null || cursor < 0 || cursor >= HASHES) {
       return 0;
     }
-    PageBudget left = cursor == 0 ? budget.forFirstPage(set.size(), () -> isOfNumbers(keys, key)) : budget;
+    PageBudget left = cursor == 0 ? budget.forFirstPage(set.size(), () -> isOfNumbers(keys, key) || fitsListpack(set)) : budget;
     long last = -1;
     try (ElementWalk walk = set.elements().walk(MemberHash.from(cursor), null)) {
       while (walk.next()) {
@@ -358,6 +360,21 @@ public final class Sets {
     try (ElementWalk walk = set.elements().walk(Elements.FROM_START, null)) {
       while (walk.next()) {
         if (!Numbers.isLong(MemberHash.member(walk.name()))) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Whether Redis 7.2 and later would keep it as a listpack. Programs rely on scanning such a set in one call. */
+  private static boolean fitsListpack(CollectionKey set) {
+    if (set.size() > LISTPACK_MEMBERS) {
+      return false;
+    }
+    try (ElementWalk walk = set.elements().walk(Elements.FROM_START, null)) {
+      while (walk.next()) {
+        if (MemberHash.member(walk.name()).length > LISTPACK_MEMBER_BYTES) {
           return false;
         }
       }

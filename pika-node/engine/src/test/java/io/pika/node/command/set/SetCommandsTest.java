@@ -26,7 +26,16 @@ class SetCommandsTest {
       CommandHandlers.create(new Limits(() -> 1 << 20, 64 << 20), new Random(1)));
 
   @Test
-  void onlySmallSetsOfIntegersComeInOnePage() {
+  void smallSetsComeInOnePage() {
+    fill(128);
+    assertThat(scan("0", "COUNT", "1").members).hasSize(128);
+    run("SREM", "s", "m0");
+    run("SADD", "s", "m".repeat(65));
+    assertThat(scan("0", "COUNT", "20").members).hasSize(20);
+  }
+
+  @Test
+  void largerSetsComeInOnePageOnlyIfTheyHoldIntegers() {
     for (int i = 1; i < 512; i++) {
       run("SADD", "s", Integer.toString(i));
     }
