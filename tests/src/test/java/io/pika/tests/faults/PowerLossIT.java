@@ -2,6 +2,7 @@ package io.pika.tests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.testkit.disk.LoopDisk;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.wire.RespConnection;

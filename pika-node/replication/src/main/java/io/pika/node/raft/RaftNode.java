@@ -35,7 +35,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -217,19 +216,17 @@ public final class RaftNode implements RaftTerms, MeterBinder, AutoCloseable {
     return groups.values().stream().map(GroupRunner::report).toList();
   }
 
-  /** For the node's alert. The groups share a disk, so one of them speaks for all. Never blocks. */
-  public List<String> problems() {
-    return groups.values().stream().flatMap(runner -> Stream.of(runner.stall())
-        .filter(stall -> !stall.isEmpty()).map(stall -> "raft group " + runner.group().id() + ": " + stall))
-        .limit(1).toList();
-  }
-
-  /** Adds the members, and the followers that lag in the form that binlog tables use. */
+  /** Adds the members, a stalled disk, and the followers that lag in the form that binlog tables use. */
   public void report(HeartbeatRequest.Builder heartbeat) {
     Map<Integer, TableReplicas.Builder> tables = new TreeMap<>();
     for (GroupRunner runner : groups.values()) {
       RaftMemberReport report = runner.report();
       heartbeat.addRaftMembers(report);
+      String stall = runner.stall();
+      // The groups share a disk, so one of them speaks for all.
+      if (!stall.isEmpty() && heartbeat.getTrouble().isEmpty()) {
+        heartbeat.setTrouble("raft group " + report.getGroup() + ": " + stall);
+      }
       for (GroupLayout.Part part : runner.layout().parts()) {
         SlotRange range = part.range();
         if (range.leader() == options.self()) {

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -301,12 +302,14 @@ public final class Membership implements AutoCloseable {
     HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder().setMaxFeatureLevel(FeatureLevel.MAX);
     roleStatus.accept(heartbeat);
     lifecycle.report(heartbeat);
+    String troubles = Stream.of(report.trouble(), heartbeat.getTrouble()).filter(text -> !text.isEmpty())
+        .collect(Collectors.joining("; "));
     return heartbeat.setClusterId(identity.clusterId()).setNodeId(identity.nodeId())
         .setStoreId(identity.storeId()).setAppliedVersion(version).setSeen(seen())
         .setSweptVersion(facts.sweptVersion()).setKeys(report.keys())
         .setDiskUsedBytes(report.diskUsedBytes()).setDiskFreeBytes(report.diskFreeBytes())
         .setMemoryUsedBytes(report.memoryUsedBytes()).setOperations(report.operations())
-        .setConnections(report.connections()).setStartedAtMs(startedAtMs).setTrouble(report.trouble())
+        .setConnections(report.connections()).setStartedAtMs(startedAtMs).setTrouble(troubles)
         .addAllReplicas(report.replicas()).setLoad(report.load()).addAllSizes(report.sizes())
         .addAllLetGo(facts.letGo()).setServes(report.serves())
         .addAllPurgedTables(facts.purgedTables()).build();

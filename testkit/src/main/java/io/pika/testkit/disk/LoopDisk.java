@@ -1,4 +1,4 @@
-package io.pika.tests.faults;
+package io.pika.testkit.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** An ext4 file system in an image file. What has not been synced is only in the page cache, so a copy of the image lacks it. Needs root. */
-final class LoopDisk implements AutoCloseable {
+public final class LoopDisk implements AutoCloseable {
   private final Path directory;
 
   private LoopDisk(Path directory) {
@@ -15,7 +15,7 @@ final class LoopDisk implements AutoCloseable {
   }
 
   /** Skips the test if this machine cannot mount one. */
-  static LoopDisk create(Path directory) throws IOException, InterruptedException {
+  public static LoopDisk create(Path directory) throws IOException {
     LoopDisk disk = new LoopDisk(directory);
     assumeTrue(
         disk.run("mkdir disk; truncate -s 4G image; mkfs.ext4 -q -J size=16 image; mount -o loop image disk"),
@@ -23,12 +23,12 @@ final class LoopDisk implements AutoCloseable {
     return disk;
   }
 
-  Path root() {
+  public Path root() {
     return directory.resolve("disk");
   }
 
   /** Discards all writes that have not reached the device. No process may have a file open. */
-  void losePower() throws IOException, InterruptedException {
+  public void losePower() throws IOException {
     // Repeats the copy if background writeback has changed the image meanwhile.
     assertThat(
         run("""
@@ -37,15 +37,34 @@ final class LoopDisk implements AutoCloseable {
         .isTrue();
   }
 
-  private boolean run(String script) throws IOException, InterruptedException {
+  /** Ends a stall. */
+  public interface Stall extends AutoCloseable {
+    @Override
+    void close() throws IOException;
+  }
+
+  /** Blocks every write to this file system in the kernel. The stall also ends with this JVM, since a blocked process cannot be killed. */
+  public Stall stall() throws IOException {
+    // Without the mount, fsfreeze would freeze the file system that the directory is on.
+    Process shell = new ProcessBuilder("setsid", "sh", "-ec",
+        "mountpoint -q disk; fsfreeze -f disk; echo frozen; read -r line || true; fsfreeze -u disk")
+        .directory(directory.toFile()).redirectErrorStream(true).start();
+    assertThat(shell.inputReader().readLine()).isEqualTo("frozen");
+    return () -> {
+      shell.getOutputStream().close();
+      assertThat(shell.onExit().join().exitValue()).as("exit code of fsfreeze").isZero();
+    };
+  }
+
+  private boolean run(String script) throws IOException {
     Process shell = new ProcessBuilder("timeout", "120", "sh", "-ec", script).directory(directory.toFile())
         .redirectErrorStream(true).start();
     shell.getInputStream().transferTo(System.out);
-    return shell.waitFor() == 0;
+    return shell.onExit().join().exitValue() == 0;
   }
 
   @Override
-  public void close() throws IOException, InterruptedException {
+  public void close() throws IOException {
     assertThat(run("umount disk")).isTrue();
   }
 }
