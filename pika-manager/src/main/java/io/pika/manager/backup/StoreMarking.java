@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class StoreMarking implements Workers.Work<String> {
   private static final Logger LOG = LoggerFactory.getLogger(StoreMarking.class);
   private static final Duration NODE_POLL = Duration.ofMillis(200);
+  /** For nodes that are starting. */
+  private static final Duration NODE_WAIT = Duration.ofSeconds(10);
   /** Of tables, and of backups. Several, so that one damaged table does not disqualify the store. */
   private static final int MAX_USED_PREFIXES = 8;
 
@@ -87,7 +89,8 @@ public final class StoreMarking implements Workers.Work<String> {
 
   /** Polls faster than a failed attempt is repeated, so that a new cluster is marked before its first table. */
   private List<Integer> awaitNodesWithStore(Term term, BackupNodes nodes) throws InterruptedException {
-    while (candidates(term).findAny().isPresent()) {
+    long deadline = System.nanoTime() + NODE_WAIT.toNanos();
+    while (candidates(term).findAny().isPresent() && System.nanoTime() - deadline < 0) {
       List<Integer> found = new ArrayList<>();
       for (NodeRecord node : candidates(term).filter(each -> isAlive(term, each)).toList()) {
         BackupAnswer answer = nodes.poll(node.id(), BackupOrder.getDefaultInstance());
@@ -131,20 +134,20 @@ public final class StoreMarking implements Workers.Work<String> {
   public static Optional<String> markReplacement(Term term) throws InterruptedException {
     BackupNodes nodes = BackupNodes.forRequest(term);
     String current = term.state().config().objectStoreId();
-    List<NodeRecord> alive = users(term).filter(node -> isAlive(term, node)).toList();
-    for (NodeRecord node : current.isEmpty() ? List.<NodeRecord>of() : alive) {
-      if (nodes.on(node.id(), BackupOrder.newBuilder().setFindMarker(current)).getHasMarker()) {
+    List<Integer> withStore = new StoreMarking().awaitNodesWithStore(term, nodes);
+    for (int node : withStore) {
+      if (!current.isEmpty() && nodes.on(node, BackupOrder.newBuilder().setFindMarker(current)).getHasMarker()) {
         return Optional.empty();
       }
     }
     String error = "no node with an object store is running";
-    for (NodeRecord node : alive) {
+    for (int node : withStore) {
       MarkStore mark = newMarker().setUnconditional(true).build();
-      BackupAnswer answer = nodes.on(node.id(), BackupOrder.newBuilder().setMarkStore(mark));
+      BackupAnswer answer = nodes.on(node, BackupOrder.newBuilder().setMarkStore(mark));
       if (answer.getState() == State.DONE) {
         return Optional.of(mark.getStoreId());
       }
-      error = answer.getState() == State.NO_OBJECT_STORE ? error : BackupNodes.describe(node.id(), answer);
+      error = BackupNodes.describe(node, answer);
     }
     throw NodeChannels.unavailable(error);
   }

@@ -19,8 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class GuardedObjectStore implements ObjectStore {
   private static final String CAUSES = "the volume is not mounted, object-store names the wrong bucket, prefix or directory, "
-      + "or the store was emptied. Mount the volume or correct the setting";
-  private static final String ACCEPT = "; if the store is lost, run ./pika object-store accept";
+      + "or the store was emptied. Mount the volume or correct the setting; if the store is lost, run ./pika object-store accept";
 
   /** Finds out where a cluster without a marker has written. */
   public interface Witness {
@@ -206,8 +205,7 @@ public final class GuardedObjectStore implements ObjectStore {
     }
     if (directoryWasWritten || directory.wasEverWritten()) {
       directoryWasWritten = true;
-      return request.send(directory.anchoredAt(
-          new Anchor(DirectoryObjectStore.INCOMING, () -> refusal("its files are gone: " + CAUSES))));
+      return request.send(directory.anchoredAt(new Anchor(DirectoryObjectStore.INCOMING, this::filesGone)));
     }
     T result = request.send(store);
     if (directory.wasEverWritten()) {
@@ -218,20 +216,33 @@ public final class GuardedObjectStore implements ObjectStore {
 
   private void checkRecognized() throws ObjectStoreException {
     if (!missingPrefixes.isEmpty()) {
-      requireObjects(missingPrefixes, ACCEPT);
+      requireObjects(missingPrefixes);
       missingPrefixes = List.of();
     }
     if (!recognized) {
       if (!hasObjectsUnderAny(List.of(clusterId + "/"))) {
-        requireObjects(witness.usedPrefixes(), "");
+        requireUsedDirectory();
+        requireObjects(witness.usedPrefixes());
       }
       recognized = true;
     }
   }
 
-  private void requireObjects(List<String> prefixes, String remedy) throws ObjectStoreException {
+  /** Even if nothing has been uploaded, storage servers probe the directory before any table wakes. */
+  private void requireUsedDirectory() throws ObjectStoreException {
+    if (store instanceof DirectoryObjectStore directory && !directory.wasEverWritten()
+        && topology.tables().stream().anyMatch(table -> table.isServerless() && table.maxEpoch() > 1)) {
+      throw filesGone();
+    }
+  }
+
+  private ObjectStoreException filesGone() {
+    return refusal("its files are gone: " + CAUSES);
+  }
+
+  private void requireObjects(List<String> prefixes) throws ObjectStoreException {
     if (!prefixes.isEmpty() && !hasObjectsUnderAny(prefixes)) {
-      throw refusal("it lacks this cluster's objects: " + CAUSES + remedy);
+      throw refusal("it lacks this cluster's objects: " + CAUSES);
     }
   }
 
@@ -245,7 +256,7 @@ public final class GuardedObjectStore implements ObjectStore {
   }
 
   private ObjectStoreException markerMissing(String storeId) {
-    return refusal("it lacks this cluster's marker: " + CAUSES + ACCEPT + " (GET "
+    return refusal("it lacks this cluster's marker: " + CAUSES + " (GET "
         + new StoreMarker(clusterId, storeId).key() + ")");
   }
 

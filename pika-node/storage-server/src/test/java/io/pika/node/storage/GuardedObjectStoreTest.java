@@ -258,7 +258,7 @@ class GuardedObjectStoreTest {
   }
 
   @Test
-  void withoutAMarkerANewProcessLooksForATableThatWasUploaded() throws Exception {
+  void withoutAMarkerANewProcessLooksForTracesOfTheClustersTables() throws Exception {
     configure(FeatureLevel.SERVERLESS, "");
     ModelTable table = new ModelTable(1, wal);
     table.epoch = 2;
@@ -266,6 +266,8 @@ class GuardedObjectStoreTest {
     topology.apply(new TopologyChange(topology.version() + 1, false, List.of(),
         List.of(table.table(TableState.READY, Phase.SUSPENDED, 1, 1)), List.of(), List.of()));
     assertThat(guard(bucket).list("")).isEmpty();
+    assertAllRefused(guard(volume()), "its files are gone");
+    assertThat(root).doesNotExist();
 
     wal.trim(1, table.extent().end());
     ObjectStore store = guard(bucket);
