@@ -374,9 +374,7 @@ public final class Decider {
     groups.add(group);
     groups.sort(Comparator.comparingInt(WalGroup::id));
     return new Decision.Accepted(
-        List.of(new Change.ConfigPut(
-            new ClusterConfig(state.config().featureLevel(), groups, state.config().keyEpoch(),
-                state.config().regions()))),
+        List.of(new Change.ConfigPut(state.config().withWalGroups(groups))),
         group.id());
   }
 
