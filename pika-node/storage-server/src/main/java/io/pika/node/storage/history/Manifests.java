@@ -137,7 +137,7 @@ public final class Manifests {
   }
 
   /** Also true for a manifest that the oldest retained one contains. A retry then reads that one, and finds any damage again. */
-  private boolean precedesHistory(long number) throws StorageException {
+  public boolean precedesHistory(long number) throws StorageException {
     Manifest head = newest().orElse(null);
     return head != null && number < head.getNumber() && (number < head.getHistoryFrom()
         || oldestArchived().stream().noneMatch(archived -> archived.number() <= number));

@@ -161,9 +161,22 @@ public final class StoredTable {
       }
       at = readWal(Math.max(at, covering.getWalEnd()), to, sink);
       if (at < to) {
-        Manifest cached = cachedManifest().orElse(covering);
-        covering = history.atOffset(cached.getWalEnd() > at ? cached : fetchManifest(), at);
+        covering = successor(covering, at);
       }
+    }
+  }
+
+  /** The manifest with the records that follow an older one. If those have expired, the caller starts again from {@link #manifestAt}. */
+  private Manifest successor(Manifest older, long offset) throws StorageException {
+    Manifest cached = cachedManifest().orElse(older);
+    Manifest head = cached.getWalEnd() > offset ? cached : fetchManifest();
+    try {
+      return history.atOffset(head, offset);
+    } catch (StorageException e) {
+      if (history.precedesHistory(older.getNumber())) {
+        manifests.evict(storage);
+      }
+      throw e;
     }
   }
 
