@@ -179,7 +179,7 @@ paths:
       summary: Get the usage of the current month against its limits
       x-role: viewer
       parameters: [{name: tenant, in: query, description: "Default: the tenant of the caller", schema: {type: string}}]
-      responses: {"200": {description: "{tenant, month, total, storedBytes, allowancePercent, spendPercent, throttled, baselineRequestUnitsPerSecond, alerts}"}, default: {$ref: "#/components/responses/Error"}}
+      responses: {"200": {description: "{tenant, month, total, storedBytes, historyBytes, allowancePercent, spendPercent, throttled, baselineRequestUnitsPerSecond, alerts}"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/occurrences:
     get:
       summary: List the last 10,000 cluster events, newest first
@@ -1126,6 +1126,7 @@ components:
         latest: {type: string, format: date-time}
         uploadedUntil: {type: string, format: date-time, description: The newest write in the object store; absent if there is none}
         storedBytes: {type: integer}
+        historyBytes: {type: integer, description: What only the restore window needs in the object store}
         points: {type: array, description: Write activity since the previous point, items: {type: object, properties: {at: {type: string, format: date-time}, writtenBytes: {type: integer}}}}
         branches: {type: array, items: {$ref: "#/components/schemas/Branch"}}
     StoredTable:
@@ -1150,10 +1151,11 @@ components:
         job: {$ref: "#/components/schemas/Job"}
     Tiering:
       type: object
-      description: Counters start with each storage server's process. A table has the first six fields, while a server reports it.
+      description: Counters start with each storage server's process. A table has the first seven fields, while a server reports it.
       properties:
         hotBytes: {type: integer, description: In the disk caches of storage servers}
         coldBytes: {type: integer, description: Size of the current data in the object store}
+        historyBytes: {type: integer, description: What only restore windows need in the object store}
         cacheHits: {type: integer}
         cacheMisses: {type: integer}
         cacheHitRate: {type: number, description: 0 to 1; absent before the first read}

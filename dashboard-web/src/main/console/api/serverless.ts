@@ -13,6 +13,7 @@ export interface UploadLag {
 export interface Tiering {
   hotBytes: number;
   coldBytes: number;
+  historyBytes: number;
   cacheHitRate?: number;
   requestCount: number;
   /** The remaining fields are reported for servers, not for tables. */

@@ -489,6 +489,7 @@ export const en = {
   'tiering': 'Hot and cold data',
   'tiering.cached': 'Cached',
   'tiering.cold': 'Cold: in the object store',
+  'tiering.history': 'History: kept for restores',
   'tiering.hitRate': 'Cache hit rate',
   'tiering.hot': 'Hot: in disk caches',
   'tiering.requests': 'Object store requests',

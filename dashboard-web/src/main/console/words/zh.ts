@@ -494,6 +494,7 @@ export const zh: Record<keyof typeof en, string> = {
   'tiering': '冷热数据',
   'tiering.cached': '已缓存',
   'tiering.cold': '冷数据：对象存储',
+  'tiering.history': '历史数据：用于恢复',
   'tiering.hitRate': '缓存命中率',
   'tiering.hot': '热数据：磁盘缓存',
   'tiering.requests': '对象存储请求',

@@ -55,7 +55,10 @@ public final class HistoryOutput {
   private static String window(JsonNode window) {
     return window.has("error")
         ? "unknown: " + Cells.text(window.path("error"))
-        : Cells.text(window.path("earliest")) + " to " + Cells.text(window.path("latest"));
+        : Cells.text(window.path("earliest")) + " to " + Cells.text(window.path("latest"))
+            + (window.has("historyBytes")
+                ? ", " + Cells.bytes(window.path("historyBytes").asLong(0)) + " of history"
+                : "");
   }
 
   private static String lineage(TableBody.Lineage lineage) {

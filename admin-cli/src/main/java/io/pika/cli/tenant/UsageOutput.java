@@ -40,7 +40,8 @@ public final class UsageOutput {
         figure -> fields.add(Column.computed(figure.title(), row -> figure.cell().apply(row.path("total")))));
     fields.addAll(
         List.of(Column.of("stored bytes", "storedBytes"), Column.of("% of monthly units", "allowancePercent"),
-            Column.of("% of spend limit", "spendPercent"), Column.of("throttled", "throttled")));
+            Column.of("% of spend limit", "spendPercent"), Column.of("throttled", "throttled"),
+            Column.of("history bytes", "historyBytes")));
     screen.card(month, fields);
     month.path("alerts").forEach(alert -> screen
         .hint(TextTable.clean(alert.path("severity").asString("") + ": " + alert.path("text").asString(""))));

@@ -19,7 +19,7 @@ public record ServerlessBody(Phases tables, Pool pool, @Nullable Tiering tiering
 
   /** The figures of one table have no capacity, transfers or requests by operation. */
   public record Tiering(long cacheHits, long cacheMisses, @Nullable Double cacheHitRate, long hotBytes,
-      @Nullable Long cacheCapacityBytes, long coldBytes, @Nullable Long uploadedBytes,
+      @Nullable Long cacheCapacityBytes, long coldBytes, long historyBytes, @Nullable Long uploadedBytes,
       @Nullable Long downloadedBytes, long requestCount, @Nullable Requests requests) {}
 
   public record Requests(long get, long put, long list, long delete) {}

@@ -94,7 +94,8 @@ public final class BranchesApi {
     ObjectNode json = Call.object().put("table", call.caller().visibleName(table.name()))
         .put("retention", Durations.format(retentionMs))
         .put("retentionMs", retentionMs).put("earliest", Views.time(window.getFromMs()))
-        .put("latest", Views.time(window.getToMs())).put("storedBytes", window.getUploaded().getBytes());
+        .put("latest", Views.time(window.getToMs())).put("storedBytes", window.getUploaded().getBytes())
+        .put("historyBytes", window.getUploaded().getHistoryBytes());
     if (window.getUploaded().getTimeMs() != 0) {
       json.put("uploadedUntil", Views.time(window.getUploaded().getTimeMs()));
     }

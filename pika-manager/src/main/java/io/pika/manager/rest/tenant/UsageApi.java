@@ -11,6 +11,7 @@ import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.rules.FeatureLevels;
 import io.pika.manager.state.table.TableRecord;
+import io.pika.manager.status.Tiering;
 import io.pika.manager.usage.Amounts;
 import io.pika.manager.usage.Budget;
 import io.pika.manager.usage.HourlyUsage;
@@ -101,6 +102,7 @@ public final class UsageApi {
         .put("storedBytes", budget.storedBytes()).put("allowancePercent", budget.allowancePercent())
         .put("spendPercent", budget.spendPercent()).put("throttled", budget.isExhausted())
         .put("baselineRequestUnitsPerSecond", metering.options().baselineRate());
+    body.put("historyBytes", Tiering.historyBytesOfTenant(call.term(), tenant.id()));
     put(body.putObject("total"), budget.used(), metering.options().prices());
     ArrayNode alerts = body.putArray("alerts");
     metering.alerts().of(tenant.id())

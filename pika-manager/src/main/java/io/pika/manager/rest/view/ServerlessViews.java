@@ -178,13 +178,13 @@ public final class ServerlessViews {
   private static ServerlessBody.Tiering tiering(TableTiering table) {
     return new ServerlessBody.Tiering(table.getCacheHits(), table.getCacheMisses(),
         hitRate(table.getCacheHits(), table.getCacheMisses()), table.getCachedBytes(), null,
-        table.getStoredBytes(), null, null, table.getRequests(), null);
+        table.getStoredBytes(), table.getHistoryBytes(), null, null, table.getRequests(), null);
   }
 
   private static ServerlessBody.Tiering tiering(TieringStatus all) {
     return new ServerlessBody.Tiering(all.getCacheHits(), all.getCacheMisses(),
         hitRate(all.getCacheHits(), all.getCacheMisses()), all.getCacheBytes(), all.getCacheCapacityBytes(),
-        all.getStoredBytes(), all.getUploadedBytes(), all.getDownloadedBytes(),
+        all.getStoredBytes(), all.getHistoryBytes(), all.getUploadedBytes(), all.getDownloadedBytes(),
         all.getRequestsMap().values().stream().mapToLong(Long::longValue).sum(),
         new ServerlessBody.Requests(all.getRequestsOrDefault("get", 0), all.getRequestsOrDefault("put", 0),
             all.getRequestsOrDefault("list", 0), all.getRequestsOrDefault("delete", 0)));
