@@ -21,6 +21,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Condition leasesChanged = lock.newCondition();
-  private final EntryMap map = new EntryMap();
+  private final EntryMap map = new EntryMap(Runtime.getRuntime().maxMemory() / 16);
   private final Map<Long, HeldLease> leases = new HashMap<>();
   private final Journal journal;
   private final History history;
@@ -111,7 +112,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
     @Override
     public void appended(Bytes record) {
       EntryCodec.Committed committed = EntryCodec.transaction(record);
-      map.apply(committed.revision(), committed.writes());
+      map.restore(committed.revision(), committed.writes());
     }
   }
 
@@ -137,12 +138,20 @@ public final class EmbeddedMetadataStore implements MetadataStore {
     }
   }
 
-  /** All of them are in memory anyway. */
   @Override
   public long scan(KeyRange keys, Consumer<Entry> entries) {
-    RangeResult all = range(keys, 0);
-    all.entries().forEach(entries);
-    return all.revision();
+    Stream<Entry> snapshot;
+    long revision;
+    lock.lock();
+    try {
+      refuseIfClosed();
+      snapshot = map.snapshot(keys);
+      revision = map.revision();
+    } finally {
+      lock.unlock();
+    }
+    snapshot.forEachOrdered(entries);
+    return revision;
   }
 
   @Override
@@ -202,7 +211,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
       return;
     }
     Iterable<Bytes> state = () -> {
-      Iterator<Bytes> entries = map.entries().stream().map(EntryCodec::entry).iterator();
+      Iterator<Bytes> entries = map.entries().map(EntryCodec::entry).iterator();
       return new Iterator<>() {
         private boolean first = true;
 
@@ -283,7 +292,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
 
   private void endLeasesOfDeadProcesses() throws IOException {
     List<Write> leased = new ArrayList<>();
-    map.entries().stream().filter(entry -> entry.lease() != 0)
+    map.entries().filter(entry -> entry.lease() != 0)
         .forEach(entry -> leased.add(new Write.Delete(entry.key())));
     if (!leased.isEmpty()) {
       long revision = map.revision() + 1;

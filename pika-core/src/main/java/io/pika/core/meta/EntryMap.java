@@ -2,41 +2,71 @@ package io.pika.core.meta;
 
 import io.pika.core.bytes.Bytes;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The entries of the embedded store and what a transaction means for them. Not thread-safe; no I/O. */
 final class EntryMap {
-  private final TreeMap<Bytes, Entry> entries = new TreeMap<>();
+  /** A smaller value takes less heap than the reference to an off-heap one. */
+  private static final int MIN_OFF_HEAP_BYTES = 32;
+
+  private final TreeMap<Bytes, Stored> entries = new TreeMap<>();
+  private final OffHeapValues offHeap = new OffHeapValues();
+  private long restorableBytes;
   private long revision;
+
+  /** If the value is outside the heap, the entry has an empty one. */
+  private record Stored(Entry entry, @Nullable Supplier<Bytes> offHeapValue) {
+    Entry load() {
+      return offHeapValue == null ? entry : withValue(entry, offHeapValue.get());
+    }
+  }
+
+  /** Restored values beyond so many bytes are kept outside the heap, so that a store that has outgrown the heap still opens. */
+  EntryMap(long restorableBytes) {
+    this.restorableBytes = restorableBytes;
+  }
+
+  private static Entry withValue(Entry entry, Bytes value) {
+    return new Entry(entry.key(), value, entry.version(), entry.createRevision(), entry.modRevision(),
+        entry.lease());
+  }
 
   long revision() {
     return revision;
   }
 
-  Collection<Entry> entries() {
-    return entries.values();
+  Stream<Entry> entries() {
+    return entries.values().stream().map(Stored::load);
+  }
+
+  /** The entries as they are now, for any thread. Each value is loaded when it is consumed. */
+  Stream<Entry> snapshot(KeyRange keys) {
+    return List.copyOf(entries.subMap(keys.from(), keys.to()).values()).stream().map(Stored::load);
   }
 
   Optional<Entry> get(Bytes key) {
-    return Optional.ofNullable(entries.get(key));
+    return Optional.ofNullable(entries.get(key)).map(Stored::load);
   }
 
   RangeResult range(KeyRange keys, int limit) {
-    Collection<Entry> all = entries.subMap(keys.from(), keys.to()).values();
-    if (limit <= 0) {
-      return new RangeResult(revision, List.copyOf(all), false);
+    List<Entry> found = new ArrayList<>();
+    // A stream would first count the whole range.
+    for (Stored stored : entries.subMap(keys.from(), keys.to()).values()) {
+      if (limit > 0 && found.size() == limit) {
+        return new RangeResult(revision, found, true);
+      }
+      found.add(stored.load());
     }
-    List<Entry> some = all.stream().limit(limit + 1L).toList();
-    boolean more = some.size() > limit;
-    return new RangeResult(revision, more ? some.subList(0, limit) : some, more);
+    return new RangeResult(revision, found, false);
   }
 
   boolean holds(Compare compare) {
-    @Nullable Entry entry = entries.get(compare.key());
+    @Nullable Entry entry = get(compare.key()).orElse(null);
     return switch (compare) {
       case Compare.Absent absent -> entry == null;
       case Compare.Exists exists -> entry != null;
@@ -61,12 +91,12 @@ final class EntryMap {
     for (Write write : writes) {
       switch (write) {
         case Write.Put put -> {
-          @Nullable Entry before = entries.get(put.key());
+          @Nullable Entry before = get(put.key()).orElse(null);
           Entry after = before == null
               ? new Entry(put.key(), put.value(), 1, newRevision, newRevision, put.lease())
-              : new Entry(put.key(), put.value(), before.version() + 1, before.createRevision(), newRevision,
-                  put.lease());
-          entries.put(put.key(), after);
+              : new Entry(before.key(), put.value(), before.version() + 1, before.createRevision(),
+                  newRevision, put.lease());
+          entries.put(put.key(), new Stored(after, null));
           events.add(new WatchEvent.Written(after));
         }
         case Write.Delete delete -> {
@@ -81,7 +111,19 @@ final class EntryMap {
 
   /** Puts back an entry of a snapshot. */
   void restore(Entry entry) {
-    entries.put(entry.key(), entry);
+    restorableBytes -= entry.value().size();
+    entries.put(entry.key(), restorableBytes >= 0 || entry.value().size() < MIN_OFF_HEAP_BYTES
+        ? new Stored(entry, null)
+        : new Stored(withValue(entry, Bytes.EMPTY), offHeap.add(entry.value())));
+  }
+
+  /** Puts back a transaction of the journal. */
+  void restore(long newRevision, List<Write> writes) {
+    for (WatchEvent event : apply(newRevision, writes)) {
+      if (event instanceof WatchEvent.Written written) {
+        restore(written.entry());
+      }
+    }
   }
 
   void restoreRevision(long snapshotRevision) {
