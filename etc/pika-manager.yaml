@@ -66,6 +66,8 @@ etcd-cert-file: ""
 etcd-key-file: ""
 # Timeout of an etcd call. At most half of election-lease.
 etcd-timeout: 2s
+# Compact etcd's history every 5 minutes: auto (only if etcd has no keys outside etcd-prefix), always or never.
+etcd-compaction: auto
 
 # text, or json for one object per line.
 log-format: text

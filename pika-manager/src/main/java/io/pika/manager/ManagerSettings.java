@@ -2,6 +2,7 @@ package io.pika.manager;
 
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.SettingsSpec;
+import io.pika.manager.etcd.EtcdCompactor;
 import io.pika.manager.kubernetes.KubernetesSettings;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.ProvisionerSettings;
@@ -49,6 +50,10 @@ public final class ManagerSettings {
       "Private key for etcd-cert-file: unencrypted PKCS #8 PEM.");
   public static final Setting<Duration> ETCD_TIMEOUT = Setting.duration("etcd-timeout", "2s",
       "Timeout of a call to etcd. Must be less than half of election-lease.").between("100ms", "1m");
+  public static final Setting<EtcdCompactor.Mode> ETCD_COMPACTION = Setting.choice("etcd-compaction",
+      EtcdCompactor.Mode.AUTO,
+      "Whether managers compact etcd's history every 5 minutes. This affects all users of that etcd, so auto does it only"
+          + " if etcd has no keys outside etcd-prefix.");
   public static final Setting<String> CLUSTER_SECRET_FILE = Setting.string("cluster-secret-file", "",
       "File with the secret shared by all processes of the cluster, at least 16 characters long. Optional on"
           + " loopback.");
@@ -140,7 +145,7 @@ public final class ManagerSettings {
       NODE_LEASE,
       NODE_DEAD,
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,
-      ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, LOG_FORMAT, GRAFANA_URL,
+      ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, ETCD_COMPACTION, LOG_FORMAT, GRAFANA_URL,
       POOL_SIZE, MAX_POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, COMPUTE_TIMEOUT, AUTOSCALE_WINDOW,
       UsageSettings.INTERVAL,
       UsageSettings.RETENTION, UsageSettings.BASELINE, UsageSettings.REQUEST_PRICE,

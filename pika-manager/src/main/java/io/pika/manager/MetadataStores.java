@@ -42,7 +42,8 @@ public final class MetadataStores {
     return switch (settings.get(ManagerSettings.STORE)) {
       case EMBEDDED ->
         EmbeddedMetadataStore.open(disk, EmbeddedMetadataStore.Bounds.DEFAULT, System::nanoTime);
-      case ETCD -> EtcdMetadataStore.open(etcd(settings, deadline));
+      case ETCD ->
+        EtcdMetadataStore.open(etcd(settings, deadline), settings.get(ManagerSettings.ETCD_COMPACTION));
     };
   }
 

@@ -42,7 +42,7 @@ final class ManagerSettingsTest {
         Map.entry("advertise-url", ""), Map.entry("etcd-endpoints", "http://127.0.0.1:2379"),
         Map.entry("etcd-prefix", "/pika/"), Map.entry("etcd-user", ""), Map.entry("etcd-password-file", ""),
         Map.entry("etcd-ca-file", ""), Map.entry("etcd-cert-file", ""), Map.entry("etcd-key-file", ""),
-        Map.entry("etcd-timeout", "2s"), Map.entry("log-format", "text"),
+        Map.entry("etcd-timeout", "2s"), Map.entry("etcd-compaction", "auto"), Map.entry("log-format", "text"),
         Map.entry("grafana-url", ""), Map.entry("pool-size", "2"), Map.entry("max-pool-size", "0"),
         Map.entry("autoscale-window", "5m"),
         Map.entry("max-compute-nodes", "16"),

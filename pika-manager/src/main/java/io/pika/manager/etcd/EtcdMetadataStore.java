@@ -48,6 +48,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata store on an etcd of version 3.4 or newer, by jetcd. What etcd promises is what {@link MetadataStore} asks for; added
@@ -59,6 +60,7 @@ public final class EtcdMetadataStore implements MetadataStore {
   /** So a member that has gone without a word is noticed; gRPC does not ask more often than each ten seconds. */
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
   private static final long RETRY_MS = 50;
+  static final String COMPACTED = "required revision has been compacted";
   private static final String NO_SPACE = "database space exceeded";
   private static final Pattern STALE_TOKEN = Pattern
       .compile("invalid auth token|revision of auth store is old|revision in header is old");
@@ -73,6 +75,7 @@ public final class EtcdMetadataStore implements MetadataStore {
   private final Client watching;
   private final Duration deadline;
   private final Set<EtcdWatch> watches = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable EtcdCompactor compactor;
   private volatile boolean closed;
 
   private EtcdMetadataStore(List<Client> members, Client watching, Duration deadline) {
@@ -95,6 +98,22 @@ public final class EtcdMetadataStore implements MetadataStore {
     }
     return new EtcdMetadataStore(members, client(options, options.endpoints().toArray(String[]::new)).build(),
         options.deadline());
+  }
+
+  /** Also compacts etcd's history in the background, until it is closed. */
+  public static EtcdMetadataStore open(EtcdOptions options, EtcdCompactor.Mode compaction)
+      throws IOException {
+    EtcdMetadataStore store = open(options);
+    EtcdCompactor compactor = compactor(options, compaction);
+    store.compactor = compactor;
+    compactor.start();
+    return store;
+  }
+
+  static EtcdCompactor compactor(EtcdOptions options, EtcdCompactor.Mode mode) throws IOException {
+    return new EtcdCompactor(
+        client(options, options.endpoints().toArray(String[]::new)).namespace(ByteSequence.EMPTY).build(),
+        options.prefix(), mode);
   }
 
   private static ClientBuilder client(EtcdOptions options, String... endpoints) throws IOException {
@@ -342,7 +361,7 @@ public final class EtcdMetadataStore implements MetadataStore {
       return new MetadataException(Kind.CLOSED, text, cause);
     }
     ErrorCode code = cause instanceof EtcdException etcd ? etcd.getErrorCode() : null;
-    if (text.contains("required revision has been compacted")) {
+    if (text.contains(COMPACTED)) {
       return new MetadataException(Kind.COMPACTED, text, cause);
     }
     if (text.contains("requested lease not found")) {
@@ -401,6 +420,7 @@ public final class EtcdMetadataStore implements MetadataStore {
   public void close() {
     closed = true;
     watches.forEach(EtcdWatch::close);
+    Optional.ofNullable(compactor).ifPresent(EtcdCompactor::close);
     watching.close();
     members.forEach(Client::close);
   }
