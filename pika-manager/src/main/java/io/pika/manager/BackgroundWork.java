@@ -1,6 +1,8 @@
 package io.pika.manager;
 
 import io.pika.core.settings.Settings;
+import io.pika.manager.archive.UsageArchive;
+import io.pika.manager.archive.UsageArchiver;
 import io.pika.manager.backup.BackupJobs;
 import io.pika.manager.backup.BackupScheduler;
 import io.pika.manager.backup.StoreMarking;
@@ -35,6 +37,7 @@ final class BackgroundWork implements AutoCloseable {
         new Workers<>("backups", terms, new BackupScheduler(System::currentTimeMillis)),
         new Workers<>("tenants", terms, new TenantMaintenance()),
         new Workers<>("store-marker", terms, new StoreMarking()),
+        new Workers<>("usage", terms, new UsageArchiver(term -> UsageArchive.of(term, channels))),
         new Workers<>("keys", terms, new KeyMaintenance()),
         new Workers<>("descriptors", terms, new DescriptorPublisher(channels)));
     workers.forEach(Workers::start);

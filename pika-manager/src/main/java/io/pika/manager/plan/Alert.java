@@ -38,6 +38,7 @@ public record Alert(Code code, String text, String hint, int node, int table, in
     BUDGET_NEARLY_USED(Severity.WARNING, 0),
     BUDGET_EXHAUSTED(Severity.WARNING, 0),
     STORAGE_QUOTA_EXCEEDED(Severity.WARNING, 0),
+    USAGE_NEARLY_FULL(Severity.WARNING, 0),
     METADATA_NEARLY_FULL(Severity.WARNING, 0),
     METADATA_FULL(Severity.ERROR, 0),
     TENANT_METADATA_NEARLY_FULL(Severity.WARNING, 0),

@@ -164,7 +164,7 @@ public final class RestServer implements AutoCloseable {
     all.addAll(new TokensApi(random, nowMs).routes());
     all.addAll(new AccountsApi(passwords).routes());
     all.addAll(new AuditApi().routes());
-    all.addAll(new UsageApi(nowMs).routes());
+    all.addAll(new UsageApi(nowMs, channels).routes());
     all.addAll(new SessionApi(new Passwords(random, 1, options.hashIterations()), random, nowMs).routes());
     return all;
   }

@@ -1,5 +1,6 @@
 package io.pika.manager.usage;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Serverless;
 import io.pika.core.rpc.MeteredTable;
 import io.pika.core.rpc.StoredSize;
@@ -28,13 +29,20 @@ final class Accounting {
   /** A manager that was stopped cannot know what ran meanwhile. */
   private static final long MAX_TICK_MS = 5000;
   private static final int EXPIRY_TRANSACTIONS_PER_TICK = 4;
+  /** Batches wait while the rollup works, so both its steps and its time are limited. */
+  private static final int ROLLUP_STEPS_PER_TICK = 128;
+  private static final long ROLLUP_NANOS_PER_TICK = 200_000_000;
 
   final Ledger ledger;
   private final Metering.Sources sources;
   private final ClusterState state;
   private final Metering.Options options;
   private final QuotaAlerts alerts;
+  private final Rollup rollup;
+  /** Not written yet. All of it belongs to the hour of the last flush. */
   private final Map<MeteredTable, UsageSums> compute = new HashMap<>();
+  /** Tables whose compute time was written with a batch since the last flush, so that the next flush can skip them. */
+  private final Set<MeteredTable> writtenWithBatch = new HashSet<>();
   /** Tables whose size or name may differ from the ledger's. */
   private final Set<Integer> unmeasured = new HashSet<>();
   private Iterator<Integer> sweep = Collections.emptyIterator();
@@ -50,6 +58,7 @@ final class Accounting {
     this.ledger = new Ledger(sources.store(), sources.leads());
     this.tickedMs = nowMs();
     this.flushedMs = tickedMs;
+    this.rollup = new Rollup(ledger, state, options.maxBytes(), tickedMs);
     ledger.sizes().forEach(size -> tableChanged(size.getTable().getId()));
     state.tables().keySet().forEach(this::tableChanged);
     ledger.tenants().forEach(this::checkTenant);
@@ -72,7 +81,7 @@ final class Accounting {
 
   void record(UsageBatch batch) {
     long nowMs = nowMs();
-    Ledger.Update update = ledger.update(nowMs);
+    Ledger.Update update = update(nowMs);
     // The cursor of an expired day is gone, so its batches could be duplicates.
     if (batch.getHour() / Periods.HOURS_PER_DAY < firstRetainedDay() || !update.claim(batch)) {
       return;
@@ -82,6 +91,9 @@ final class Accounting {
           UsageSums.newBuilder().setRequestUnits(traffic.getRequestUnits())
               .setEgressBytes(traffic.getEgressBytes()),
           Math.min(nowMs, batch.getHour() * Periods.HOUR_MS));
+      if (batch.getHour() == Periods.hour(nowMs)) {
+        addCompute(update, traffic.getTable(), nowMs);
+      }
     }
     batch.getStoredBytesMap().forEach((id, bytes) -> {
       TableRecord table = state.table(id);
@@ -92,6 +104,21 @@ final class Accounting {
     });
     update.commit().forEach(this::checkTenant);
     batch.getStoredBytesMap().keySet().forEach(this::checkTable);
+  }
+
+  private Ledger.Update update(long nowMs) {
+    return ledger.update(nowMs, state.config().featureLevel() >= FeatureLevel.SAFEGUARDS
+        ? Ledger.OpenHour.HOUR_RECORD
+        : Ledger.OpenHour.DAY_RECORD);
+  }
+
+  /** Saves a write if the update changes the table's current hour anyway. */
+  private void addCompute(Ledger.Update update, MeteredTable table, long nowMs) {
+    UsageSums used = Periods.hour(flushedMs) == Periods.hour(nowMs) ? compute.remove(table) : null;
+    if (used != null) {
+      add(update, table, used.toBuilder(), nowMs);
+      writtenWithBatch.add(table);
+    }
   }
 
   private void add(Ledger.Update update, MeteredTable table, UsageSums.Builder used, long atMs) {
@@ -147,6 +174,17 @@ final class Accounting {
         expiredBeforeDay = firstDay;
       }
     }
+    alerts.checkLedger(ledger.bytes(), options.maxBytes());
+    rollUp(nowMs);
+  }
+
+  private void rollUp(long nowMs) {
+    long startNanos = sources.nanoTime().getAsLong();
+    for (int i = 0; i < ROLLUP_STEPS_PER_TICK; i++) {
+      if (!rollup.step(nowMs) || sources.nanoTime().getAsLong() - startNanos > ROLLUP_NANOS_PER_TICK) {
+        return;
+      }
+    }
   }
 
   /** A compute node's time is divided equally among its active tables. */
@@ -164,9 +202,14 @@ final class Accounting {
   }
 
   private void flush(long nowMs) {
-    inUpdates(compute.entrySet(), (update, used) -> add(update, used.getKey(),
-        used.getValue().toBuilder(), Math.min(flushedMs, nowMs)));
-    compute.clear();
+    Map<MeteredTable, UsageSums> due = new HashMap<>(compute);
+    if (Periods.hour(nowMs) == Periods.hour(flushedMs)) {
+      due.keySet().removeAll(writtenWithBatch);
+    }
+    inUpdates(due.entrySet(), (update, used) -> add(update, used.getKey(), used.getValue().toBuilder(),
+        Math.min(flushedMs, nowMs)));
+    compute.keySet().removeAll(due.keySet());
+    writtenWithBatch.clear();
     inUpdates(unmeasured, this::measure);
     unmeasured.forEach(this::checkTable);
     unmeasured.clear();
@@ -175,7 +218,7 @@ final class Accounting {
 
   private <T> void inUpdates(Collection<T> items, BiConsumer<Ledger.Update, T> step) {
     items.stream().gather(Gatherers.windowFixed(Ledger.MAX_TABLES_PER_UPDATE)).forEach(part -> {
-      Ledger.Update update = ledger.update(nowMs());
+      Ledger.Update update = update(nowMs());
       part.forEach(item -> step.accept(update, item));
       update.commit().forEach(this::checkTenant);
     });

@@ -1,24 +1,27 @@
 package io.pika.manager.usage;
 
+import io.pika.core.bytes.Bytes;
 import io.pika.core.model.TenantNames;
 import io.pika.core.rpc.MeteredTable;
 import io.pika.core.rpc.UsageDay;
 import io.pika.core.rpc.UsageSums;
+import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Answers one query. The size of a table in an hour without a record is found by walking back from its current size. */
+/**
+ * Answers one query. The size of a table in an hour without a record is found by walking back from its current size, one day at a time.
+ * Only the selected hours are kept in memory, in encoded form.
+ */
 public final class HourlyUsage {
   public static final int MAX_ROWS = 200_000;
+  /** A series with its name and its place in the maps. */
+  private static final int SERIES_BYTES = 250;
 
   /** What one row adds up. */
   public enum Grouping {
@@ -34,85 +37,143 @@ public final class HourlyUsage {
 
   /** One tenant or table during the walk. */
   private static final class Series {
-    final String name;
-    final Map<Integer, UsageSums> hours = new HashMap<>();
+    final UsageReport.Label label;
+    /** A UsageDay with the selected hours that the walk has not reached yet; empty if there are none. */
+    Bytes hours = Bytes.EMPTY;
     long storedBytes;
+    boolean hasRows;
 
-    Series(String name) {
-      this.name = name;
+    Series(UsageReport.Label label) {
+      this.label = label;
     }
+
+    UsageDay decode() {
+      return hours.size() == 0
+          ? UsageDay.getDefaultInstance()
+          : UsageRecords.decode(hours, UsageDay.parser());
+    }
+
+    boolean isIdle() { return storedBytes == 0 && hours.size() == 0; }
   }
 
   private final Query query;
   private final long nowMs;
+  private final long maxBytes;
+  private final int lastHour;
   private final Map<Integer, Series> series = new HashMap<>();
-  /** By table. Its newest day record with a size replaces this, because it may have been written during the query. */
-  private final Map<Integer, Long> cachedSizes = new HashMap<>();
-  private final Set<Integer> anchored = new HashSet<>();
-  private final List<Row> rows = new ArrayList<>();
+  /** By table. Today's last record with a size replaces the cached size, because it may have been written during the query. */
+  private final Map<Integer, Long> currentSizes = new HashMap<>();
+  private final UsageReport report = new UsageReport();
+  private int firstHour;
+  private long encodedBytes;
+  private boolean tooLarge;
 
-  HourlyUsage(Query query, long nowMs) {
+  HourlyUsage(Query query, long nowMs, long maxBytes) {
     this.query = query;
     this.nowMs = nowMs;
+    this.maxBytes = maxBytes;
+    this.lastHour = Periods.hour(Math.min(nowMs, query.toMs - 1));
   }
 
-  /** Oldest first. Empty if there are more than {@link #MAX_ROWS}. */
-  Optional<List<Row>> read(Ledger ledger, int firstDay) {
-    ledger.sizes().stream().filter(size -> matches(size.getTable())).forEach(size -> {
-      seriesOf(size.getTable()).storedBytes += size.getBytes();
-      cachedSizes.put(size.getTable().getId(), size.getBytes());
-    });
-    int firstHour = Math.max(firstDay * Periods.HOURS_PER_DAY, Periods.hour(query.fromMs));
-    for (int hour = Periods.hour(nowMs); hour >= firstHour; hour--) {
-      if (hour == Periods.hour(nowMs) || (hour + 1) % Periods.HOURS_PER_DAY == 0) {
-        ledger.scanDay(hour / Periods.HOURS_PER_DAY, query.tenant, this::add);
-      }
-      for (Series each : series.values()) {
-        stepBack(each, hour);
-      }
-      if (rows.size() > MAX_ROWS) {
-        return Optional.empty();
-      }
+  /** Empty if it has more than {@link #MAX_ROWS} or needs too much memory. */
+  Optional<UsageReport> read(Ledger ledger, int firstDay, Segment.Reader archive) throws IOException {
+    firstHour = Math.max(firstDay * Periods.HOURS_PER_DAY, Periods.hour(query.fromMs));
+    if (firstHour > lastHour) {
+      return Optional.of(report);
     }
-    rows.sort(Comparator.comparing(Row::hour).thenComparing(Row::tenant).thenComparing(Row::table));
-    return Optional.of(rows);
+    ledger.sizes().forEach(size -> setCurrentSize(size.getTable(), size.getBytes()));
+    for (int day = Periods.day(nowMs); day >= firstHour / Periods.HOURS_PER_DAY && fits(); day--) {
+      boolean today = day == Periods.day(nowMs);
+      List<String> objects = ledger.scanDay(day, query.tenant, record -> {
+        if (today && record.hasStoredBytes()) {
+          setCurrentSize(record.getTable(), record.getStoredBytes());
+        }
+        add(record);
+      });
+      for (int i = 0; i < objects.size() && fits(); i++) {
+        Segment.decode(archive.read(objects.get(i)), this::add);
+      }
+      if (day <= lastHour / Periods.HOURS_PER_DAY) {
+        addRows(day);
+      }
+      series.values().removeIf(each -> each.isIdle() && !each.hasRows);
+    }
+    return fits() ? Optional.of(report) : Optional.empty();
   }
 
-  private boolean matches(MeteredTable table) {
+  /** Stays false once it is, because records are skipped from then on. */
+  private boolean fits() {
+    tooLarge |= report.size() > MAX_ROWS
+        || report.bytes() + encodedBytes + (long) series.size() * SERIES_BYTES > maxBytes;
+    return !tooLarge;
+  }
+
+  private boolean selects(MeteredTable table) {
     return (query.tenant == null || query.tenant == table.getTenant())
-        && (query.table == null || query.table == table.getId());
+        && (query.table == null || query.table == table.getId()) && fits();
   }
 
   private Series seriesOf(MeteredTable table) {
-    return series.computeIfAbsent(query.grouping == Grouping.TABLE ? table.getId() : table.getTenant(),
-        _ -> new Series(table.getName()));
+    boolean byTable = query.grouping == Grouping.TABLE;
+    return series.computeIfAbsent(byTable ? table.getId() : table.getTenant(),
+        _ -> new Series(new UsageReport.Label(TenantNames.tenantOf(table.getName()),
+            byTable ? TenantNames.localOf(table.getName()) : "")));
   }
 
-  private void add(UsageDay day) {
-    if (!matches(day.getTable())) {
+  private void setCurrentSize(MeteredTable table, long bytes) {
+    if (selects(table)) {
+      seriesOf(table).storedBytes += bytes - currentSizes.getOrDefault(table.getId(), 0L);
+      currentSizes.put(table.getId(), bytes);
+    }
+  }
+
+  private void add(UsageDay record) {
+    if (!selects(record.getTable())) {
       return;
     }
-    Series target = seriesOf(day.getTable());
-    if (day.hasStoredBytes() && anchored.add(day.getTable().getId())) {
-      target.storedBytes += day.getStoredBytes() - cachedSizes.getOrDefault(day.getTable().getId(), 0L);
-    }
-    day.getHoursMap().forEach((hour, sums) -> {
-      if (hour > Periods.hour(nowMs)) {
+    Series target = seriesOf(record.getTable());
+    UsageDay.Builder selected = UsageDay.newBuilder();
+    record.getHoursMap().forEach((hour, sums) -> {
+      if (hour > lastHour) {
         target.storedBytes -= sums.getGrowthBytes();
-      } else {
-        target.hours.merge(hour, sums, Periods::add);
+      } else if (hour >= firstHour) {
+        selected.putHours(hour, sums);
       }
     });
+    if (selected.getHoursCount() > 0) {
+      setHours(target, Periods.add(target.decode(), selected.build()));
+    }
   }
 
-  private void stepBack(Series each, int hour) {
-    long startMs = hour * Periods.HOUR_MS;
-    UsageSums sums = Objects.requireNonNullElse(each.hours.remove(hour), UsageSums.getDefaultInstance());
-    Amounts used = Amounts.of(sums, each.storedBytes, Math.min(Periods.HOUR_MS, nowMs - startMs));
-    each.storedBytes -= sums.getGrowthBytes();
-    if (startMs < query.toMs && !used.equals(Amounts.ZERO)) {
-      rows.add(new Row(Instant.ofEpochMilli(startMs), TenantNames.tenantOf(each.name),
-          query.grouping == Grouping.TABLE ? TenantNames.localOf(each.name) : "", used));
+  private void setHours(Series target, UsageDay hours) {
+    encodedBytes -= target.hours.size();
+    target.hours = hours.getHoursCount() == 0 ? Bytes.EMPTY : UsageRecords.encode(hours);
+    encodedBytes += target.hours.size();
+  }
+
+  private void addRows(int day) {
+    int from = Math.max(firstHour, day * Periods.HOURS_PER_DAY);
+    int to = Math.min(lastHour, (day + 1) * Periods.HOURS_PER_DAY - 1);
+    List<Series> sorted = series.values().stream().filter(each -> !each.isIdle())
+        .sorted(Comparator.comparing(each -> each.label, UsageReport.Label.ORDER)).toList();
+    for (int i = 0; i < sorted.size() && fits(); i++) {
+      stepBack(sorted.get(i), from, to);
     }
+  }
+
+  private void stepBack(Series each, int fromHour, int toHour) {
+    UsageDay.Builder left = each.decode().toBuilder();
+    for (int hour = toHour; hour >= fromHour; hour--) {
+      UsageSums sums = left.getHoursOrDefault(hour, UsageSums.getDefaultInstance());
+      left.removeHours(hour);
+      Amounts used = Amounts.of(sums, each.storedBytes,
+          Math.min(Periods.HOUR_MS, nowMs - hour * Periods.HOUR_MS));
+      each.storedBytes -= sums.getGrowthBytes();
+      if (!used.equals(Amounts.ZERO)) {
+        report.add(hour, each.label, used);
+        each.hasRows = true;
+      }
+    }
+    setHours(each, left.build());
   }
 }

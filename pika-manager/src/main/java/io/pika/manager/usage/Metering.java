@@ -13,12 +13,14 @@ import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.table.TableRecord;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -28,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -42,9 +45,16 @@ public final class Metering implements AutoCloseable {
   private static final int MAX_QUEUED_BATCHES = 256;
   /** Below the deadline of a node's call. */
   private static final long RECORD_TIMEOUT_MS = 2000;
+  private static final long ARCHIVE_TIMEOUT_MS = 120_000;
+  private static final int REPORT_ATTEMPTS = 3;
 
-  /** See {@link UsageSettings}. */
-  public record Options(Duration interval, Duration retention, long baselineRate, Prices prices) {}
+  /**
+   * See {@link UsageSettings}.
+   *
+   * @param maxBytes of the hourly records in the metadata store
+   */
+  public record Options(Duration interval, Duration retention, long baselineRate, Prices prices,
+      long maxBytes) {}
 
   /**
    * What metering reads and writes.
@@ -59,6 +69,7 @@ public final class Metering implements AutoCloseable {
   private final Options options;
   private final QuotaShares shares = new QuotaShares();
   private final QuotaAlerts alerts;
+  private final ReportMemory reportMemory = new ReportMemory();
   private final Set<Integer> changedTables = ConcurrentHashMap.newKeySet();
   private final Set<Integer> changedTenants = ConcurrentHashMap.newKeySet();
   private final Semaphore queueRoom = new Semaphore(MAX_QUEUED_BATCHES);
@@ -157,11 +168,15 @@ public final class Metering implements AutoCloseable {
     if (!isAvailable() || !queueRoom.tryAcquire()) {
       return false;
     }
+    return onLedgerThread(RECORD_TIMEOUT_MS, () -> {
+      queueRoom.release();
+      return accounting != null && attempt(current -> current.record(batch));
+    });
+  }
+
+  private boolean onLedgerThread(long timeoutMs, Callable<Boolean> work) {
     try {
-      return thread.submit(() -> {
-        queueRoom.release();
-        return accounting != null && attempt(current -> current.record(batch));
-      }).get(RECORD_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      return thread.submit(work).get(timeoutMs, TimeUnit.MILLISECONDS);
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
       return false;
@@ -169,6 +184,35 @@ public final class Metering implements AutoCloseable {
         | CancellationException unknown) {
       return false;
     }
+  }
+
+  /** In days since the Unix epoch. Like the other methods that read the ledger, it throws a MetadataException while that is loading. */
+  public int firstRetainedDay() {
+    return loaded().firstRetainedDay();
+  }
+
+  /** The records that should move to the object store now. */
+  public DueSegments dueSegments() {
+    return new DueSegments(loaded().ledger, sources, options.maxBytes, firstRetainedDay());
+  }
+
+  /** Whether earlier records with the same content are in this object. It then cannot stand for the segment too. */
+  public boolean isIndexed(Segment segment, String object) {
+    return loaded().ledger.isIndexed(segment, object);
+  }
+
+  /** Blocks. Replaces the records by a reference to the object, which must be durable. False if that may not have happened. */
+  public boolean archived(Segment segment, String object) {
+    return onLedgerThread(ARCHIVE_TIMEOUT_MS, () -> {
+      AtomicBoolean replaced = new AtomicBoolean();
+      return attempt(current -> replaced.set(current.ledger.archive(segment, object))) && replaced.get();
+    });
+  }
+
+  /** What counts against {@link Options#maxBytes}; 0 while usage is being loaded. */
+  public long bytes() {
+    Accounting current = accounting;
+    return current == null ? 0 : current.ledger.bytes();
   }
 
   public Options options() {
@@ -184,10 +228,25 @@ public final class Metering implements AutoCloseable {
     return Optional.ofNullable(accounting).map(current -> current.budget(tenant));
   }
 
-  /** Reads the store. Empty if there are more than {@link HourlyUsage#MAX_ROWS}. */
-  public Optional<List<HourlyUsage.Row>> hourly(HourlyUsage.Query query) {
-    Accounting current = loaded();
-    return new HourlyUsage(query, sources.nowMs.getAsLong()).read(current.ledger, current.firstRetainedDay());
+  /**
+   * Blocks. Empty if the report is too large. The caller closes it.
+   *
+   * @throws IOException if archived usage is needed and cannot be read
+   */
+  public Optional<UsageReport> hourly(HourlyUsage.Query query, Segment.Reader archive)
+      throws IOException, InterruptedException {
+    return reportMemory.run(query, maxBytes -> {
+      for (int i = 0; i < REPORT_ATTEMPTS; i++) {
+        Accounting current = loaded();
+        long moves = current.ledger.moves();
+        Optional<UsageReport> report = new HourlyUsage(query, sources.nowMs.getAsLong(), maxBytes)
+            .read(current.ledger, current.firstRetainedDay(), archive);
+        if (moves % 2 == 0 && moves == current.ledger.moves() && current.equals(accounting)) {
+          return report;
+        }
+      }
+      throw new MetadataException(MetadataException.Kind.UNAVAILABLE, "old usage is being merged");
+    });
   }
 
   private Accounting loaded() {

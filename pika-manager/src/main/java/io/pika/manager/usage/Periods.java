@@ -1,5 +1,6 @@
 package io.pika.manager.usage;
 
+import io.pika.core.rpc.UsageDay;
 import io.pika.core.rpc.UsageMonth;
 import io.pika.core.rpc.UsageSums;
 import java.time.LocalDate;
@@ -23,10 +24,29 @@ final class Periods {
     return LocalDate.ofEpochDay(day(ms)).withDayOfMonth(1).toEpochDay() * HOURS_PER_DAY * HOUR_MS;
   }
 
+  static int lastDayOfMonth(int day) {
+    LocalDate date = LocalDate.ofEpochDay(day);
+    return day + date.lengthOfMonth() - date.getDayOfMonth();
+  }
+
   /** A new month inherits only the stored bytes. */
   static UsageMonth advance(UsageMonth month, long nowMs) {
     long startMs = monthStartMs(nowMs);
     return month.getStartMs() >= startMs ? month : month.toBuilder().setStartMs(startMs).clearSums().build();
+  }
+
+  /** Adds two records hour by hour. The newer one's table and size win, if it has them. */
+  static UsageDay add(UsageDay older, UsageDay newer) {
+    UsageDay.Builder sum = older.toBuilder();
+    newer.getHoursMap().forEach((hour, sums) -> sum.putHours(hour,
+        older.containsHours(hour) ? add(older.getHoursOrThrow(hour), sums) : sums));
+    if (newer.hasTable()) {
+      sum.setTable(newer.getTable());
+    }
+    if (newer.hasStoredBytes()) {
+      sum.setStoredBytes(newer.getStoredBytes());
+    }
+    return sum.build();
   }
 
   /** Adds what happened so long after the start of the period. */

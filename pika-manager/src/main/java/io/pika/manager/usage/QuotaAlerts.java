@@ -24,6 +24,7 @@ public final class QuotaAlerts {
   private final NavigableMap<Integer, Alert> throttled = new TreeMap<>();
   private final NavigableMap<Integer, Alert> fullTenants = new TreeMap<>();
   private final NavigableMap<Integer, Alert> fullTables = new TreeMap<>();
+  private @Nullable Alert fullLedger;
   private @Nullable Restrictions restrictions;
 
   QuotaAlerts(long baselineRate) {
@@ -60,6 +61,17 @@ public final class QuotaAlerts {
         : null);
   }
 
+  synchronized void checkLedger(long bytes, long maxBytes) {
+    fullLedger = bytes <= maxBytes / 4 * 3
+        ? null
+        : new Alert(Alert.Code.USAGE_NEARLY_FULL,
+            "usage records take " + 100 * bytes / maxBytes + " % of their " + (maxBytes >> 10)
+                + " KiB in the metadata store; above 100 %, old usage is merged into daily and monthly totals",
+            "old usage moves to the object store at feature level 3 if a storage server can write there;"
+                + " otherwise lower usage-retention or raise the manager's -Xmx",
+            0, Alert.NO_TABLE);
+  }
+
   private static boolean exceeds(long bytes, long quota) {
     return quota > 0 && bytes > quota;
   }
@@ -94,8 +106,8 @@ public final class QuotaAlerts {
   }
 
   public synchronized List<Alert> list() {
-    return Stream.of(warned, throttled, fullTenants, fullTables)
-        .flatMap(alerts -> alerts.values().stream().limit(MAX_LISTED)).toList();
+    return Stream.concat(Stream.ofNullable(fullLedger), Stream.of(warned, throttled, fullTenants, fullTables)
+        .flatMap(alerts -> alerts.values().stream().limit(MAX_LISTED))).toList();
   }
 
   public synchronized List<Alert> of(int tenant) {

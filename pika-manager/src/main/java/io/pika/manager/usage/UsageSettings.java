@@ -9,7 +9,7 @@ import java.util.function.ToDoubleFunction;
 /** The manager's settings for metering. */
 public final class UsageSettings {
   public static final Setting<Duration> INTERVAL = Setting.duration("usage-interval", "10s",
-      "How often usage is written to the metadata store. A crashed process loses at most this much of it.")
+      "How often usage is written to the metadata store. A crashed node loses at most this much of it.")
       .between("1s", "10m");
   public static final Setting<Duration> RETENTION = Setting
       .duration("usage-retention", "35d", "How long hourly usage is kept.").between("1d", "400d");
@@ -41,6 +41,7 @@ public final class UsageSettings {
     ToDoubleFunction<Setting<String>> price = setting -> Double.parseDouble(settings.get(setting));
     return new Metering.Options(settings.get(INTERVAL), settings.get(RETENTION), settings.get(BASELINE),
         new Prices(price.applyAsDouble(REQUEST_PRICE), price.applyAsDouble(COMPUTE_PRICE),
-            price.applyAsDouble(STORAGE_PRICE), price.applyAsDouble(EGRESS_PRICE)));
+            price.applyAsDouble(STORAGE_PRICE), price.applyAsDouble(EGRESS_PRICE)),
+        Runtime.getRuntime().maxMemory() / 16);
   }
 }

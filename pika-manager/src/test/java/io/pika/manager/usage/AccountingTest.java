@@ -26,6 +26,8 @@ import io.pika.core.rpc.MeteredTable;
 import io.pika.core.rpc.TableTraffic;
 import io.pika.core.rpc.UsageBatch;
 import io.pika.core.rpc.UsageDay;
+import io.pika.manager.archive.UsageArchive;
+import io.pika.manager.objects.MemoryObjects;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
@@ -37,12 +39,14 @@ import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.store.Layout;
 import io.pika.testkit.disk.FakeDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -117,10 +121,14 @@ class AccountingTest {
   }
 
   private List<Amounts> hours() {
-    return new HourlyUsage(new HourlyUsage.Query(1, null, HourlyUsage.Grouping.TABLE, 0, Long.MAX_VALUE),
-        nowMs)
-        .read(accounting.ledger, accounting.firstRetainedDay()).orElseThrow().stream()
-        .map(HourlyUsage.Row::used).toList();
+    HourlyUsage.Query query = new HourlyUsage.Query(1, null, HourlyUsage.Grouping.TABLE, 0, Long.MAX_VALUE);
+    try (UsageReport report = new HourlyUsage(query, nowMs, ReportMemory.LARGE_BYTES)
+        .read(accounting.ledger, accounting.firstRetainedDay(), new UsageArchive(new MemoryObjects()))
+        .orElseThrow()) {
+      return StreamSupport.stream(report.spliterator(), false).map(HourlyUsage.Row::used).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private List<Alert.Code> codes() {

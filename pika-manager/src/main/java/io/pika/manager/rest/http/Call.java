@@ -5,9 +5,12 @@ import io.javalin.http.Context;
 import io.pika.manager.control.Term;
 import io.pika.manager.state.request.Expected;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -220,10 +223,11 @@ public final class Call {
     return JSON.valueToTree(body);
   }
 
-  public void answerCsv(String fileName, String text) {
-    exchange.context().status(200).contentType("text/csv; charset=utf-8").header("Cache-Control", "no-store")
-        .header("Content-Disposition", "attachment; filename=\"" + fileName + "\"")
-        .result(text.getBytes(StandardCharsets.UTF_8));
+  /** For a body that is too large to build in memory. No error can be answered afterwards. */
+  public Writer answerText(String contentType) {
+    Context context = exchange.context().status(200).contentType(contentType).header("Cache-Control",
+        "no-store");
+    return new BufferedWriter(new OutputStreamWriter(context.outputStream(), StandardCharsets.UTF_8));
   }
 
   /** Answers with server-sent events, which are written until the handler returns. */

@@ -64,6 +64,10 @@ public final class ManagerMetrics {
     gauge("pika_encryption_pending_keyrings",
         "Keyrings that wait to be rewrapped, or updated in the object store",
         term -> term.keyrings().pending());
+    gauge("pika_usage_metadata_bytes", "Memory of the hourly usage records in the metadata store",
+        term -> term.metering().bytes());
+    gauge("pika_usage_metadata_limit_bytes", "Size above which old usage is merged into totals",
+        term -> term.metering().options().maxBytes());
     gauge("pika_slots_without_leader", "Replicated slots without a leader",
         term -> term.controller().failover().stuck().stream().mapToInt(each -> each.to() - each.from() + 1)
             .sum());

@@ -2,6 +2,7 @@ package io.pika.manager.rest.tenant;
 
 import io.pika.core.meta.MetadataException;
 import io.pika.core.model.TenantNames;
+import io.pika.manager.archive.UsageArchive;
 import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.Route;
@@ -12,11 +13,15 @@ import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.rules.FeatureLevels;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.status.Tiering;
+import io.pika.manager.task.NodeChannels;
 import io.pika.manager.usage.Amounts;
 import io.pika.manager.usage.Budget;
 import io.pika.manager.usage.HourlyUsage;
 import io.pika.manager.usage.Metering;
 import io.pika.manager.usage.Prices;
+import io.pika.manager.usage.UsageReport;
+import java.io.IOException;
+import java.io.Writer;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,18 +33,23 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Hourly usage as JSON and CSV, and a tenant's month. See docs/usage.md. */
 public final class UsageApi {
+  private static final Logger LOG = LoggerFactory.getLogger(UsageApi.class);
   private static final String CSV_HEADER = "hour,tenant,table,request_units,compute_seconds,stored_byte_hours,egress_bytes,cost\r\n";
   private static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
 
   private final LongSupplier nowMs;
+  private final NodeChannels channels;
 
-  public UsageApi(LongSupplier nowMs) {
+  public UsageApi(LongSupplier nowMs, NodeChannels channels) {
     this.nowMs = nowMs;
+    this.channels = channels;
   }
 
   public List<Route> routes() {
@@ -48,20 +58,29 @@ public final class UsageApi {
         Route.get("/api/v1/usage/month", Role.VIEWER, UsageApi::month).forTenants());
   }
 
-  private void json(Call call) {
+  /** A report is complete before its first byte is sent, so only the client's connection can cut it short. */
+  private void json(Call call) throws InterruptedException {
     HourlyUsage.Query query = query(call);
     Prices prices = metering(call).options().prices();
-    ObjectNode body = Call.object().put("from", Instant.ofEpochMilli(query.fromMs()).toString()).put("to",
-        Instant.ofEpochMilli(query.toMs()).toString());
-    ArrayNode items = body.putArray("items");
-    Amounts total = Amounts.ZERO;
-    for (HourlyUsage.Row row : rows(call, query)) {
-      put(items.addObject().put("hour", row.hour().toString()).put("tenant", row.tenant()).put("table",
-          row.table()), row.used(), prices);
-      total = total.plus(row.used());
+    try (UsageReport report = report(call, query); Writer out = call.answerText("application/json")) {
+      out.write("{\"from\":\"" + Instant.ofEpochMilli(query.fromMs()) + "\",\"to\":\""
+          + Instant.ofEpochMilli(query.toMs()) + "\",\"items\":[");
+      Amounts total = Amounts.ZERO;
+      String separator = "";
+      for (HourlyUsage.Row row : report) {
+        ObjectNode item = Call.object().put("hour", row.hour().toString()).put("tenant", row.tenant())
+            .put("table", row.table());
+        put(item, row.used(), prices);
+        out.write(separator + Call.JSON.writeValueAsString(item));
+        separator = ",";
+        total = total.plus(row.used());
+      }
+      ObjectNode sum = Call.object();
+      put(sum, total, prices);
+      out.write("],\"total\":" + Call.JSON.writeValueAsString(sum) + "}");
+    } catch (IOException disconnected) {
+      LOG.debug("cannot send a usage report: {}", disconnected.getMessage());
     }
-    put(body.putObject("total"), total, prices);
-    call.answer(200, body);
   }
 
   private static void put(ObjectNode view, Amounts used, Prices prices) {
@@ -71,17 +90,22 @@ public final class UsageApi {
         .put("cost", Math.rint(prices.cost(used) * 1e9) / 1e9);
   }
 
-  private void csv(Call call) {
+  private void csv(Call call) throws InterruptedException {
     Prices prices = metering(call).options().prices();
-    StringBuilder csv = new StringBuilder(CSV_HEADER);
-    for (HourlyUsage.Row row : rows(call, query(call))) {
-      Amounts used = row.used();
-      csv.append(String.format(Locale.ROOT, "%s,%s,%s,%d,%.3f,%.0f,%d,%.9f\r\n", row.hour(),
-          csvText(row.tenant()), csvText(row.table()),
-          used.requestUnits(), used.computeMs() / 1000.0, used.storedByteHours(), used.egressBytes(),
-          prices.cost(used)));
+    try (UsageReport report = report(call, query(call))) {
+      call.answerHeader("Content-Disposition", "attachment; filename=\"usage.csv\"");
+      try (Writer out = call.answerText("text/csv; charset=utf-8")) {
+        out.write(CSV_HEADER);
+        for (HourlyUsage.Row row : report) {
+          Amounts used = row.used();
+          out.write(String.format(Locale.ROOT, "%s,%s,%s,%d,%.3f,%.0f,%d,%.9f\r\n", row.hour(),
+              csvText(row.tenant()), csvText(row.table()), used.requestUnits(), used.computeMs() / 1000.0,
+              used.storedByteHours(), used.egressBytes(), prices.cost(used)));
+        }
+      }
+    } catch (IOException disconnected) {
+      LOG.debug("cannot send a usage report: {}", disconnected.getMessage());
     }
-    call.answerCsv("usage.csv", csv.toString());
   }
 
   /** A spreadsheet would evaluate a cell that starts like a formula or a number, so such a cell gets an apostrophe. */
@@ -124,13 +148,19 @@ public final class UsageApi {
         "try again in a second");
   }
 
-  private static List<HourlyUsage.Row> rows(Call call, HourlyUsage.Query query) {
+  private UsageReport report(Call call, HourlyUsage.Query query) throws InterruptedException {
     try {
-      return metering(call).hourly(query).orElseThrow(() -> ApiError.badRequest("too_many_rows",
-          "the result has more than " + HourlyUsage.MAX_ROWS + " rows",
-          "ask for a shorter period or one tenant"));
+      return metering(call).hourly(query, UsageArchive.of(call.term(), channels))
+          .orElseThrow(() -> ApiError.badRequest("too_many_rows",
+              "the result has more than " + HourlyUsage.MAX_ROWS + " rows, or too many tables",
+              "ask for a shorter period or one tenant"));
     } catch (MetadataException unavailable) {
-      throw loading();
+      throw new ApiError(503, "usage_unavailable", "usage cannot be read now: " + unavailable.getMessage(),
+          "try again in a second");
+    } catch (IOException unreadable) {
+      throw new ApiError(503, "usage_archive_unavailable",
+          "older usage cannot be read from the object store: " + unreadable.getMessage(),
+          "check the storage servers with: pika serverless");
     }
   }
 

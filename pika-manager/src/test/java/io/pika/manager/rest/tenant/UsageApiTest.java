@@ -5,24 +5,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.core.rpc.MeteredTable;
 import io.pika.core.rpc.TableTraffic;
 import io.pika.core.rpc.UsageBatch;
+import io.pika.manager.archive.UsageArchive;
+import io.pika.manager.archive.UsageArchiver;
+import io.pika.manager.objects.MemoryObjects;
+import io.pika.manager.rest.FakeStorage;
 import io.pika.manager.rest.ServerlessFixture;
+import io.pika.manager.task.Workers;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class UsageApiTest {
+  /** It does not serve the manager's objects. */
+  private final FakeStorage storage = new FakeStorage();
   private final ServerlessFixture cluster;
 
   UsageApiTest() throws Exception {
-    cluster = new ServerlessFixture();
+    cluster = new ServerlessFixture(storage.address());
   }
 
   @AfterEach
   void stop() {
     cluster.close();
+    storage.close();
   }
 
   private void record(String tenant, int table, long units) throws Exception {
@@ -60,6 +69,36 @@ class UsageApiTest {
       assertThat(cluster.server.call(token, "GET", "/api/v1/usage" + path, "").status()).as(path)
           .isEqualTo(404);
     }
+  }
+
+  @Test
+  void aReportThatNeedsAnUnreachableObjectStoreIsRefused() throws Exception {
+    record("acme", 10, 5);
+    cluster.server.nowMs.addAndGet(Duration.ofDays(3).toMillis());
+    UsageArchive archive = new UsageArchive(new MemoryObjects());
+    UsageArchiver archiver = new UsageArchiver(_ -> archive);
+    try (Workers<String> workers = new Workers<>("usage", cluster.server::term, archiver)) {
+      workers.start();
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> cluster
+          .call("GET", "/usage?from=2027-01-01", "").json().path("code").asString("")
+          .equals("usage_archive_unavailable"));
+    }
+    assertThat(cluster.call("GET", "/usage.csv?from=2027-01-01", "").status()).isEqualTo(503);
+    assertThat(cluster.get("/usage").path("items")).isEmpty();
+    assertThat(cluster.get("/usage/month?tenant=acme").at("/total/requestUnits").asLong()).isEqualTo(5);
+  }
+
+  @Test
+  void aLongReportArrivesWhole() throws Exception {
+    UsageBatch size = UsageBatch.newBuilder().setSequence(1)
+        .setNodeId(cluster.shop().asServerless().storage().node())
+        .setHour((int) (cluster.server.nowMs.get() / 3_600_000)).putStoredBytes(cluster.shop().id(), 1000)
+        .build();
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> cluster.server.term().metering().record(size));
+    cluster.server.nowMs.addAndGet(Duration.ofHours(500).toMillis());
+    JsonNode report = cluster.get("/usage?from=2027-01-01&table=shop");
+    assertThat(report.path("items")).hasSize(500);
+    assertThat(report.at("/total/storedByteHours").asLong()).isEqualTo(500_000);
   }
 
   @Test
