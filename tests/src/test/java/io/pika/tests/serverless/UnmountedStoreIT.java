@@ -47,7 +47,8 @@ class UnmountedStoreIT {
     storage.kill();
     TestCluster.delete(storage.dir().resolve("storage"));
     storage.start();
-    await("the new process refuses the store", () -> storage.says("/metrics").lines().anyMatch(line -> line.matches("pika_object_store_errors_total.* [1-9].*")));
+    await("the new process refuses the store", () -> storage.says("/metrics").lines()
+        .anyMatch(line -> line.matches("pika_object_store_errors_total.* [1-9].*")));
     String job = "/jobs/" + drop.good().get("id").asLong();
     await("the drop waits for the store", () -> cluster.api().get(job).good().toString().contains(CAUSE));
     assertThat(root).isEmptyDirectory();

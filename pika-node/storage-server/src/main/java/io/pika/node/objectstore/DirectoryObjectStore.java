@@ -112,8 +112,8 @@ final class DirectoryObjectStore implements ObjectStore {
   }
 
   /**
-   * The root, spelled as {@code root/anchor/..}. Java has neither {@code mkdirat} nor {@code linkat}, but the kernel cannot resolve this path
-   * in an empty mount point, so no call creates anything there.
+   * The root, spelled as {@code root/anchor/..}. Java has neither {@code mkdirat} nor {@code linkat}, but the kernel cannot resolve this
+   * path in an empty mount point, so no call creates anything there.
    */
   private Path anchoredRoot() throws IOException {
     if (anchor == null) {
