@@ -19,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,19 +87,20 @@ class DiskFaultsTest {
       CheckedTable old = startThree(cluster);
       CheckedTable table = new CheckedTable(cluster.wal, 2);
       int stalled = cluster.leader();
-      // Opening a FIFO for writing blocks in the kernel until it has a reader.
-      Path fifo = MemberDirectory.find(cluster.directory(stalled), 1, stalled).orElseThrow().path()
-          .resolve("records/table-2-0");
-      assertThat(new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor()).isZero();
+      // Opening a FIFO for writing blocks in the kernel until it has a reader. The next segment has one of these serial numbers.
+      Path records = MemberDirectory.find(cluster.directory(stalled), 1, stalled).orElseThrow().records();
+      List<Path> fifos = IntStream.range(0, 10).mapToObj(serial -> records.resolve("table-2-0." + serial))
+          .toList();
+      for (Path fifo : fifos) {
+        assertThat(new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor()).isZero();
+      }
       try {
         table.append(100);
         eventually(() -> assertStalled(cluster, stalled, "the member's other files"));
         Wal beside = cluster.beside(stalled);
         assertThat(WalCluster.retry(() -> beside.read(1, 0))).isEqualTo(old.read(0));
       } finally {
-        try (var _ = new RandomAccessFile(fifo.toFile(), "rw")) {
-          Files.delete(fifo);
-        }
+        release(fifos);
       }
       cluster.awaitCaughtUp(stalled);
       table.verify();
@@ -168,6 +170,17 @@ class DiskFaultsTest {
     CheckedTable table = new CheckedTable(cluster.wal, 1);
     table.append(100);
     return table;
+  }
+
+  /** The blocked write then fails, and the member rebuilds the directory, so the FIFOs leave it first. */
+  private void release(List<Path> fifos) throws IOException {
+    Path moved = Files.createDirectory(root.resolve("fifos"));
+    for (Path fifo : fifos) {
+      Files.move(fifo, moved.resolve(fifo.getFileName()));
+    }
+    for (Path fifo : fifos) {
+      new RandomAccessFile(moved.resolve(fifo.getFileName()).toFile(), "rw").close();
+    }
   }
 
   private static void assertStalled(WalCluster cluster, int node, String target) {
