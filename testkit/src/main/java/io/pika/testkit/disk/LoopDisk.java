@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** An ext4 file system in an image file. What has not been synced is only in the page cache, so a copy of the image lacks it. Needs root. */
+/** An ext4 file system in an image file. Unsynced data is only in the page cache, so a copy of the image lacks it. Needs root. */
 public final class LoopDisk implements AutoCloseable {
   private final Path directory;
 

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches a member's writes, and has a leader resign when they stall: Ratis commits nothing beyond the leader's own sync, yet its heartbeats
+ * Watches a member's writes, and has a stalled leader resign: Ratis commits nothing beyond the leader's own sync, yet its heartbeats
  * go on. Ratis's own step-down needs a lock that a blocked write may hold, so a leader resigns by sending nothing for the rest of its term.
  * To the others that is a network partition. The watchdog's thread never uses the disk. Thread-safe.
  */
