@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Detects failed compute, WAL and storage nodes within seconds, without blaming them for the manager's own trouble. Silence is measured on
  * a clock that advances only when some node is heard, by at most one heartbeat interval at a time. It therefore stands still while the
- * manager is paused or cut off. A wrong verdict costs a failover, never data. Thread-safe.
+ * manager is paused or cut off. While either side is short of CPU time, the silence counts only after the
+ * {@linkplain NodeReports#extensionNanos extension}. A wrong verdict costs a failover, never data. Thread-safe.
  */
 final class FailureDetector {
   private static final long MIN_INTERVAL_MS = 500;
@@ -46,7 +47,7 @@ final class FailureDetector {
     return computeTimeoutMs;
   }
 
-  /** Monotonic real time. */
+  /** Monotonic, without the pauses of this process. */
   long nowMs() {
     return TimeUnit.NANOSECONDS.toMillis(reports.nowNanos());
   }
@@ -61,7 +62,7 @@ final class FailureDetector {
     silentFrom.put(node, clockMs);
   }
 
-  /** Called in every pass of the controller; a late call means that this process was stalled. */
+  /** Called in every pass of the controller; a late call means that the controller was stalled. */
   synchronized void tick(StateView state) {
     long gapMs = nowMs() - lastTickMs;
     lastTickMs += gapMs;
@@ -88,8 +89,9 @@ final class FailureDetector {
       return NodeStatus.UNKNOWN;
     }
     NodeReports.Report report = reports.report(id);
-    long silentMs = silentMs(id);
-    boolean mayHaveEnded = report == null || silentMs > intervalMs || orders.hasDisconnected(id);
+    long unheardMs = silentMs(id);
+    boolean mayHaveEnded = report == null || unheardMs > intervalMs || orders.hasDisconnected(id);
+    long silentMs = Math.max(0, unheardMs - TimeUnit.NANOSECONDS.toMillis(reports.extensionNanos(id)));
     return new NodeStatus(report == null ? HeartbeatRequest.getDefaultInstance() : report.heartbeat(),
         silentMs,
         mayHaveEnded && isReplaced(state, node) ? NodeStatus.Contact.REPLACED : contact(node, silentMs));

@@ -3,9 +3,11 @@ package io.pika.manager.control;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.encryption.KeyException;
 import io.pika.core.meta.Election;
+import io.pika.core.meta.EmbeddedMetadataStore;
 import io.pika.core.meta.Lease;
 import io.pika.core.meta.MetadataException;
 import io.pika.core.meta.MetadataStore;
+import io.pika.core.time.TimeoutClock;
 import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.state.ClusterState;
@@ -155,9 +157,10 @@ public final class Leader implements AutoCloseable {
 
   private void lead() throws InterruptedException, StateStore.Deposed, KeyException {
     long begun = sources.nanoTime().getAsLong();
-    Lease lease = store.grant(options.electionLease());
-    LeaseKeeper keeper = new LeaseKeeper(lease, options.electionLease(), sources.nanoTime(), begun);
-    Thread keeping = Thread.ofVirtual().name("lease").start(keeper::keep);
+    Lease lease = store.grant(electionLease());
+    LeaseKeeper keeper = new LeaseKeeper(lease, electionLease(), sources.nanoTime(), begun);
+    // A virtual thread would queue behind the requests that are being served.
+    Thread keeping = Thread.ofPlatform().daemon().name("lease").start(keeper::keep);
     try {
       ManagerLevels.publish(store, lease);
       Election.Leadership leadership = new Election(store, Layout.ELECTION).campaign(lease,
@@ -167,9 +170,9 @@ public final class Leader implements AutoCloseable {
       long elected = sources.nanoTime().getAsLong();
       ClusterState state = states.load();
       TopologyFeed feed = new TopologyFeed(state);
-      NodeReports reports = new NodeReports(sources.nanoTime(), options.silence(),
-          state.counters().topologyVersion());
       NodeOrders orders = new NodeOrders(sources.nanoTime(), NodeOrders.FIRST_PORTION);
+      NodeReports reports = new NodeReports(TimeoutClock.system(), orders::hasDisconnected, options.silence(),
+          state.counters().topologyVersion());
       Controller controller = new Controller(state, states, new Controller.Nodes(feed, reports, orders,
           new Overrides(sources.nanoTime())), options.rules(), options.serverless(), options.usage(),
           sources.nowMs());
@@ -199,6 +202,13 @@ public final class Leader implements AutoCloseable {
       keeping.interrupt();
       release(lease);
     }
+  }
+
+  /** No standby waits for the lease of an embedded store, so a starved manager gets more time to renew it. */
+  private Duration electionLease() {
+    return store instanceof EmbeddedMetadataStore
+        ? options.electionLease().plus(TimeoutClock.MAX_EXTENSION)
+        : options.electionLease();
   }
 
   private void follow(String leads) {

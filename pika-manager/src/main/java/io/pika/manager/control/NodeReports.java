@@ -2,6 +2,7 @@ package io.pika.manager.control;
 
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.TableReplicas;
+import io.pika.core.time.TimeoutClock;
 import io.pika.manager.plan.Health;
 import io.pika.manager.plan.Observations;
 import io.pika.manager.plan.Observed;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +25,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last word of every node, when it came, and until when the node may lead by it. Soft: a new term begins with nothing. It
  * takes every node for suspect, but not for dead, until it had time to speak; and it takes for granted that the last term has
- * just renewed every lease. Thread-safe.
+ * just renewed every lease. Its clock skips the manager's pauses, which can only make it wait longer for a lease to end. Thread-safe.
  */
 public final class NodeReports {
   private static final long NEVER = Long.MAX_VALUE;
+  /** A node whose connection has closed is probably dead, and gets only this fraction of the extension to reconnect. */
+  private static final int DISCONNECTED_DIVISOR = 4;
 
   private final ConcurrentHashMap<Integer, Report> reports = new ConcurrentHashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition heard = lock.newCondition();
   private final LongSupplier nanoTime;
+  private final TimeoutClock clock;
+  private final IntPredicate hasDisconnected;
   private final long leaseNanos;
   private final long backedNanos;
   private final long deadNanos;
@@ -92,7 +98,13 @@ public final class NodeReports {
    * @param begunVersion of the topology: what earlier terms have decided
    */
   public NodeReports(LongSupplier nanoTime, Silence silence, long begunVersion) {
-    this.nanoTime = nanoTime;
+    this(TimeoutClock.of(nanoTime), _ -> false, silence, begunVersion);
+  }
+
+  NodeReports(TimeoutClock clock, IntPredicate hasDisconnected, Silence silence, long begunVersion) {
+    this.clock = clock;
+    this.hasDisconnected = hasDisconnected;
+    this.nanoTime = clock::nanos;
     this.leaseNanos = silence.lease().toNanos();
     this.backedNanos = silence.backed().toNanos();
     this.deadNanos = silence.dead().toNanos();
@@ -130,6 +142,12 @@ public final class NodeReports {
     });
     tellWaiters();
     return new Heard(news[0], heartbeat.getAppliedVersion() >= after.leaseFrom());
+  }
+
+  /** How much longer a node may be silent, because this manager is short of CPU time. */
+  long extensionNanos(int node) {
+    long nanos = clock.extensionNanos();
+    return nanos > 0 && hasDisconnected.test(node) ? nanos / DISCONNECTED_DIVISOR : nanos;
   }
 
   /** Older nodes do not report it, and must not block a removal for ever. */
@@ -308,11 +326,12 @@ public final class NodeReports {
       Report known = reports.get(node);
       Report report = known == null ? silent() : known;
       long silentNanos = nowNanos - report.heardNanos();
-      Health health = silentNanos > deadNanos
+      long extension = extensionNanos(node);
+      Health health = silentNanos > deadNanos + extension
           ? Health.DEAD
-          : !report.hasSpoken() || silentNanos > leaseNanos ? Health.SUSPECT : Health.ALIVE;
+          : !report.hasSpoken() || silentNanos > leaseNanos + extension ? Health.SUSPECT : Health.ALIVE;
       return new Observed(health, TimeUnit.NANOSECONDS.toMillis(silentNanos),
-          report.heartbeat().getAppliedVersion(), report.purged(), isOver(report, nowNanos),
+          report.heartbeat().getAppliedVersion(), report.purged(), isOver(report, nowNanos - extension),
           report.replicas(), letGo(report.heartbeat()), report.heartbeat().getServes(),
           sweptVersion(report.heartbeat()));
     };

@@ -259,7 +259,7 @@ public final class NodeMain implements AutoCloseable {
     SecureRandom random = new SecureRandom();
     int self = identity.nodeId();
     TopologyLeadership leadership = new TopologyLeadership(topology, node.lease, node.promises, self);
-    SystemTimer timer = closing(new SystemTimer());
+    SystemTimer timer = closing(SystemTimer.pauseAware());
     ClusterSecret secret = node.roles.isCompute()
         ? new ClusterSecret(control.computePeerKey())
         : node.secrets.forPeers(identity.clusterId());

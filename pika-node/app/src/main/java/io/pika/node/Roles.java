@@ -7,6 +7,7 @@ import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
+import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.backup.BackupService;
 import io.pika.node.compute.Admission;
@@ -157,7 +158,7 @@ final class Roles implements AutoCloseable {
       // Shorter than the gateway's timeout, so that the client gets the error that names the WAL.
       Duration timeout = settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(4).dividedBy(5);
       commitPath = new CommitPath(new Admission(),
-          new CommitQueues(System::nanoTime, timeout));
+          new CommitQueues(System::nanoTime, TimeoutClock.system(), timeout));
     }
     return commitPath;
   }
@@ -243,7 +244,7 @@ final class Roles implements AutoCloseable {
         isCompute() ? node.control()::computeCredential : node.credentials()::secret,
         node.credentials().tls());
     closers.add(channels::close);
-    WalClient wal = new WalClient(node.topology(), channels);
+    WalClient wal = new WalClient(node.topology(), channels, TimeoutClock.system());
     closers.add(wal::close);
     if (isCompute()) {
       startCompute(node, wal, channels);
@@ -267,7 +268,7 @@ final class Roles implements AutoCloseable {
     CommitPath path = commitPath();
     // Shorter than the gateway's timeout, so that the client gets the error that names the cause.
     ReadClient storage = new ReadClient(node.topology(), channels,
-        settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5));
+        settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5), TimeoutClock.system());
     ManagerKeys keys = new ManagerKeys(node.topology(), node.control().keys());
     EncryptingWal.warmUp(keys);
     Standbys standbys = standbys(node, wal, storage, keys);

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A light load on one table: increments a counter and reads it back, and records every reply that is not the expected count. */
 final class CountingClient implements AutoCloseable {
   private static final long THINK_MS = 50;
-  private static final int MAX_FAILURES = 100;
+  private static final int MAX_FAILURES = 10;
 
   private final String table;
   private final String key;

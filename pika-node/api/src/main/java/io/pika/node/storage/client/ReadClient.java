@@ -3,6 +3,7 @@ package io.pika.node.storage.client;
 import io.grpc.StatusRuntimeException;
 import io.pika.core.rpc.ReadsProto.ReadHeader;
 import io.pika.core.rpc.ReadsProto.ReadOperation;
+import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.ServiceChannels;
 import io.pika.node.storage.StorageException;
@@ -27,6 +28,7 @@ public final class ReadClient implements TableReads.Source {
   private final Topology topology;
   private final ServiceChannels channels;
   private final Duration timeout;
+  private final TimeoutClock clock;
   private final IdleCalls idle = new IdleCalls();
   private final ReplyMemory memory = new ReplyMemory(Runtime.getRuntime().maxMemory() / 8);
 
@@ -36,6 +38,11 @@ public final class ReadClient implements TableReads.Source {
    * @param timeout for the first bytes of a read, with all its retries; a large value may take longer while it makes progress
    */
   public ReadClient(Topology topology, ServiceChannels channels, Duration timeout) {
+    this(topology, channels, timeout, TimeoutClock.of(System::nanoTime));
+  }
+
+  public ReadClient(Topology topology, ServiceChannels channels, Duration timeout, TimeoutClock clock) {
+    this.clock = clock;
     this.topology = topology;
     this.channels = channels;
     this.timeout = timeout;
@@ -49,7 +56,7 @@ public final class ReadClient implements TableReads.Source {
   }
 
   private ReadRouter router(int table) {
-    return new ReadRouter(topology, channels, idle, memory, table, timeout);
+    return new ReadRouter(topology, channels, idle, memory, table, timeout, clock);
   }
 
   /** Reads a few megabytes of whole records that the WAL has trimmed, from a record boundary on. */

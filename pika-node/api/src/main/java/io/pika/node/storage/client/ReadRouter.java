@@ -12,6 +12,7 @@ import io.pika.core.model.WalGroup;
 import io.pika.core.rate.Backoff;
 import io.pika.core.rpc.ReadsProto.ReadHeader;
 import io.pika.core.rpc.StorageReadsGrpc;
+import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.ServiceChannels;
 import io.pika.node.storage.StorageException;
@@ -45,13 +46,15 @@ final class ReadRouter implements AutoCloseable {
   private final ReplyMemory memory;
   private final int table;
   private final Duration timeout;
+  private final TimeoutClock clock;
   private final Semaphore calls = new Semaphore(MAX_CALLS, true);
   private final Set<Integer> suspects = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Ranking> rankings = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   ReadRouter(Topology topology, ServiceChannels channels, IdleCalls idle, ReplyMemory memory, int table,
-      Duration timeout) {
+      Duration timeout, TimeoutClock clock) {
+    this.clock = clock;
     this.topology = topology;
     this.channels = channels;
     this.idle = idle;
@@ -97,13 +100,13 @@ final class ReadRouter implements AutoCloseable {
   }
 
   ReadCall.Result read(ReadHeader header, List<byte[]> keys) throws StorageException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long started = clock.nanos();
     try {
-      if (!calls.tryAcquire(timeout.toNanos() / 2, TimeUnit.NANOSECONDS)) {
+      if (!calls.tryAcquire(clock.extend(timeout).toNanos() / 2, TimeUnit.NANOSECONDS)) {
         throw StorageException.unavailable("too many reads are waiting for the storage servers");
       }
       try {
-        return readWithinMemory(withWalRecovery(header), keys, deadline);
+        return readWithinMemory(withWalRecovery(header), keys, started);
       } finally {
         calls.release();
       }
@@ -121,12 +124,12 @@ final class ReadRouter implements AutoCloseable {
   }
 
   /** A read that has waited for memory gets a new deadline. It repeats only for a larger value than before. */
-  private ReadCall.Result readWithinMemory(ReadHeader header, List<byte[]> keys, long firstDeadline)
+  private ReadCall.Result readWithinMemory(ReadHeader header, List<byte[]> keys, long firstStarted)
       throws StorageException, InterruptedException {
     try (ReplyMemory.Reservation reservation = memory.newReservation()) {
-      for (long deadline = firstDeadline;; deadline = System.nanoTime() + timeout.toNanos()) {
+      for (long started = firstStarted;; started = clock.nanos()) {
         try {
-          return failOver(header, keys, deadline, reservation::reserve);
+          return failOver(header, keys, started, reservation::reserve);
         } catch (ReplyMemory.FullException full) {
           if (!reservation.await(MAX_MEMORY_WAIT)) {
             throw StorageException.unavailable("too many large values are being read at once");
@@ -137,25 +140,26 @@ final class ReadRouter implements AutoCloseable {
   }
 
   /** Even after a report of damage each server is asked once, because another may have the block in its cache. */
-  private ReadCall.Result failOver(ReadHeader header, List<byte[]> keys, long deadline, IntConsumer reserve)
+  private ReadCall.Result failOver(ReadHeader header, List<byte[]> keys, long started, IntConsumer reserve)
       throws StorageException, InterruptedException {
     Failures failures = new Failures();
     for (long pauseMs = RETRY_MS.first();; pauseMs = RETRY_MS.next(pauseMs)) {
       List<Integer> servers = servers(header.getSlot());
       for (int node : servers) {
-        long leftNanos = deadline - System.nanoTime();
+        long leftNanos = clock.remainingNanos(started, timeout);
         if (leftNanos <= 0) {
           throw failures.best;
         }
+        long halfNanos = clock.extend(timeout).toNanos() / 2;
         try {
           return attempt(node, header, keys,
-              Duration.ofNanos(servers.size() == 1 ? leftNanos : Math.min(leftNanos, timeout.toNanos() / 2)),
-              reserve);
+              Duration.ofNanos(servers.size() == 1 ? leftNanos : Math.min(leftNanos, halfNanos)), reserve);
         } catch (StatusRuntimeException e) {
           failures.add(node, e.getStatus());
         }
       }
-      if (failures.isBroken() || deadline - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(pauseMs)) {
+      if (failures.isBroken()
+          || clock.remainingNanos(started, timeout) < TimeUnit.MILLISECONDS.toNanos(pauseMs)) {
         throw failures.best;
       }
       Thread.sleep(pauseMs);
@@ -171,11 +175,12 @@ final class ReadRouter implements AutoCloseable {
       IntConsumer reserve)
       throws InterruptedException {
     try {
+      Duration silence = clock.extend(SILENCE);
       ReadCall reused = idle.take(table, node);
       ReadCall.Result result = (reused == null
           ? ReadCall.start(channels.to(node), ReadCall.Use.ONCE)
           : reused)
-          .run(header, keys, new ReadCall.Timeouts(stall.compareTo(SILENCE) < 0 ? stall : SILENCE, stall),
+          .run(header, keys, new ReadCall.Timeouts(stall.compareTo(silence) < 0 ? stall : silence, stall),
               reserve);
       // A call ends with its server's process, so one that is opened now never reaches an older release.
       if (result.end().getReusable()) {
@@ -208,7 +213,7 @@ final class ReadRouter implements AutoCloseable {
   <T> Optional<T> tryCall(int node, Function<StorageReadsGrpc.StorageReadsBlockingStub, T> call) {
     try {
       T reply = call.apply(StorageReadsGrpc.newBlockingStub(channels.to(node))
-          .withDeadlineAfter(SILENCE.toMillis(), TimeUnit.MILLISECONDS));
+          .withDeadlineAfter(clock.extend(SILENCE).toMillis(), TimeUnit.MILLISECONDS));
       suspects.remove(node);
       return Optional.of(reply);
     } catch (StatusRuntimeException e) {

@@ -1,5 +1,6 @@
 package io.pika.node.wal.server;
 
+import io.pika.core.time.TimeoutClock;
 import io.pika.node.wal.disk.MemberDirectory;
 import io.pika.node.wal.server.StallDetector.Followers;
 import io.pika.node.wal.server.StallDetector.Write;
@@ -59,7 +60,7 @@ final class DiskWatchdog {
   /** Ticks that were missed are not made up for. */
   private void run() {
     try {
-      while (!stopped.await(TICK.toMillis(), TimeUnit.MILLISECONDS)) {
+      while (!stopped.await(tickMs(), TimeUnit.MILLISECONDS)) {
         try {
           tick();
         } catch (RuntimeException closing) {
@@ -69,6 +70,11 @@ final class DiskWatchdog {
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** A write that only waits for the CPU is no stall. */
+  private static long tickMs() {
+    return TICK.toMillis() + TimeoutClock.system().extensionMs() / StallDetector.STALL_TICKS;
   }
 
   private void tick() {
