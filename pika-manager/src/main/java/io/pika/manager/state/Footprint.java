@@ -36,7 +36,7 @@ public final class Footprint {
   private static final long TENANT_BYTES = 2000;
   private static final long NETWORK_BYTES = 180;
   private static final long CREDENTIAL_BYTES = 800;
-  private static final long AUDIT_BYTES = 800;
+  private static final long AUDIT_BYTES = 880;
   private static final long AUDIT_FACT_BYTES = 140;
 
   private Footprint() {}
