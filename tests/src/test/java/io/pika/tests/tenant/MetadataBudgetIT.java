@@ -95,6 +95,9 @@ class MetadataBudgetIT {
       assertThat(small.call("FUNCTION", "LOAD", MetadataFiller.library("one", 100)).text()).isEqualTo("one");
       assertThat(call(small, "ACL SETUSER ann on >secret ~* +@all", "FCALL one 0").number()).isEqualTo(1);
       assertThat(call(small, "SELECT shop", "GET k").text()).isEqualTo("v");
+      assertThat(small.call("SCRIPT", "LOAD", "return 1").isError()).isFalse();
+      assertThat(cluster.gateway().says("/metrics")).containsPattern("pika_scripts_loaded_bytes\\S* [1-9]")
+          .containsPattern("pika_scripts_loaded_limit_bytes\\S* [1-9]");
     }
   }
 

@@ -94,6 +94,7 @@ import io.pika.node.server.stats.KeyCounts;
 import io.pika.node.server.stats.LoadMeter;
 import io.pika.node.server.stats.NodeDiagnostics;
 import io.pika.node.server.stats.RequestTimes;
+import io.pika.node.server.stats.ScriptMetrics;
 import io.pika.node.server.stats.SlowLog;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
@@ -515,8 +516,12 @@ public final class NodeServer implements AutoCloseable {
     return sync.metrics();
   }
 
+  /** Of the limits on clients: logins, connections and loaded scripts. */
   public MeterBinder accessMetrics() {
-    return admission;
+    return registry -> {
+      admission.bindTo(registry);
+      new ScriptMetrics(scriptCache).bindTo(registry);
+    };
   }
 
   public Meters meters() {

@@ -40,6 +40,14 @@ final class LoadedScripts {
     this.maxOwnerBytes = Math.min(MAX_OWNER_BYTES, maxBytes / 4);
   }
 
+  long bytes() {
+    return totalBytes;
+  }
+
+  long maxBytes() {
+    return maxBytes;
+  }
+
   @Nullable
   ScriptSource get(int table, String sha) {
     Loaded loaded = tables.get(table);

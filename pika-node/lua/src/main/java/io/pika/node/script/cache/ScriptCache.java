@@ -142,6 +142,14 @@ public final class ScriptCache {
     compiled.add(table, script.sha(), script);
   }
 
+  public synchronized long loadedBytes() {
+    return loaded.bytes();
+  }
+
+  public long maxLoadedBytes() {
+    return loaded.maxBytes();
+  }
+
   public synchronized void clear(int table) {
     loaded.clear(table);
     evaluated.clear(table);
