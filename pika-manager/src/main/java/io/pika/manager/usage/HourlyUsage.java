@@ -6,12 +6,14 @@ import io.pika.core.rpc.MeteredTable;
 import io.pika.core.rpc.UsageDay;
 import io.pika.core.rpc.UsageSums;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ public final class HourlyUsage {
   public static final int MAX_ROWS = 200_000;
   /** A series with its name and its place in the maps. */
   private static final int SERIES_BYTES = 250;
+  private static final int PARALLEL_READS = 8;
 
   /** What one row adds up. */
   public enum Grouping {
@@ -64,6 +67,9 @@ public final class HourlyUsage {
   /** By table. Today's last record with a size replaces the cached size, because it may have been written during the query. */
   private final Map<Integer, Long> currentSizes = new HashMap<>();
   private final UsageReport report = new UsageReport();
+  /** The decoded hours of {@link #adding}. A tenant's records come in a row, so its series is encoded only after the last of them. */
+  private final Map<Integer, UsageSums> added = new HashMap<>();
+  private @Nullable Series adding;
   private int firstHour;
   private long encodedBytes;
   private boolean tooLarge;
@@ -90,15 +96,40 @@ public final class HourlyUsage {
         }
         add(record);
       });
-      for (int i = 0; i < objects.size() && fits(); i++) {
-        Segment.decode(archive.read(objects.get(i)), this::add);
-      }
+      addArchived(objects, archive);
+      finishSeries();
       if (day <= lastHour / Periods.HOURS_PER_DAY) {
         addRows(day);
       }
       series.values().removeIf(each -> each.isIdle() && !each.hasRows);
     }
     return fits() ? Optional.of(report) : Optional.empty();
+  }
+
+  private void addArchived(List<String> objects, Segment.Reader archive) throws IOException {
+    try {
+      objects.stream().takeWhile(_ -> fits())
+          .gather(Gatherers.mapConcurrent(PARALLEL_READS, object -> fetch(archive, object)))
+          .forEachOrdered(this::addSegment);
+    } catch (UncheckedIOException unreadable) {
+      throw unreadable.getCause();
+    }
+  }
+
+  private static byte[] fetch(Segment.Reader archive, String object) {
+    try {
+      return archive.read(object);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  private void addSegment(byte[] content) {
+    try {
+      Segment.decode(content, this::add);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   /** Stays false once it is, because records are skipped from then on. */
@@ -132,16 +163,25 @@ public final class HourlyUsage {
       return;
     }
     Series target = seriesOf(record.getTable());
-    UsageDay.Builder selected = UsageDay.newBuilder();
+    if (!target.equals(adding)) {
+      finishSeries();
+      adding = target;
+      added.putAll(target.decode().getHoursMap());
+    }
     record.getHoursMap().forEach((hour, sums) -> {
       if (hour > lastHour) {
         target.storedBytes -= sums.getGrowthBytes();
       } else if (hour >= firstHour) {
-        selected.putHours(hour, sums);
+        added.merge(hour, sums, Periods::add);
       }
     });
-    if (selected.getHoursCount() > 0) {
-      setHours(target, Periods.add(target.decode(), selected.build()));
+  }
+
+  private void finishSeries() {
+    if (adding != null) {
+      setHours(adding, UsageDay.newBuilder().putAllHours(added).build());
+      adding = null;
+      added.clear();
     }
   }
 
