@@ -211,7 +211,8 @@ final class S3ObjectStore implements ObjectStore {
     int status = reply.statusCode();
     boolean temporary = (status >= 500 && status != 501) || status == 408 || status == 409
         || reply.isThrottlingException()
-        || Set.of("RequestTimeout", "BadDigest", "IncompleteBody").contains(code);
+        || Set.of("RequestTimeout", "BadDigest", "IncompleteBody", "XMinioAdminBucketQuotaExceeded", "QuotaExceeded")
+            .contains(code);
     return ObjectStoreException.failed(temporary ? Kind.UNAVAILABLE : Kind.MISCONFIGURED, location(),
         explain(reply, code),
         (request + ": HTTP " + status + " " + code).strip());
@@ -222,6 +223,8 @@ final class S3ObjectStore implements ObjectStore {
       case "NoSuchBucket" -> "bucket '" + location.bucket() + "' does not exist";
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
         "the credentials were rejected";
+      case "XMinioStorageFull", "XMinioAdminBucketQuotaExceeded", "QuotaExceeded" ->
+        "it is full; drop a table, shorten a retention or delete a backup";
       case "AccessDenied" -> "access denied; check the credentials and the bucket policy";
       case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
         "the bucket is in another region; set s3-region";

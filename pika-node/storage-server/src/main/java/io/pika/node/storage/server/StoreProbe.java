@@ -94,16 +94,21 @@ final class StoreProbe implements Runnable {
 
   private void probe() throws ObjectStoreException {
     List<String> keys = NAMES.stream().map(name -> prefix + name).toList();
+    boolean overwritten;
     try {
       for (String key : keys) {
         objects.putIfAbsent(key, ByteBuffer.allocate(1));
       }
+      overwritten = objects.putIfAbsent(keys.getFirst(), ByteBuffer.allocate(1));
     } catch (ObjectStoreException e) {
       refusesWrites = true;
       throw e;
     }
     refusesWrites = false;
     try {
+      if (overwritten) {
+        throw unusable("it ignores If-None-Match and overwrites objects");
+      }
       check(keys);
     } catch (ObjectStoreException e) {
       deleteAll(keys);
@@ -113,9 +118,6 @@ final class StoreProbe implements Runnable {
   }
 
   private void check(List<String> keys) throws ObjectStoreException {
-    if (objects.putIfAbsent(keys.getFirst(), ByteBuffer.allocate(1))) {
-      throw unusable("it ignores If-None-Match and overwrites objects");
-    }
     List<String> sorted = objects.list(prefix);
     if (objects.get(keys.getLast(), 0, 1).length != 1 || !sorted.containsAll(keys)) {
       throw unusable("a new object is not visible at once");
