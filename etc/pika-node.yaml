@@ -25,6 +25,8 @@
 #s3-endpoint: ""                                 # storage: an S3-compatible server; empty: Amazon S3
 #s3-region: ""                                   # storage: empty: AWS_REGION or the AWS profile
 #upload-interval: 10s                            # storage: how long records may wait for upload
+#history-ratio: 10                               # storage: a table's history, as a multiple of its size; 0: no limit
+#history-allowance: 1gb                          # storage: history that even a small table may keep
 
 # --- Network -----------------------------------------------------------------------------------------------------
 # Listening beyond loopback needs credentials: require-password for bind, cluster-secret-file for peer-bind,

@@ -74,6 +74,8 @@ class NodeSettingsTest {
       s3-endpoint:
       s3-region:
       upload-interval: 10s
+      history-ratio: 10
+      history-allowance: 1gb
       storage-cache: 2gb
       compute-cache: 1gb
       wal-table-limit: 256mb

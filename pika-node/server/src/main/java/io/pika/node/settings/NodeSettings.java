@@ -178,6 +178,12 @@ public final class NodeSettings {
       "Region of the bucket; empty: AWS_REGION or the AWS profile, else us-east-1.");
   public static final Setting<Duration> UPLOAD_INTERVAL = Setting.duration("upload-interval", "10s",
       "Role storage: how long committed records may wait before they are uploaded.").between("100ms", "1h");
+  public static final Setting<Integer> HISTORY_RATIO = Setting.integer("history-ratio", 10,
+      "Role storage: a table's oldest history expires early above this multiple of the table's size. 0: no limit.")
+      .between("0", "1000000");
+  public static final Setting<Long> HISTORY_ALLOWANCE = Setting.bytes("history-allowance", "1gb",
+      "Role storage: history that a table may keep whatever its size. A small storage quota lowers it.")
+      .between("1mb", "1048576gb");
   public static final Setting<Long> STORAGE_CACHE = Setting.bytes("storage-cache", "2gb",
       "Role storage: local disk space for cached blocks, the index of recent writes, and temporary files.")
       .between("1mb", "1024gb");
@@ -252,7 +258,8 @@ public final class NodeSettings {
       CLIENT_OUTPUT_BUFFER_LIMIT, MAXMEMORY_CLIENTS, LONG_REPLY_BYTES, LONG_REPLY_TIMEOUT, REQUEST_TIMEOUT,
       BROADCAST_TIMEOUT,
       FSYNC, ACKS_TIMEOUT, REPL_LOG_SIZE, REPL_COPY_RATE, REPL_COPY_LATENCY, REPL_COMPARE_RATE, OBJECT_STORE,
-      S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, STORAGE_CACHE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
+      S3_ENDPOINT, S3_REGION, UPLOAD_INTERVAL, HISTORY_RATIO, HISTORY_ALLOWANCE,
+      STORAGE_CACHE, COMPUTE_CACHE, WAL_TABLE_LIMIT, WAKE_TIMEOUT,
       METERING, THROTTLE_MAX_DELAY, UNIT_MILLICORES, UNIT_CACHE, HOST_UNITS, COMPUTE_REHEARSAL,
       SHUTDOWN_TIMEOUT, MEMORY,
       NOTIFY_KEYSPACE_EVENTS,
