@@ -48,6 +48,7 @@ public record Alert(Code code, String text, String hint, int node, int table, in
     OBJECT_STORE_FAILING(Severity.ERROR, 5_000),
     UPLOAD_LAGGING(Severity.WARNING, 0),
     UPLOAD_FAILED(Severity.ERROR, 10_000),
+    HISTORY_LIMITED(Severity.WARNING, 0),
     DESCRIPTOR_OUTDATED(Severity.WARNING, 120_000),
     WAKE_FAILED(Severity.ERROR, 0);
 

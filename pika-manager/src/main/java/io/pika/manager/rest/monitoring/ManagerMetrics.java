@@ -112,7 +112,7 @@ public final class ManagerMetrics {
         + (term == null
             ? ""
             : ServerlessMetrics.text(ServerlessStatus.of(term), term.metering().alerts().restrictions())
-                + LayoutMetrics.text(term)
+                + LayoutMetrics.text(term) + RetentionMetrics.text(term)
                 + ServerlessMetrics.text(term.state().cluster().rollout(), RolloutStatus.of(term.state())));
   }
 

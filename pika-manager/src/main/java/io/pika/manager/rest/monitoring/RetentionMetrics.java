@@ -1,0 +1,64 @@
+package io.pika.manager.rest.monitoring;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.pika.core.rpc.TableTiering;
+import io.pika.core.rpc.TieringStatus;
+import io.pika.manager.control.Term;
+import io.pika.manager.state.access.TenantRecord;
+import io.pika.manager.state.table.TableRecord;
+import io.pika.manager.status.ServerlessStatus;
+import io.pika.manager.status.StorageHealth;
+import io.pika.manager.status.Tiering;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The size of the history of serverless tables as Prometheus text: in all, and for the largest tables and tenants. */
+final class RetentionMetrics {
+  private static final int MAX_SERIES = 100;
+
+  private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+
+  private RetentionMetrics() {}
+
+  static String text(Term term) {
+    List<StorageHealth> servers = ServerlessStatus.of(term).storage();
+    TieringStatus total = Tiering.total(servers);
+    List<TableTiering> reports = Tiering.tables(servers).toList();
+    Map<String, Long> tables = new HashMap<>();
+    for (TableTiering report : reports) {
+      TableRecord table = term.state().table(report.getTable());
+      if (table != null && report.getHistoryBytes() > 0) {
+        tables.put(table.name(), report.getHistoryBytes());
+      }
+    }
+    Map<String, Long> tenants = new HashMap<>();
+    total.getTenantHistoryBytesMap().forEach((id, bytes) -> {
+      TenantRecord tenant = term.state().tenant(id);
+      if (tenant != null) {
+        tenants.put(tenant.name(), bytes);
+      }
+    });
+    RetentionMetrics metrics = new RetentionMetrics();
+    metrics.gauge("pika_serverless_history_bytes", "Object store size of the history that restore windows keep",
+        total.getHistoryBytes());
+    metrics.gauge("pika_serverless_history_limited_tables",
+        "Tables whose restore window the history limit has shortened",
+        reports.stream().filter(TableTiering::hasHistoryLimitedMs).count());
+    metrics.largest("pika_serverless_table_history_bytes", "table", tables);
+    metrics.largest("pika_serverless_tenant_history_bytes", "tenant", tenants);
+    return metrics.registry.scrape();
+  }
+
+  private void largest(String name, String label, Map<String, Long> bytes) {
+    bytes.entrySet().stream().sorted(Map.Entry.<String, Long>comparingByValue().reversed()).limit(MAX_SERIES)
+        .forEach(each -> gauge(name, "Object store size of a " + label + "'s history", each.getValue(), label,
+            each.getKey()));
+  }
+
+  private void gauge(String name, String description, Number value, String... tags) {
+    Gauge.builder(name, () -> value).description(description).tags(tags).register(registry);
+  }
+}
