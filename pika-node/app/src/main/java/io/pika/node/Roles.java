@@ -50,6 +50,7 @@ import io.pika.node.storage.keys.StorageKeys;
 import io.pika.node.storage.server.HistoryService;
 import io.pika.node.storage.server.StorageServer;
 import io.pika.node.storage.server.UploadWitness;
+import io.pika.node.storage.table.HistoryLimit;
 import io.pika.node.store.format.StoreDirectory;
 import io.pika.node.wal.LocalMembers;
 import io.pika.node.wal.client.WalClient;
@@ -327,7 +328,9 @@ final class Roles implements AutoCloseable {
           .start(new StorageServer.Options(self.nodeId(), self.clusterId(), directory.resolve("storage"),
               node.topology(), wal.readingFrom(members)::group, store,
               settings.get(NodeSettings.UPLOAD_INTERVAL),
-              settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, store)), node.server().meters()));
+              settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, store),
+              new HistoryLimit(settings.get(NodeSettings.HISTORY_RATIO),
+                  settings.get(NodeSettings.HISTORY_ALLOWANCE))), node.server().meters()));
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
     try {
