@@ -6,6 +6,7 @@ import io.pika.core.meta.MetadataStore;
 import io.pika.core.settings.Setting;
 import io.pika.core.settings.Settings;
 import io.pika.core.text.SecretText;
+import io.pika.core.time.TimeoutClock;
 import io.pika.manager.etcd.EtcdMetadataStore;
 import io.pika.manager.etcd.EtcdOptions;
 import java.io.IOException;
@@ -41,7 +42,7 @@ public final class MetadataStores {
       throws IOException, UnsafeSettings {
     return switch (settings.get(ManagerSettings.STORE)) {
       case EMBEDDED ->
-        EmbeddedMetadataStore.open(disk, EmbeddedMetadataStore.Bounds.DEFAULT, System::nanoTime);
+        EmbeddedMetadataStore.open(disk, EmbeddedMetadataStore.Bounds.DEFAULT, TimeoutClock.system()::nanos);
       case ETCD ->
         EtcdMetadataStore.open(etcd(settings, deadline), settings.get(ManagerSettings.ETCD_COMPACTION));
     };
