@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Notices pauses and CPU starvation by how late a sleeping thread wakes, as jHiccup does.
  *
  * <p>The clock stops when a sample is overdue, so a thread that runs first after a pause does not see the pause either. The extension follows
- * the recent lateness: a steady 15 ms per sample gives about 3 s. A single pause adds little, however long it is.
+ * the recent lateness: a steady 16 ms per sample gives 5 s. A single pause adds little, however long it is.
  */
 public final class PauseMonitor implements TimeoutClock, MeterBinder {
   static final Duration INTERVAL = Duration.ofMillis(100);
@@ -22,9 +22,9 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
   /** The rest of a longer pause counts, so that no request is replayed after its stored reply has been deleted. */
   private static final long MAX_PAUSE_NANOS = Duration.ofMinutes(30).toNanos();
   /** Waiting for another thread's time slice is no sign of overload. */
-  private static final long IGNORED_LATENESS_NANOS = Duration.ofMillis(4).toNanos();
-  private static final long MAX_LATENESS_NANOS = Duration.ofMillis(300).toNanos();
-  private static final int LATENESS_FACTOR = 6;
+  private static final long IGNORED_LATENESS_NANOS = Duration.ofMillis(6).toNanos();
+  private static final long MAX_LATENESS_NANOS = Duration.ofMillis(200).toNanos();
+  private static final int LATENESS_FACTOR = 10;
   /** Each sample takes this fraction off the extension, which halves it in 3.5 s. */
   private static final int DECAY_DIVISOR = 50;
   private static final long STARVED_NANOS = Duration.ofSeconds(5).toNanos();

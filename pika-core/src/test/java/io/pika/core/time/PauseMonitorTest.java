@@ -44,12 +44,12 @@ class PauseMonitorTest {
     assertThat(elapsed()).hasMillis(200);
     clock.sample();
     assertThat(elapsed()).hasMillis(200);
-    assertThat(clock.extensionMs()).isEqualTo(1800);
+    assertThat(clock.extensionMs()).isEqualTo(2000);
 
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     clock.bindTo(registry);
     assertThat(registry.get("process.paused").functionCounter().count()).isEqualTo(59.8);
-    assertThat(registry.get("process.timeout.extension").gauge().value()).isEqualTo(1.8);
+    assertThat(registry.get("process.timeout.extension").gauge().value()).isEqualTo(2.0);
   }
 
   @Test
@@ -60,8 +60,8 @@ class PauseMonitorTest {
 
   @Test
   void theExtensionFollowsTheStarvationUpToItsBound() {
-    run(1000, 14);
-    assertThat(clock.extensionMs()).isBetween(2990L, 3000L);
+    run(1000, 16);
+    assertThat(clock.extensionMs()).isBetween(4990L, 5000L);
     run(1000, 500);
     assertThat(clock.extend(TIMEOUT)).isEqualTo(TIMEOUT.plus(TimeoutClock.MAX_EXTENSION));
     run(600, 0);
@@ -72,7 +72,7 @@ class PauseMonitorTest {
   void aTimeoutThatBeganBeforeTheStarvationIsExtendedAndStillExpires() {
     run(200, 50);
     assertThat(clock.hasExpired(started, Duration.ofSeconds(20))).isFalse();
-    run(30, 50);
+    run(100, 50);
     assertThat(clock.hasExpired(started, Duration.ofSeconds(20))).isTrue();
   }
 
