@@ -10,6 +10,7 @@ import io.pika.core.rpc.RegisterReply;
 import io.pika.core.rpc.RegisterRequest;
 import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.SlotsAsked;
+import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.ServerlessCodec;
 import io.pika.node.control.lease.Lease;
 import java.io.IOException;
@@ -37,6 +38,8 @@ public final class Membership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
   private static final Backoff RETRY_MS = new Backoff(200, 5_000);
   private static final long SHORTEST_PATIENCE_MS = 500;
+  /** A later reply would bring a lease that has already ended. */
+  private static final long MAX_PATIENCE_EXTENSION_MS = 1_000;
   private static final long STOPPING_HEARTBEAT_MS = 250;
 
   /** What the node tells about itself each time. */
@@ -260,8 +263,9 @@ public final class Membership implements AutoCloseable {
     long sentAt = nanoTime.getAsLong();
     try {
       HeartbeatRequest sent = heartbeat();
+      long extensionMs = Math.min(TimeoutClock.system().extensionMs(), MAX_PATIENCE_EXTENSION_MS);
       HeartbeatReply reply = manager.heartbeat(sent,
-          Duration.ofMillis(Math.max(SHORTEST_PATIENCE_MS, 2L * heartbeatMs)));
+          Duration.ofMillis(Math.max(SHORTEST_PATIENCE_MS, 2L * heartbeatMs) + extensionMs));
       lease.extend(sentAt, reply.getLeaseMs(), reply.getBackedMs());
       announcedVersion = reply.getTopologyVersion();
       lifecycle.answered(sent, reply.getWaitFor());
