@@ -24,6 +24,19 @@ paths:
       description: Idempotent. Refused while a node does not support the level. Cannot be undone.
       x-role: admin
       responses: {"200": {$ref: "#/components/responses/Upgrade"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/wal-groups/{group}/recovery:
+    parameters: [{name: group, in: path, required: true, schema: {type: integer}}]
+    get:
+      summary: Preview the recovery of a WAL group from its last member
+      description: Changes nothing. Writes acknowledged after missingAfter may be missing from the listed tables.
+      x-role: admin
+      responses: {"200": {description: "{group, canRecover, reason, hint, members: [{node, log}], survivor, missingAfter, tables}"}, default: {$ref: "#/components/responses/Error"}}
+    post:
+      summary: Continue a WAL group from its last member
+      description: Suspends the group's tables. Refused while the group has a quorum, or another member may still have its log. Cannot be undone.
+      x-role: admin
+      parameters: [{$ref: "#/components/parameters/wait"}]
+      responses: {"200": {description: "The fields of the preview, and done: true"}, "202": {description: "The same with done: false; the survivor does not lead yet"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/revisions:
     get:
       summary: Get the compute revisions, their rules and the rollout progress

@@ -16,6 +16,7 @@ import io.pika.cli.command.cluster.RegionCommands;
 import io.pika.cli.command.cluster.RestartCommand;
 import io.pika.cli.command.cluster.RevisionCommands;
 import io.pika.cli.command.cluster.UpgradeCommands;
+import io.pika.cli.command.cluster.WalCommands;
 import io.pika.cli.command.data.ExportCommand;
 import io.pika.cli.command.data.ImportCommand;
 import io.pika.cli.command.data.ShellCommand;
@@ -123,6 +124,7 @@ public final class PikaCommand implements Runnable {
         new RaftCommand(surroundings),
         new RecoverCommand(surroundings),
         new ObjectStoreCommands(surroundings),
+        new WalCommands(surroundings),
         new UpgradeCommands(surroundings),
         new FailoverCommands(surroundings),
         new SlotCommands(surroundings),

@@ -48,13 +48,16 @@ public final class ServerlessCodec {
         .setKeyEpoch(config.keyEpoch()).setRegions(encode(config.regions()))
         .setObjectStoreId(config.objectStoreId());
     config.walGroups().forEach(group -> entry.addWalGroupsBuilder().setId(group.id())
-        .addAllFounders(group.founders()).addAllMembers(group.members()));
+        .addAllFounders(group.founders()).addAllMembers(group.members()).setRecovery(group.recovery().number())
+        .setSurvivor(group.recovery().survivor()).setFirstNewTable(group.recovery().firstNewTable()));
     return entry.build();
   }
 
   public static ClusterConfig decode(ClusterConfigEntry entry) {
     return new ClusterConfig(entry.getFeatureLevel(), entry.getWalGroupsList().stream()
-        .map(group -> new WalGroup(group.getId(), group.getFoundersList(), group.getMembersList())).toList(),
+        .map(group -> new WalGroup(group.getId(), group.getFoundersList(), group.getMembersList(),
+            new WalGroup.Recovery(group.getRecovery(), group.getSurvivor(), group.getFirstNewTable())))
+        .toList(),
         entry.getKeyEpoch(), decode(entry.getRegions()), entry.getObjectStoreId());
   }
 

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,8 @@ public final class ServerlessControl {
   private final LayoutControl layouts;
   /** By table: when it entered its phase or first failed to wake. A new term starts the times again. */
   private final Map<Integer, Long> phaseSinceMs = new HashMap<>();
+  /** By table that was changed while suspended: its version before that. */
+  private final Map<Integer, Long> suspendedVersions = new ConcurrentHashMap<>();
 
   /**
    * The manager's settings for serverless tables.
@@ -130,6 +133,11 @@ public final class ServerlessControl {
     return detector.status(state, node);
   }
 
+  /** A topology version since which a suspended table has had no writer. */
+  public long suspendedByVersion(TableRecord table) {
+    return suspendedVersions.getOrDefault(table.id(), table.changedVersion());
+  }
+
   /** Thread-safe. */
   void heard(int node) {
     detector.heard(node);
@@ -203,16 +211,27 @@ public final class ServerlessControl {
       if (before != null) {
         tableChanged(before.asServerless(), put.table());
         layouts.changed(before, put.table());
+        noteSuspension(before, put.table());
         if (before.epoch() != put.table().epoch() && put.table().computeNode() != SlotRange.NO_LEADER) {
           phaseSinceMs.remove(before.id());
           sizer.granted(put.table());
         }
       }
+    } else if (change instanceof Change.TableGone gone) {
+      suspendedVersions.remove(gone.id());
     } else if (change instanceof Change.NodeGone gone) {
       NodeRecord node = state.node(gone.id());
       if (node != null && node.has(NodeRole.COMPUTE)) {
         sizer.removed(node);
       }
+    }
+  }
+
+  private void noteSuspension(TableRecord before, TableRecord after) {
+    if (before.asServerless().phase() == Serverless.Phase.SUSPENDED && before.epoch() == after.epoch()) {
+      suspendedVersions.putIfAbsent(before.id(), before.changedVersion());
+    } else {
+      suspendedVersions.remove(before.id());
     }
   }
 

@@ -28,7 +28,8 @@ public final class ServerlessAlerts {
     checks.checkPool();
     checks.checkDescriptors();
     checks.checkWal(WalGroupHealth.State.UNAVAILABLE, Code.WAL_QUORUM_LOST, "has no quorum",
-        "its tables cannot serve or wake; start the WAL servers that are down");
+        "its tables cannot serve or wake; start the WAL servers that are down. If their disks are lost, "
+            + "see ./pika wal recover GROUP --dry-run");
     checks.checkWal(WalGroupHealth.State.DEGRADED, Code.WAL_MEMBER_DOWN, "is degraded",
         "one more failure stops its tables; start the server, or add a node with the wal role to replace it");
     status.storage().forEach(checks::checkStorage);

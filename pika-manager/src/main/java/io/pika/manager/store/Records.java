@@ -108,6 +108,10 @@ final class Records {
       ObjectNode entry = json.withArrayProperty("wal").addObject().put("id", group.id());
       group.founders().forEach(entry.putArray("founders")::add);
       group.members().forEach(entry.putArray("members")::add);
+      if (group.recovery().number() > 0) {
+        entry.put("recovery", group.recovery().number()).put("survivor", group.recovery().survivor())
+            .put("firstNewTable", group.recovery().firstNewTable());
+      }
     }
     return bytes(json);
   }
@@ -120,7 +124,10 @@ final class Records {
     }
     return new ClusterConfig(level,
         json.path("wal").valueStream().map(group -> new WalGroup(group.path("id").asInt(),
-            numbers(group.path("founders")), numbers(group.path("members")))).toList(),
+            numbers(group.path("founders")), numbers(group.path("members")),
+            new WalGroup.Recovery(group.path("recovery").asInt(0), group.path("survivor").asInt(0),
+                group.path("firstNewTable").asInt(0))))
+            .toList(),
         json.path("keyEpoch").asLong(0), DeploymentRecords.regions(json),
         json.path("objectStore").asString(""));
   }

@@ -46,9 +46,12 @@ public final class WalPlanner {
   }
 
   private Optional<WalGroup> repair(WalGroup group) {
+    if (group.recovery().isRunning()) {
+      return leader(group).map(_ -> group.withRecoveryFinished());
+    }
     for (int member : group.members()) {
       if (mustLeave(member) && canReplace(group, member)) {
-        return choose(others(group, member)).map(spare -> new WalGroup(group.id(), group.founders(),
+        return choose(others(group, member)).map(spare -> group.withMembers(
             group.members().stream().map(id -> id == member ? spare : id).toList()));
       }
     }
@@ -57,7 +60,13 @@ public final class WalPlanner {
 
   /** The only member of a group has the only copy, so it must be running to hand it over. */
   private boolean canReplace(WalGroup group, int member) {
-    return isBlock(group) ? leader(group).isPresent() : worksWithout(group, member);
+    return isBlock(group) ? leader(group).isPresent() : worksWithout(group, member) || isVacant(group, member);
+  }
+
+  /** After a recovery the survivor is the only voter, and no quorum depends on the lost members. */
+  private boolean isVacant(WalGroup group, int member) {
+    return group.recovery().number() > 0 && leader(group).map(WalGroupStatus::getVotersList)
+        .filter(voters -> !voters.isEmpty() && others(group, member).containsAll(voters)).isPresent();
   }
 
   private static boolean isBlock(WalGroup group) {
@@ -153,7 +162,7 @@ public final class WalPlanner {
   private Optional<WalGroupStatus> leader(WalGroup group) {
     return state.nodes().stream().filter(node -> node.has(NodeRole.WAL))
         .flatMap(node -> statuses.apply(node.id()).walGroup(group.id()).stream())
-        .filter(WalGroupStatus::getLeader)
+        .filter(status -> status.getLeader() && status.getRecovery() >= group.recovery().number())
         .max(Comparator.comparingLong(WalGroupStatus::getTerm));
   }
 }

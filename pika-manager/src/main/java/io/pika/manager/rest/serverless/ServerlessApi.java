@@ -22,10 +22,13 @@ import java.util.function.Predicate;
 /** Suspends and wakes serverless tables, and shows the services behind them. These changes are idempotent and create no jobs. */
 public final class ServerlessApi {
   private static final String TABLE = "/api/v1/tables/{table}";
+  private static final String WAL_RECOVERY = "/api/v1/wal-groups/{group}/recovery";
   private static final long WAKE_RETRY_NANOS = Duration.ofMillis(200).toNanos();
 
   public List<Route> routes() {
     return List.of(Route.get("/api/v1/serverless", Role.VIEWER, ServerlessApi::status),
+        Route.get(WAL_RECOVERY, Role.ADMIN, WalRecoveryApi::preview),
+        Route.post(WAL_RECOVERY, Role.ADMIN, WalRecoveryApi::recover),
         Route.post(TABLE + "/suspend", Role.OPERATOR, ServerlessApi::suspend).forTenants(),
         Route.post(TABLE + "/wake", Role.OPERATOR, ServerlessApi::wake).forTenants(),
         Route.put(TABLE + "/suspend-after", Role.OPERATOR, ServerlessApi::setSuspendAfter).forTenants(),

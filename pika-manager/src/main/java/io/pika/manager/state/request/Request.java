@@ -184,6 +184,12 @@ public sealed interface Request {
   /** Creates a WAL group or changes its members. */
   record PutWalGroup(WalGroup group) implements Request {}
 
+  /** Has a WAL group continue from one member's log, unless the group has changed. */
+  record RecoverWalGroup(WalGroup group, int survivor) implements Request {}
+
+  /** Suspends a table without waiting for its compute nodes. */
+  record AbortActivation(int table) implements Request {}
+
   /**
    * Raises the feature level to the highest that this build supports.
    *

@@ -10,7 +10,6 @@ import io.pika.core.model.TableState;
 import io.pika.core.model.Tenancy;
 import io.pika.core.model.Tenant;
 import io.pika.core.model.TenantNames;
-import io.pika.core.model.WalGroup;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.access.Role;
@@ -32,7 +31,6 @@ import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.text.Plural;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +53,9 @@ public final class Decider {
       case Request.AdvanceActivation advance -> Activations.advance(state, advance);
       case Request.EndActivation end -> Activations.end(state, end);
       case Request.RemoveCompute remove -> Activations.removeCompute(state, remove);
-      case Request.PutWalGroup put -> putWalGroup(state, put.group());
+      case Request.PutWalGroup put -> WalGroups.put(state, put.group());
+      case Request.RecoverWalGroup recover -> WalGroups.recover(state, recover);
+      case Request.AbortActivation abort -> WalGroups.abortActivation(state, abort);
       case Request.KeysChanged _ ->
         new Decision.Accepted(List.of(new Change.ConfigPut(state.config().withNextKeyEpoch())), 0);
       case DeploymentRequest change -> new DeploymentChanges(state).decide(change);
@@ -366,16 +366,6 @@ public final class Decider {
         List.of(new Change.ClusterPut(new ClusterRecord(found.clusterId(), nowMs, false, Eras.NONE)),
             new Change.ConfigPut(new ClusterConfig(FeatureLevel.MAX, List.of()))),
         0);
-  }
-
-  private static Decision putWalGroup(StateView state, WalGroup group) {
-    List<WalGroup> groups = new ArrayList<>(state.config().walGroups());
-    groups.removeIf(other -> other.id() == group.id());
-    groups.add(group);
-    groups.sort(Comparator.comparingInt(WalGroup::id));
-    return new Decision.Accepted(
-        List.of(new Change.ConfigPut(state.config().withWalGroups(groups))),
-        group.id());
   }
 
   private static Decision createToken(StateView state, Request.CreateToken create, long nowMs) {

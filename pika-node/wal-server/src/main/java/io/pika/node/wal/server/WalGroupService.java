@@ -5,6 +5,7 @@ import io.pika.core.rpc.WalCommand;
 import io.pika.core.rpc.WalGroupStatus;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalReply.Status;
+import io.pika.core.rpc.WalStamp;
 import io.pika.core.topology.Topology;
 import io.pika.node.fairness.Share;
 import io.pika.node.wal.state.MemberId;
@@ -26,10 +27,12 @@ final class WalGroupService implements AutoCloseable {
   private volatile SpaceBudget budget;
   private volatile List<TableBacklog> largest = List.of();
   private volatile List<Integer> voters = List.of();
+  private volatile WalStamp stamp;
 
   WalGroupService(RaftMember member, GroupCommit commits, Topology topology, long tableLimitBytes) {
     this.member = member;
     this.commits = commits;
+    stamp = member.machine().stamp();
     shares = table -> Share.of(topology, table);
     budget = SpaceBudget.of(tableLimitBytes, List.of(), shares, Long.MAX_VALUE);
   }
@@ -131,6 +134,7 @@ final class WalGroupService implements AutoCloseable {
         .sorted(Comparator.comparingLong(TableBacklog::getRetainedBytes).reversed()).toList();
     budget = SpaceBudget.of(budget.tableLimitBytes(), tables, shares, freeBytes);
     largest = tables.stream().limit(MAX_REPORTED_TABLES).toList();
+    stamp = member.machine().stamp();
     List<MemberId> committed = member.voters();
     if (!committed.isEmpty()) {
       voters = committed.stream().map(MemberId::node).toList();
@@ -142,7 +146,9 @@ final class WalGroupService implements AutoCloseable {
     return WalGroupStatus.newBuilder().setLeader(leader).setTerm(member.info().getCurrentTerm())
         .setAppliedIndex(Math.max(0, member.info().getLastAppliedIndex())).addAllVoters(voters)
         .setRetainedBytes(budget.retainedBytes()).addAllTables(leader ? largest : List.of())
-        .setError(error());
+        .setLog(member.isJoining() ? WalGroupStatus.Log.LOG_NONE : WalGroupStatus.Log.LOG_PRESENT)
+        .setRecovery(member.recovery()).setCompleteUntilMs(stamp.getTimeMs())
+        .setCompleteUntilVersion(stamp.getTopologyVersion()).setError(error());
   }
 
   boolean isStalled() { return member.isStalled(); }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pika.core.model.WalGroup;
+import io.pika.core.rpc.WalGroupStatus;
 import io.pika.node.wal.Wal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,12 +27,14 @@ class GroupRecoveryTest {
       long kept = table.read(0).remaining();
       cluster.start(3);
       cluster.awaitCaughtUp(3);
+      WalCluster.eventually(() -> assertThat(cluster.status(1).getCompleteUntilMs()).isPositive());
       cluster.awaitCaughtUp(1);
       cluster.stop(1);
       table.append(200);
       cluster.stop(2, 3);
       FileUtils.deleteFully(cluster.directory(2));
       cluster.start(2);
+      WalCluster.eventually(() -> assertThat(cluster.status(2).getLog()).isEqualTo(WalGroupStatus.Log.LOG_NONE));
       // An attempt that crashed before it wrote its vote file.
       Path interrupted = Files.createDirectories(cluster.directory(1).resolve("group-1-recovery-1-member-1-5/records"));
 
