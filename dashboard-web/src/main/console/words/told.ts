@@ -58,7 +58,7 @@ const TOLD: Partial<Record<Language, Record<string, string>>> = {
     'alert.job-waits': '有任务在等待',
     'alert.job-waits.hint': '在“任务”页查看它在等什么',
     'alert.pool-empty.hint': '启动计算节点，或提高 max-compute-nodes',
-    'alert.wal-quorum-lost.hint': '相关的表无法服务；请启动停止的 WAL 服务器',
+    'alert.wal-quorum-lost.hint': '相关的表无法服务；请启动停止的 WAL 服务器。若磁盘已丢失，见 ./pika wal recover GROUP --dry-run',
     'alert.wal-member-down.hint': '启动该服务器，或添加 WAL 节点以替换它',
     'alert.object-store-failing.hint': '检查存储桶、端点和凭证',
     'alert.upload-lagging.hint': '检查存储节点的负载和对象存储',
