@@ -36,12 +36,7 @@ final class AdminToken {
       return false;
     }
     String token = Tokens.random(random);
-    disk.delete(NEW_FILE);
-    try (Disk.Output file = disk.append(NEW_FILE)) {
-      file.write(ByteBuffer.wrap((token + "\n").getBytes(StandardCharsets.US_ASCII)));
-      file.force();
-    }
-    disk.rename(NEW_FILE, FILE);
+    write(disk, token);
     try {
       Decision decision = term.submit(new Request.Recorded(
           new Request.CreateToken("admin", Role.ADMIN, Tokens.hash(token), 0), Request.Author.MANAGER))
@@ -54,5 +49,14 @@ final class AdminToken {
     } catch (ExecutionException | TimeoutException failure) {
       throw new IOException("cannot store the admin token: " + failure.getMessage(), failure);
     }
+  }
+
+  static void write(Disk disk, String token) throws IOException {
+    disk.delete(NEW_FILE);
+    try (Disk.Output file = disk.append(NEW_FILE)) {
+      file.write(ByteBuffer.wrap((token + "\n").getBytes(StandardCharsets.US_ASCII)));
+      file.force();
+    }
+    disk.rename(NEW_FILE, FILE);
   }
 }

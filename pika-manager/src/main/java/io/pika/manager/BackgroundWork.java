@@ -1,5 +1,6 @@
 package io.pika.manager;
 
+import io.pika.core.meta.MetadataStore;
 import io.pika.core.settings.Settings;
 import io.pika.manager.archive.UsageArchive;
 import io.pika.manager.archive.UsageArchiver;
@@ -10,6 +11,9 @@ import io.pika.manager.balance.Balancer;
 import io.pika.manager.branch.BranchTasks;
 import io.pika.manager.branch.DescriptorPublisher;
 import io.pika.manager.control.Term;
+import io.pika.manager.history.Recorder;
+import io.pika.manager.rest.RestServer;
+import io.pika.manager.restore.MetadataBackup;
 import io.pika.manager.scaling.ScalingLoop;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.task.NodeChannels;
@@ -27,8 +31,10 @@ import org.jspecify.annotations.Nullable;
 /** Wires and starts the work that calls nodes outside the controller's loop. */
 final class BackgroundWork implements AutoCloseable {
   private final List<Workers<?>> workers;
+  private final MetadataBackup backup;
 
-  BackgroundWork(Supplier<@Nullable Term> terms, Settings settings, NodeChannels channels) {
+  BackgroundWork(Supplier<@Nullable Term> terms, Settings settings, NodeChannels channels, MetadataStore store) {
+    backup = new MetadataBackup(store, terms, channels);
     Map<JobKind, Task> tasks = new EnumMap<>(new BranchTasks(channels).byKind());
     tasks.putAll(BackupJobs.tasks());
     workers = List.of(new Workers<>("tasks", terms, new TaskRunner(channels, tasks)),
@@ -38,9 +44,15 @@ final class BackgroundWork implements AutoCloseable {
         new Workers<>("tenants", terms, new TenantMaintenance()),
         new Workers<>("store-marker", terms, new StoreMarking()),
         new Workers<>("usage", terms, new UsageArchiver(term -> UsageArchive.of(term, channels))),
+        new Workers<>("metadata-backup", terms, backup),
         new Workers<>("keys", terms, new KeyMaintenance()),
         new Workers<>("descriptors", terms, new DescriptorPublisher(channels)));
     workers.forEach(Workers::start);
+  }
+
+  void reportTo(Recorder recorder, RestServer rest) {
+    recorder.watchBackup(backup::alerts);
+    rest.export(backup);
   }
 
   @Override

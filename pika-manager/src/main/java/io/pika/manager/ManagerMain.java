@@ -150,8 +150,7 @@ public final class ManagerMain {
           leader::term, leader::rival);
           Recorder recorder = new Recorder(disk, leader::term, System::currentTimeMillis);
           NodeChannels channels = new NodeChannels(secret, cluster == null ? null : cluster.rpcClient(null));
-          BackgroundWork _ = new BackgroundWork(leader::term, settings,
-              channels);
+          BackgroundWork work = new BackgroundWork(leader::term, settings, channels, store);
           RestServer rest = new RestServer(options(settings, entrance, () -> {
             exitCode.set(RESTART);
             end.countDown();
@@ -159,6 +158,7 @@ public final class ManagerMain {
               new Standby(leader::rival, () -> StateStore.tokens(store), System::currentTimeMillis), recorder,
               channels, random, System::currentTimeMillis)) {
         rest.export(rpc.metrics());
+        work.reportTo(recorder, rest);
         recorder.start();
         if (provisioner instanceof KubernetesProvisioner kubernetes) {
           kubernetes.start(leader::term, rest);

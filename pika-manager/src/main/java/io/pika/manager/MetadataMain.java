@@ -1,5 +1,6 @@
 package io.pika.manager;
 
+import io.pika.core.encryption.KeyException;
 import io.pika.core.journal.DirectoryDisk;
 import io.pika.core.meta.MetadataException;
 import io.pika.core.meta.MetadataStore;
@@ -7,6 +8,7 @@ import io.pika.core.meta.Write;
 import io.pika.core.settings.ProcessArguments;
 import io.pika.core.settings.ProcessArguments.Outcome;
 import io.pika.core.settings.Settings;
+import io.pika.manager.restore.MetadataRestore;
 import io.pika.manager.transfer.MetadataFile;
 import io.pika.manager.transfer.MetadataTransfer;
 import io.pika.manager.transfer.MetadataTransfer.Place;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code ./pika meta}: the manager's metadata to a file, back from it, or into another store. Arguments are {@code export FILE},
  * {@code import FILE} or {@code migrate}, then the manager's own ({@code --config}, {@code --set}), and for {@code migrate} behind
- * {@code --to} those of the other store.
+ * {@code --to} those of the other store. {@code restore} takes {@code FILE|- SECONDS REFUSE|ACCEPT} first; see {@link RestoreCommand}.
  */
 public final class MetadataMain {
   private static final int FAILED = 1;
@@ -62,15 +64,31 @@ public final class MetadataMain {
         case "export" -> export(file(arguments), settings(rest(arguments, 2)));
         case "import" -> fill(file(arguments), settings(rest(arguments, 2)));
         case "migrate" -> migrate(rest(arguments, 1));
-        default -> throw new Misuse("export FILE, import FILE or migrate", MISUSE);
+        case "restore" -> restore(arguments);
+        default -> throw new Misuse("export FILE, import FILE, migrate or restore", MISUSE);
       });
       return 0;
     } catch (Misuse wrong) {
       System.err.println(wrong.getMessage());
       return wrong.exitCode;
-    } catch (TransferRefused | UnsafeSettings | MetadataException | IOException trouble) {
+    } catch (TransferRefused | UnsafeSettings | MetadataException | KeyException | IOException trouble) {
       System.err.println("pika: " + trouble.getMessage());
       return FAILED;
+    } catch (InterruptedException stopped) {
+      return FAILED;
+    }
+  }
+
+  private static String restore(String[] arguments)
+      throws Misuse, IOException, TransferRefused, UnsafeSettings, KeyException, InterruptedException {
+    if (arguments.length < 4 || !arguments[2].matches("\\d{1,6}") || !arguments[3].matches("REFUSE|ACCEPT")) {
+      throw new Misuse("restore needs a file name or -, a timeout in seconds, and REFUSE or ACCEPT", MISUSE);
+    }
+    RestoreCommand command = new RestoreCommand(arguments[1].equals("-") ? null : Path.of(arguments[1]),
+        Duration.ofSeconds(Integer.parseInt(arguments[2])), MetadataRestore.Loss.valueOf(arguments[3]));
+    Settings settings = settings(rest(arguments, 4));
+    try (MetadataStore store = open(settings)) {
+      return command.run(settings, new Place(store, name(settings)));
     }
   }
 

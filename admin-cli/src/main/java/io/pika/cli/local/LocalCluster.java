@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -19,11 +20,14 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The processes of one directory: which of them run, starting and stopping them. Blocks; for one thread. */
 public final class LocalCluster {
   private static final Duration AFTER_KILL = Duration.ofSeconds(30);
+  private static final Pattern CLUSTER_ID = Pattern.compile("\"clusterId\"\\s*:\\s*\"[^\"]");
+  private static final Pattern ETCD_SETTING = Pattern.compile("(?im)^[^#\\w]*store\\s*:\\s*[\"']?etcd");
 
   private final ClusterDir dir;
   private final Programs programs;
@@ -186,10 +190,39 @@ public final class LocalCluster {
 
   /** Starts the process and returns at once; it is on its own from then on. */
   public ProcessHandle start(Member member, ClusterDir.Description cluster) throws IOException {
+    if (member instanceof Member.Manager && hasLostMetadata(cluster)) {
+      throw new IOException("the manager's metadata is missing from " + dir.data(member)
+          + ", but the nodes still belong to its cluster; nothing was changed."
+          + "\nPut the directory back, or rebuild it without losing data: ./pika meta restore"
+          + "\nTo delete everything and start again: ./pika down --purge");
+    }
     Files.deleteIfExists(dir.outdatedMarker(member));
     return dir.processes()
         .start(member.name(), programs.command(member, dir, cluster), programs.variables(member, dir))
         .toHandle();
+  }
+
+  /** A manager would found a new cluster, which refuses these nodes. */
+  private boolean hasLostMetadata(ClusterDir.Description cluster) throws IOException {
+    Member manager = new Member.Manager();
+    if (cluster.etcd() != null || Files.exists(dir.data(manager).resolve("journal"))) {
+      return false;
+    }
+    for (Member node : cluster.members()) {
+      if (contains(dir.data(node).resolve("store.json"), CLUSTER_ID)) {
+        return !contains(dir.settings(manager), ETCD_SETTING);
+      }
+    }
+    return false;
+  }
+
+  private static boolean contains(Path file, Pattern pattern) throws IOException {
+    return Files.exists(file) && pattern.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).find();
+  }
+
+  /** The settings of a member, as arguments of its program. */
+  public List<String> arguments(Member member, ClusterDir.Description cluster) {
+    return MemberSettings.arguments(member, dir, cluster);
   }
 
   /** How a process ended. */

@@ -1,6 +1,8 @@
 package io.pika.cli.local;
 
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,6 +11,13 @@ import java.util.stream.Collectors;
 /** The settings that a local cluster decides for its processes. They override the processes' settings files. */
 final class MemberSettings {
   private MemberSettings() {}
+
+  /** The settings file and the overrides, as command line arguments. */
+  static List<String> arguments(Member member, ClusterDir dir, ClusterDir.Description cluster) {
+    List<String> arguments = new ArrayList<>(List.of("--config", dir.settings(member).toString()));
+    of(member, dir, cluster).forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value)));
+    return arguments;
+  }
 
   static SortedMap<String, Object> of(Member member, ClusterDir dir, ClusterDir.Description cluster) {
     SortedMap<String, Object> settings = new TreeMap<>();

@@ -52,12 +52,7 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
     // A session of its own: neither Ctrl-C nor the end of the terminal reaches the process.
     find("setsid").or(() -> find("nohup")).ifPresent(detach -> command.add(detach.toString()));
     command.addAll(jvm(member, memoryBytes(member, dir), List.of("-Dpika.process=" + member.name())));
-    command.add("--config");
-    command.add(dir.settings(member).toString());
-    MemberSettings.of(member, dir, cluster).forEach((name, value) -> {
-      command.add("--set");
-      command.add(name + "=" + value);
-    });
+    command.addAll(MemberSettings.arguments(member, dir, cluster));
     return command;
   }
 

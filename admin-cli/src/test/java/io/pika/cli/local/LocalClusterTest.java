@@ -62,6 +62,21 @@ class LocalClusterTest {
   }
 
   @Test
+  void managerThatHasLostItsMetadataIsNotStarted() throws Exception {
+    prepare();
+    ClusterDir.Description description = dir.description().orElseThrow();
+    Path identity = Files.createDirectories(dir.data(new Member.Node(2))).resolve("store.json");
+    Files.writeString(identity, "{\"clusterId\" : \"\"}");
+    assertThatThrownBy(() -> cluster().start(new Member.Manager(), description))
+        .as("a node that never registered is no obstacle").hasMessageContaining("/home of pika");
+
+    Files.writeString(identity, "{\"clusterId\" : \"0c36\"}");
+    assertThatThrownBy(() -> cluster().start(new Member.Manager(), description))
+        .hasMessageContaining("metadata is missing").hasMessageContaining("./pika meta restore");
+    assertThat(dir.data(new Member.Manager())).doesNotExist();
+  }
+
+  @Test
   void descriptionOfANewerVersionIsRefused() throws Exception {
     prepare();
     Files.writeString(dir.root().resolve("cluster.json"),

@@ -24,8 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * The tenants' keys during one term. A key is durable before any node gets it. Thread-safe: lookups take no lock, and changes run one at
@@ -43,6 +45,9 @@ public final class Keyrings {
   /** Keyrings that are not wrapped by the first master key, or not up to date in the object store. */
   private final Set<String> pending = new ConcurrentSkipListSet<>();
   private final AtomicBoolean unannounced = new AtomicBoolean();
+  /** New keys that may be missing from the metadata backup. */
+  private final Set<KeyId> unused = ConcurrentHashMap.newKeySet();
+  private volatile Consumer<String> awaitBackup = _ -> {};
   private volatile MasterKeys masters = MasterKeys.NONE;
   private volatile String error = "";
 
@@ -74,6 +79,15 @@ public final class Keyrings {
     }
     masters = read;
     table.all().forEach(this::track);
+  }
+
+  public MasterKeys masters() {
+    return masters;
+  }
+
+  /** The action gets a keyring's id, and may block the callers that are about to get its new key. */
+  public void beforeFirstUse(Consumer<String> action) {
+    awaitBackup = action;
   }
 
   /** The fingerprint of the first master key; empty if there is none. */
@@ -112,7 +126,13 @@ public final class Keyrings {
   /** Creates the keyring on first use. The first node that encrypts an object with it copies it to the object store. */
   public KeysReply ofTenant(int tenant) throws KeyException {
     Optional<Keyring> known = find(tenant);
-    return unwrap(known.isPresent() ? known.get() : create(tenant));
+    Keyring keyring = known.isPresent() ? known.get() : create(tenant);
+    KeyId newest = KeyId.of(keyring, keyring.getKeysList().getLast());
+    if (unused.contains(newest)) {
+      awaitBackup.accept(keyring.getId());
+      unused.remove(newest);
+    }
+    return unwrap(keyring);
   }
 
   private synchronized Keyring create(int tenant) throws KeyException {
@@ -152,8 +172,10 @@ public final class Keyrings {
     byte[] secret = new byte[DataKey.SECRET_BYTES];
     random.nextBytes(secret);
     long nowMs = System.currentTimeMillis();
-    return keyring.addKeys(masters.wrap(new KeyId(UUID.fromString(keyring.getId()), id), secret)
-        .setCreatedMs(nowMs).setGeneration(nowMs));
+    KeyId key = new KeyId(UUID.fromString(keyring.getId()), id);
+    keyring.getKeysList().forEach(older -> unused.remove(new KeyId(key.keyring(), older.getId())));
+    unused.add(key);
+    return keyring.addKeys(masters.wrap(key, secret).setCreatedMs(nowMs).setGeneration(nowMs));
   }
 
   private static boolean lacks(KeyringOrBuilder keyring, int key) {

@@ -30,6 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -56,6 +57,7 @@ public final class Recorder implements AutoCloseable {
   private @Nullable Thread thread;
   private final AlertBook book = new AlertBook();
   private volatile List<AlertBook.Standing> alerts = List.of();
+  private volatile Function<Term, List<Alert>> backupAlerts = _ -> List.of();
   private @Nullable Term lookedAt;
   private @Nullable Look last;
   private @Nullable ServerlessEvents serverless;
@@ -66,6 +68,10 @@ public final class Recorder implements AutoCloseable {
     this.nowMs = nowMs;
     this.history = new History(disk);
     this.occurrences = new Occurrences(disk);
+  }
+
+  public void watchBackup(Function<Term, List<Alert>> source) {
+    backupAlerts = source;
   }
 
   public synchronized void start() {
@@ -122,6 +128,7 @@ public final class Recorder implements AutoCloseable {
     found.addAll(ServerlessAlerts.of(term.state(), ServerlessStatus.of(term)));
     found.addAll(MetadataAlerts.of(term.state()));
     found.addAll(term.metering().alerts().list());
+    found.addAll(backupAlerts.apply(term));
     List<AlertBook.Standing> after = book.next(found, now);
     differ(after, before)
         .forEach(each -> occurrences.add(occurrence(each, Occurrence.Kind.ALERT_BEGAN), now));

@@ -36,6 +36,11 @@ public final class StorageObjects implements ManagerObjects {
         .orElseThrow(() -> NodeChannels.unavailable("no storage server is available"))));
   }
 
+  /** Whether a failure came from the server or the store, and not from the content of an object. */
+  public static boolean isUnavailable(IOException failure) {
+    return failure.getCause() instanceof StatusRuntimeException status && NodeChannels.isRetryable(status);
+  }
+
   @Override
   public boolean put(String name, byte[] content) throws IOException {
     return call(stub -> stub.putIfAbsent(

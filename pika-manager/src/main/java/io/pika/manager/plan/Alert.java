@@ -50,6 +50,7 @@ public record Alert(Code code, String text, String hint, int node, int table, in
     UPLOAD_FAILED(Severity.ERROR, 10_000),
     HISTORY_LIMITED(Severity.WARNING, 0),
     DESCRIPTOR_OUTDATED(Severity.WARNING, 120_000),
+    METADATA_BACKUP_FAILING(Severity.WARNING, 120_000),
     WAKE_FAILED(Severity.ERROR, 0);
 
     private final Severity severity;

@@ -45,6 +45,7 @@ import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.AttachmentChanges;
+import io.pika.manager.state.rules.Registration;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,6 +103,7 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       if (!request.getAcceptRestore()) {
         refuseWhoKnowsMore(term, request.getClusterId(), request.getNodeId(), request.getSeen());
       } else if (isLost(term, request.getSeen())) {
+        refuseServerlessRollback(request);
         firstLostTable = term.state().cluster().eras().firstLostTable(request.getSeen().getEra(),
             term.state().counters());
       }
@@ -126,6 +128,16 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
           .setFirstLostTable(firstLostTable).setFeatureLevel(term.state().config().featureLevel())
           .setTopologyVersion(node == null ? term.feed().version() : node.registeredVersion()).build();
     });
+  }
+
+  /** The WAL and the object store would keep epochs and table ids that the old metadata gives out again. */
+  private static void refuseServerlessRollback(RegisterRequest request) {
+    Set<NodeRole> roles = profile(request).roles();
+    if (roles.contains(NodeRole.WAL) || roles.contains(NodeRole.STORAGE)) {
+      throw Status.FAILED_PRECONDITION.withDescription("a WAL or storage server cannot accept old metadata,"
+          + " because tables would mix their data; start it without --accept-restored-manager. "
+          + Registration.RESTORE_HINT).asRuntimeException();
+    }
   }
 
   /** Empty unless the node is a compute node. */
@@ -394,9 +406,8 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   private void refuseWhoKnowsMore(Term term, String clusterId, int node, Seen seen) {
     if (clusterId.equals(term.state().cluster().clusterId()) && isLost(term, seen)) {
       String words = "node " + node + " has a topology (version " + seen.getVersion()
-          + ") that is unknown to this manager: if the metadata was restored from an old backup, restore "
-          + "a newer one, "
-          + "or export the data and start the node with --accept-restored-manager; see docs/manager.md";
+          + ") that is unknown to this manager. " + Registration.RESTORE_HINT
+          + ", or give up the later changes with --accept-restored-manager; see docs/manager.md";
       if (toldOf.add(node)) {
         LOG.error("{}", words);
       }
@@ -408,7 +419,8 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
     String ours = term.state().cluster().clusterId();
     if (!clusterId.equals(ours)) {
       throw Status.FAILED_PRECONDITION.withDescription("the node belongs to cluster " + clusterId
-          + ", but this manager belongs to cluster " + ours).asRuntimeException();
+          + ", but this manager belongs to cluster " + ours + ". " + Registration.RESTORE_HINT)
+          .asRuntimeException();
     }
   }
 

@@ -51,6 +51,17 @@ public final class RpcServer implements AutoCloseable {
    */
   public RpcServer(Options options, Supplier<@Nullable Term> terms, Supplier<String> rival)
       throws IOException {
+    NodeDirectoryService directory = new NodeDirectoryService(terms, rival,
+        new NodeDirectoryService.Beat(options.heartbeat(), options.silence()), options.secret());
+    server = builder(options).executor(calls)
+        .intercept(new ManagerRules(options.secret(), directory::term, refusals).check())
+        .addService(directory)
+        .addService(new UsageService(terms))
+        .addService(new KeyService(directory::term))
+        .build().start();
+  }
+
+  static NettyServerBuilder builder(Options options) throws IOException {
     NettyServerBuilder builder = NettyServerBuilder.forAddress(options.address());
     ClusterTls cluster = options.cluster();
     if (cluster != null) {
@@ -60,19 +71,12 @@ public final class RpcServer implements AutoCloseable {
           GrpcSslContexts.configure(SslContextBuilder.forServer(options.identity()), SslProvider.JDK)
               .build());
     }
-    NodeDirectoryService directory = new NodeDirectoryService(terms, rival,
-        new NodeDirectoryService.Beat(options.heartbeat(), options.silence()), options.secret());
     // A fixed window: else each request is followed by a ping that measures how large it should be.
-    server = builder.executor(calls).flowControlWindow(WINDOW_BYTES)
+    return builder.flowControlWindow(WINDOW_BYTES)
         .maxInboundMessageSize(MAX_MESSAGE_BYTES).maxInboundMetadataSize(MAX_METADATA_BYTES)
         .maxConcurrentCallsPerConnection(MAX_CALLS_A_CONNECTION).permitKeepAliveTime(1, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true).keepAliveTime(10, TimeUnit.SECONDS)
-        .keepAliveTimeout(10, TimeUnit.SECONDS).handshakeTimeout(10, TimeUnit.SECONDS)
-        .intercept(new ManagerRules(options.secret(), directory::term, refusals).check())
-        .addService(directory)
-        .addService(new UsageService(terms))
-        .addService(new KeyService(directory::term))
-        .build().start();
+        .keepAliveTimeout(10, TimeUnit.SECONDS).handshakeTimeout(10, TimeUnit.SECONDS);
   }
 
   public MeterBinder metrics() {

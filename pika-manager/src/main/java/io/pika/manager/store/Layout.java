@@ -64,6 +64,11 @@ public final class Layout {
     return key.equals(MOVED) || key.equals(UNFINISHED);
   }
 
+  /** Whether it is the key of a token or an account. */
+  public static boolean isCredential(String key) {
+    return key.startsWith(TOKEN) || key.startsWith(ACCOUNT);
+  }
+
   static Write write(Change change) {
     return switch (change) {
       case Change.ClusterPut put -> new Write.Put(CLUSTER, Records.write(put.cluster()));

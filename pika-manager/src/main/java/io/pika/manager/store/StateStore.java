@@ -57,7 +57,7 @@ public final class StateStore {
       super(mark.equals(Layout.MOVED)
           ? "this metadata was moved to " + said.utf8()
               + " by ./pika meta migrate: start managers with that store"
-          : "the metadata in this store is incomplete: ./pika meta import or migrate was interrupted; "
+          : "the metadata in this store is incomplete: ./pika meta import, migrate or restore did not finish; "
               + "run it again");
     }
   }
@@ -112,7 +112,7 @@ public final class StateStore {
     entries.forEach(entry -> evolve(entry.key(), entry.value(), change -> {}));
   }
 
-  private static void evolve(Bytes name, Bytes value, Consumer<Change> state) {
+  static void evolve(Bytes name, Bytes value, Consumer<Change> state) {
     String key = name.utf8();
     if (Layout.isMark(name)) {
       throw new UnknownLayout(name, value);

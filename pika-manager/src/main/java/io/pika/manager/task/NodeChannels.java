@@ -40,10 +40,13 @@ public final class NodeChannels implements AutoCloseable {
     if (node == null) {
       throw unavailable("node " + nodeId + " is not in the cluster");
     }
+    return to(state.cluster().clusterId(), node.info());
+  }
+
+  public Channel to(String clusterId, NodeInfo node) {
     Metadata headers = new Metadata();
-    headers.put(SecretCheck.SECRET, SecretCheck.ofNodes(secret, state.cluster().clusterId()));
-    return ClientInterceptors.intercept(connect(node.info()),
-        MetadataUtils.newAttachHeadersInterceptor(headers));
+    headers.put(SecretCheck.SECRET, SecretCheck.ofNodes(secret, clusterId));
+    return ClientInterceptors.intercept(connect(node), MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
   private synchronized Channel connect(NodeInfo node) {

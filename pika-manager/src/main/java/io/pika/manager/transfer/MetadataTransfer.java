@@ -38,6 +38,13 @@ public final class MetadataTransfer {
     return entries;
   }
 
+  /** Checks that a store is empty, and makes managers refuse it until it is filled. */
+  public static void reserve(Place to) throws TransferRefused {
+    try (Stand stand = Stand.take(to.store(), to.name())) {
+      begin(to, stand);
+    }
+  }
+
   /** Writes all of it to a store that has nothing. */
   public static void fill(Place to, List<Write.Put> entries) throws TransferRefused {
     fill(to, entries, () -> {});

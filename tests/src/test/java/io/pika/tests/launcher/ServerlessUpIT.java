@@ -90,6 +90,21 @@ class ServerlessUpIT {
     assertThat(shop("MGET", "greeting", "quorum").toString()).contains("hello", "includes the wiped node");
   }
 
+  @Test
+  void lostManagerIsNamedAndRestoredByOneCommand() throws Exception {
+    pika.succeed("up", "--serverless", "--base-port", Integer.toString(base));
+    pika.succeed("table", "create", "shop", "--serverless", "--password", "shop-secret");
+    assertThat(shop("SET", "greeting", "hello")).isEqualTo(RespValue.OK);
+    pika.succeed("down", "--kill");
+    LocalFiles.deleteTree(pika.dir().resolve("manager"));
+
+    pika.assertFails("./pika meta restore", "up");
+    pika.succeed("meta", "restore");
+
+    assertThat(shop("GET", "greeting").toString()).contains("hello");
+    pika.succeed("table", "suspend", "shop");
+  }
+
   private void writeSuspendAndRead() throws Exception {
     pika.succeed("table", "create", "shop", "--serverless", "--password", "shop-secret");
     assertThat(shop("SET", "greeting", "hello")).isEqualTo(RespValue.OK);

@@ -1,13 +1,17 @@
 package io.pika.cli.command.cluster;
 
+import io.pika.cli.api.ApiException;
 import io.pika.cli.command.ExitCode;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.local.ClusterDir;
+import io.pika.cli.local.LocalTrouble;
 import io.pika.cli.local.Member;
 import io.pika.cli.source.CodisDump;
+import io.pika.cli.startup.ManagerRestore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +24,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "meta", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
-    "Export, import or migrate the cluster's metadata.",
+    "Export, import, migrate or restore the cluster's metadata.",
     "Metadata covers tables, slots, nodes, tokens and jobs. These commands access the metadata store directly."
         + " See docs/manager.md."})
 public final class MetaCommands implements Runnable {
+  private static final int MAX_TIMEOUT_SECONDS = 86_400;
+
   private final Surroundings surroundings;
 
   @Spec
@@ -112,6 +118,30 @@ public final class MetaCommands implements Runnable {
       to.forEach(setting -> arguments.addAll(List.of("--set", setting)));
     }
     return run(List.of("migrate"), arguments);
+  }
+
+  @Command(name = "restore", mixinStandardHelpOptions = true, description = {
+      "Rebuild lost metadata from the automatic backup and the nodes.",
+      "Run it in place of the manager, with an empty store, while the nodes run. A local cluster is started for you."}, footer = {
+          "", "Examples:",
+          "  ./pika meta restore",
+          "  ./pika meta restore --config /etc/pika/pika-manager.yaml"})
+  int restore(@Mixin StoreOptions store,
+      @Option(names = "--from", paramLabel = "FILE", description = "Use a file written by meta export instead of the automatic backup.") @Nullable Path export,
+      @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "60", description = "How long to wait for the nodes. Default: ${DEFAULT-VALUE}.") int timeoutSeconds,
+      @Option(names = "--accept-loss", description = "Continue although a node or the backup cannot be reached.") boolean acceptLoss)
+      throws IOException, LocalTrouble, ApiException, InterruptedException {
+    if (timeoutSeconds < 1 || timeoutSeconds > MAX_TIMEOUT_SECONDS) {
+      throw new ParameterException(spec.commandLine().getSubcommands().get("restore"),
+          "--timeout takes 1 to " + MAX_TIMEOUT_SECONDS + " seconds");
+    }
+    List<String> what = List.of("restore", export == null ? "-" : export.toAbsolutePath().toString(),
+        Integer.toString(timeoutSeconds), acceptLoss ? "ACCEPT" : "REFUSE");
+    if (store.config != null || !store.settings.isEmpty()) {
+      return run(what, store.arguments(surroundings));
+    }
+    return ManagerRestore.run(surroundings.cluster(surroundings.dir(store.dir)), surroundings.screen(),
+        Duration.ofSeconds(timeoutSeconds), settings -> run(what, settings));
   }
 
   @Command(name = "codis", mixinStandardHelpOptions = true, description = {

@@ -16,6 +16,9 @@ import io.pika.core.model.NodeRole;
  */
 public record NodeRecord(NodeInfo info, String storeId, String softwareVersion, long registeredAtMs,
     boolean leaving, boolean draining, long startedAtMs, long registeredVersion, long leadsAfter) {
+  /** With the node id, the store id of a node that a restore knows only from the topology. Its next registration replaces it. */
+  public static final String UNKNOWN_STORE = "unknown-";
+
   public int id() {
     return info.id();
   }

@@ -13,7 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A node's first word after each start: who it is, and whether this cluster knows it as that. */
-final class Registration {
+public final class Registration {
+  public static final String RESTORE_HINT = "If the manager's metadata is lost or old, stop the manager, move its store away"
+      + " and run pika meta restore";
   static final int MAX_TEXT = 253;
 
   private Registration() {}
@@ -23,7 +25,8 @@ final class Registration {
     String ours = state.cluster().clusterId();
     if (!request.clusterId().isEmpty() && !request.clusterId().equals(ours)) {
       return refuse("wrong_cluster", "the node's directory belongs to cluster " + request.clusterId()
-          + ", but this manager belongs to cluster " + ours, "check the node's settings dir and manager");
+          + ", but this manager belongs to cluster " + ours,
+          "check the node's settings dir and manager. " + RESTORE_HINT);
     }
     if (info.host().isEmpty() || info.host().length() > MAX_TEXT || info.zone().length() > MAX_TEXT
         || request.storeId().isEmpty() || request.storeId().length() > MAX_TEXT
@@ -50,7 +53,7 @@ final class Registration {
       return refuse("node_removed", "node " + id + " was removed from this cluster",
           "start it with an empty directory; it becomes a new node");
     }
-    if (!known.storeId().equals(request.storeId())) {
+    if (!known.storeId().equals(request.storeId()) && !known.storeId().equals(NodeRecord.UNKNOWN_STORE + id)) {
       return refuse("wrong_store",
           "node " + id + " is registered with another directory (store " + known.storeId()
               + ", this one is " + request.storeId() + ")",

@@ -8,10 +8,12 @@ import io.pika.core.rpc.Seen;
 import io.pika.core.rpc.SlotLoadAnswer;
 import io.pika.core.rpc.SlotLoadOrder;
 import io.pika.core.rpc.SlotsAsked;
+import io.pika.core.rpc.TopologyOffer;
 import io.pika.core.topology.Topology;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseGrants;
+import io.pika.node.control.restore.TopologyOffers;
 import io.pika.node.encryption.KeyCalls;
 import io.pika.node.quota.UsageReporter;
 import java.io.IOException;
@@ -101,6 +103,8 @@ public final class ControlPlane implements AutoCloseable {
       giveUp(firstLostTable);
     }
     boolean known = firstLostTable == 0 && keeper.load();
+    manager.whenRestoring(
+        new TopologyOffers(this::offerHeader, () -> TopologyCache.chunks(keeper.snapshot()))::start);
     CountDownLatch first = new CountDownLatch(1);
     topology.listen(change -> first.countDown());
     topology.listen(change -> membership.wake());
@@ -114,6 +118,12 @@ public final class ControlPlane implements AutoCloseable {
     if (!known) {
       first.await();
     }
+  }
+
+  private TopologyOffer offerHeader() {
+    NodeIdentity self = identity.identity();
+    return TopologyOffer.newBuilder().setClusterId(self.clusterId()).setNodeId(self.nodeId())
+        .setStoreId(self.storeId()).setSeen(keeper.seen()).build();
   }
 
   /** See {@link Membership#register}; 0 also where the topology on disk has to do. */

@@ -13,6 +13,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.pika.core.grpc.CredentialHeader;
+import io.pika.core.grpc.RestoreSignal;
 import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
 import io.pika.core.rpc.ComputeReport;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,7 @@ public final class ManagerClient implements AutoCloseable {
   private final AtomicInteger current = new AtomicInteger();
   private final HeartbeatStream heartbeats = new HeartbeatStream();
   private volatile String credential;
+  private volatile Consumer<Channel> restoring = _ -> {};
   private volatile ByteString peerKey = ByteString.EMPTY;
 
   /**
@@ -109,6 +112,11 @@ public final class ManagerClient implements AutoCloseable {
   /** Begins to connect to the manager that is asked first, and returns at once. Not needed, only earlier. */
   public void connect() {
     connections.get(current.get()).getState(true);
+  }
+
+  /** The listener gets the channel whenever a restore of the metadata answers a call. It must not block. */
+  void whenRestoring(Consumer<Channel> listener) {
+    restoring = listener;
   }
 
   RegisterReply register(RegisterRequest request) throws ManagerRefusal, ManagerUnreachable {
@@ -222,6 +230,9 @@ public final class ManagerClient implements AutoCloseable {
     } catch (StatusRuntimeException failure) {
       Status status = failure.getStatus();
       String words = status.getDescription() == null ? status.getCode().name() : status.getDescription();
+      if (RestoreSignal.matches(status)) {
+        restoring.accept(channels.get(used));
+      }
       switch (status.getCode()) {
         case FAILED_PRECONDITION, INVALID_ARGUMENT, PERMISSION_DENIED, NOT_FOUND, ALREADY_EXISTS ->
           throw new ManagerRefusal(

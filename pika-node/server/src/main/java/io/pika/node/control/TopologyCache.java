@@ -108,6 +108,13 @@ public final class TopologyCache implements Closeable {
 
   /** Returns when the snapshot has taken the place of all before it. */
   void replace(TopologyChange snapshot) throws IOException {
+    List<TopologyUpdate> records = chunks(snapshot);
+    // The messages share the attachments' bytes with the topology, and are serialized one at a time.
+    journal.compact(() -> records.stream().map(update -> Bytes.of(update.toByteArray())).iterator());
+  }
+
+  /** Splits a snapshot into updates of bounded size. Only the last is complete. */
+  static List<TopologyUpdate> chunks(TopologyChange snapshot) {
     TopologyUpdate whole = TopologyCodec.encode(snapshot);
     List<TopologyUpdate> records = new ArrayList<>();
     for (int from = 0; from < whole.getTablesCount(); from += TABLES_PER_RECORD) {
@@ -126,8 +133,7 @@ public final class TopologyCache implements Closeable {
           .addAttachments(set).build());
     }
     records.add(whole.toBuilder().clearTables().clearTenants().clearAttachments().build());
-    // The messages share the attachments' bytes with the topology, and are serialized one at a time.
-    journal.compact(() -> records.stream().map(update -> Bytes.of(update.toByteArray())).iterator());
+    return records;
   }
 
   @Override

@@ -105,7 +105,8 @@ final class TopologyKeeper {
     }
   }
 
-  private TopologyChange snapshot() {
+  /** Other threads may call it while no change arrives. */
+  TopologyChange snapshot() {
     return new TopologyChange(topology.version(), seen.getEra(), true, List.copyOf(topology.nodes()),
         List.copyOf(topology.tables()), List.of(), List.of(), topology.attachments(), topology.config(),
         List.copyOf(topology.tenants()), List.of());

@@ -1,0 +1,81 @@
+package io.pika.manager.restore;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.pika.core.bytes.Bytes;
+import io.pika.core.meta.MetadataStore;
+import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.FeatureLevel;
+import io.pika.manager.control.Term;
+import io.pika.manager.objects.StorageObjects;
+import io.pika.manager.plan.Alert;
+import io.pika.manager.store.Layout;
+import io.pika.manager.task.NodeChannels;
+import io.pika.manager.task.Workers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the metadata backup current while this manager leads a cluster that has storage servers. */
+public final class MetadataBackup implements Workers.Work<String>, MeterBinder {
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataBackup.class);
+  /** Below the deadline of a node's call for its keys. */
+  private static final Duration KEY_TIMEOUT = Duration.ofSeconds(2);
+
+  private final Supplier<@Nullable Term> terms;
+  private final NodeChannels channels;
+  private final BackupUploader uploader;
+
+  public MetadataBackup(MetadataStore store, Supplier<@Nullable Term> terms, NodeChannels channels) {
+    this.terms = terms;
+    this.channels = channels;
+    this.uploader = new BackupUploader(store, PendingChanges.DELAY);
+  }
+
+  @Override
+  public Set<String> due(Term term) {
+    return isWritten(term.state().config()) ? Set.of("metadata") : Set.of();
+  }
+
+  static boolean isWritten(@Nullable ClusterConfig config) {
+    return config != null && config.featureLevel() >= FeatureLevel.SAFEGUARDS && !config.walGroups().isEmpty();
+  }
+
+  @Override
+  public void attempt(Term term, String item) throws InterruptedException {
+    term.keyrings().beforeFirstUse(this::awaitKeyring);
+    uploader.runSeries(new BackupUploader.Target(StorageObjects.of(term, channels), term.keyrings()::masters,
+        () -> term.equals(terms.get())));
+  }
+
+  /** Writes that are only in the WAL would be lost with their key. An outage of the object store must not stop them, though. */
+  private void awaitKeyring(String id) {
+    try {
+      if (!uploader.await(Bytes.of(Layout.KEYRING + id), KEY_TIMEOUT)) {
+        LOG.warn("a new key of keyring {} is used before the metadata backup has it", id);
+      }
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  public List<Alert> alerts(Term term) {
+    String error = uploader.error();
+    return error.isEmpty() || due(term).isEmpty()
+        ? List.of()
+        : List.of(new Alert(Alert.Code.METADATA_BACKUP_FAILING, "the metadata cannot be backed up: " + error,
+            "check the object store, and that the manager can reach the service-port of the storage servers",
+            0, Alert.NO_TABLE));
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    Gauge.builder("pika_metadata_backup_timestamp_seconds", () -> uploader.uploadedAtMs() / 1000.0)
+        .description("When this manager last updated the metadata backup; 0 if it has not").register(registry);
+  }
+}
