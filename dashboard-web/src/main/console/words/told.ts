@@ -63,6 +63,7 @@ const TOLD: Partial<Record<Language, Record<string, string>>> = {
     'alert.object-store-failing.hint': '检查存储桶、端点和凭证',
     'alert.upload-lagging.hint': '检查存储节点的负载和对象存储',
     'alert.descriptor-outdated.hint': '检查对象存储，以及管理器能否访问存储节点的 service-port',
+    'alert.metadata-backup-failing.hint': '检查对象存储，以及管理器能否访问存储节点的 service-port',
     'alert.upload-failed.hint': '查看存储节点的日志',
     'alert.wake-failed.hint': '排除原因后，用 pika table wake 检查',
     'occurrence.table-woke': '表 {table} 已唤醒',
