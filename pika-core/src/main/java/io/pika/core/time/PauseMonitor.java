@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -14,6 +15,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The clock stops when a sample is overdue, so a thread that runs first after a pause does not see the pause either. The extension follows
  * the recent lateness: a steady 16 ms per sample gives 5 s. A single pause adds little, however long it is.
+ *
+ * <p>While starvation lasts, the extension also keeps growing. A garbage collection can then stop one process for 20 s, during which the
+ * others wait for it and are hardly late at all.
  */
 public final class PauseMonitor implements TimeoutClock, MeterBinder {
   static final Duration INTERVAL = Duration.ofMillis(100);
@@ -29,27 +33,43 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
   private static final int DECAY_DIVISOR = 50;
   private static final long STARVED_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long RECOVERED_NANOS = Duration.ofSeconds(1).toNanos();
+  /** Added with each sample while starvation lasts. */
+  private static final long GROWTH_NANOS = INTERVAL.toNanos() / 2;
+  /** Lowers the bound for tests that freeze a process on a loaded machine and wait for its failover. */
+  private static final String TEST_LIMIT = "PIKA_TEST_MAX_TIMEOUT_EXTENSION_MS";
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final LongSupplier nanoTime;
+  private final long limitNanos;
   private volatile Sample last;
-  /** As last logged. */
-  private boolean starved;
 
-  /** @param pausedNanos the total that the clock has skipped */
-  private record Sample(long atNanos, long pausedNanos, long extensionNanos) {}
+  /**
+   * What was known at one time.
+   *
+   * @param pausedNanos the total that the clock has skipped
+   * @param recentNanos the extension for the recent lateness
+   * @param lastingNanos the extension for the length of the starvation; 0 without one
+   */
+  private record Sample(long atNanos, long pausedNanos, long recentNanos, long lastingNanos) {
+    boolean isStarved() { return lastingNanos > 0; }
+  }
 
   private static final class Holder {
-    static final PauseMonitor SYSTEM = new PauseMonitor(System::nanoTime);
+    static final PauseMonitor SYSTEM = new PauseMonitor(System::nanoTime, limit(System.getenv(TEST_LIMIT)));
 
     static {
       Thread.ofPlatform().daemon().name("pause-monitor").start(SYSTEM::run);
     }
   }
 
-  PauseMonitor(LongSupplier nanoTime) {
+  PauseMonitor(LongSupplier nanoTime, Duration limit) {
     this.nanoTime = nanoTime;
-    this.last = new Sample(nanoTime.getAsLong(), 0, 0);
+    this.limitNanos = Math.min(limit.toNanos(), MAX_EXTENSION.toNanos());
+    this.last = new Sample(nanoTime.getAsLong(), 0, 0, 0);
+  }
+
+  private static Duration limit(@Nullable String ms) {
+    return ms != null && ms.matches("\\d{1,9}") ? Duration.ofMillis(Long.parseLong(ms)) : MAX_EXTENSION;
   }
 
   public static PauseMonitor system() {
@@ -64,7 +84,8 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
 
   @Override
   public long extensionNanos() {
-    return last.extensionNanos;
+    Sample sample = last;
+    return Math.min(limitNanos, Math.max(sample.recentNanos, sample.lastingNanos));
   }
 
   /** One thread calls this, an {@link #INTERVAL} after the previous call. */
@@ -73,10 +94,11 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
     long now = nanoTime.getAsLong();
     long elapsed = now - before.atNanos;
     long lateness = Math.clamp(elapsed - INTERVAL.toNanos() - IGNORED_LATENESS_NANOS, 0, MAX_LATENESS_NANOS);
-    long extension = before.extensionNanos - Math.ceilDiv(before.extensionNanos, DECAY_DIVISOR)
-        + LATENESS_FACTOR * lateness;
+    long recent = Math.min(MAX_EXTENSION.toNanos(),
+        before.recentNanos - Math.ceilDiv(before.recentNanos, DECAY_DIVISOR) + LATENESS_FACTOR * lateness);
+    boolean isStarved = recent > (before.isStarved() ? RECOVERED_NANOS : STARVED_NANOS);
     last = new Sample(now, before.pausedNanos + Math.clamp(elapsed - MAX_STEP_NANOS, 0, MAX_PAUSE_NANOS),
-        Math.min(extension, MAX_EXTENSION.toNanos()));
+        recent, isStarved ? before.lastingNanos + GROWTH_NANOS : 0);
   }
 
   /** No timeout of the process expires without this thread, so it must neither end nor wait for the log's disk. */
@@ -84,10 +106,10 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
     while (true) {
       LockSupport.parkNanos(INTERVAL.toNanos());
       try {
+        boolean wasStarved = last.isStarved();
         sample();
-        if (starved ? extensionNanos() < RECOVERED_NANOS : extensionNanos() > STARVED_NANOS) {
-          starved = !starved;
-          String message = starved
+        if (last.isStarved() != wasStarved) {
+          String message = last.isStarved()
               ? "this process is short of CPU time and extends its timeouts"
               : "this process has enough CPU time again";
           Thread.startVirtualThread(() -> LoggerFactory.getLogger(PauseMonitor.class).info(message));

@@ -14,7 +14,7 @@ class PauseMonitorTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private long now = Long.MAX_VALUE - 1_000;
-  private final PauseMonitor clock = new PauseMonitor(() -> now);
+  private final PauseMonitor clock = new PauseMonitor(() -> now, TimeoutClock.MAX_EXTENSION);
   private final long started = clock.nanos();
 
   private void run(int samples, long lateMs) {
@@ -66,6 +66,15 @@ class PauseMonitorTest {
     assertThat(clock.extend(TIMEOUT)).isEqualTo(TIMEOUT.plus(TimeoutClock.MAX_EXTENSION));
     run(600, 0);
     assertThat(clock.extensionMs()).isZero();
+  }
+
+  @Test
+  void lastingStarvationKeepsTheFullExtensionThroughALullButNotAfterItsEnd() {
+    run(700, 25);
+    run(200, 10);
+    assertThat(clock.extensionNanos()).isEqualTo(TimeoutClock.MAX_EXTENSION.toNanos());
+    run(50, 0);
+    assertThat(clock.extensionMs()).isLessThan(1000);
   }
 
   @Test

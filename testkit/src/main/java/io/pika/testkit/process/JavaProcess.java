@@ -23,6 +23,8 @@ import java.util.stream.Collectors;
  * latest; always by its own process id.
  */
 public final class JavaProcess implements AutoCloseable {
+  /** The environment variable that bounds, in milliseconds, how much a starved process adds to its timeouts. Empty for the default. */
+  public static final String MAX_TIMEOUT_EXTENSION = "PIKA_TEST_MAX_TIMEOUT_EXTENSION_MS";
   private static final Duration END = Duration.ofMinutes(2);
   private static final int LOG_LINES_SHOWN = 80;
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
@@ -75,6 +77,8 @@ public final class JavaProcess implements AutoCloseable {
       Files.createDirectories(directory);
       ProcessBuilder builder = new ProcessBuilder(command);
       builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
+      // Tests that freeze a process wait for its failover, also on a loaded machine.
+      builder.environment().put(MAX_TIMEOUT_EXTENSION, "5000");
       builder.environment().putAll(program.environment());
       Process process = builder.directory(directory.toFile())
           .redirectErrorStream(true)

@@ -55,7 +55,10 @@ class BusyMachineIT {
   private static ServerlessCluster prepare() {
     ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout()).withEncryption();
     Stream.of("failover-after", "compute-timeout", "wal-groups").forEach(cluster.processes().manager()::unset);
+    Map<String, String> defaultExtension = Map.of(JavaProcess.MAX_TIMEOUT_EXTENSION, "");
+    cluster.processes().manager().setEnvironment(defaultExtension);
     for (Member node : cluster.processes().nodes()) {
+      node.setEnvironment(defaultExtension);
       Stream.of("upload-interval", "wake-timeout", "request-timeout").forEach(node::unset);
     }
     return cluster;
@@ -134,11 +137,12 @@ class BusyMachineIT {
   @Test
   @Order(3)
   void killedWalLeaderAndComputeNodeAreReplaced() {
+    cluster.dropTable("waking");
+    cluster.awaitIdleCompute();
     int group = cluster.view("active").get("walGroup").asInt();
     int leader = cluster.status().get("walGroups").valueStream().filter(each -> each.get("id").asInt() == group)
         .findFirst().orElseThrow().get("leader").asInt();
     killAndAwaitReplies(cluster.node(leader).orElseThrow());
-    cluster.awaitIdleCompute();
     killAndAwaitReplies(cluster.compute("active").orElseThrow());
     assertThat(clients.getFirst().failures()).isEmpty();
   }
