@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Notices pauses and CPU starvation by how late a sleeping thread wakes, as jHiccup does.
  *
- * <p>The clock stops when a sample is overdue, so a thread that runs first after a pause does not see the pause either. The extension follows
- * the recent lateness: a steady 16 ms per sample gives 5 s. A single pause adds little, however long it is.
+ * <p>The clock stops when a sample is overdue, so a thread that runs first after a pause does not see the pause either. The extension
+ * follows the recent lateness: a steady 16 ms per sample gives 5 s. A single pause adds little, however long it is.
  *
  * <p>While starvation lasts, the extension also keeps growing. A garbage collection can then stop one process for 20 s, during which the
  * others wait for it and are hardly late at all.
