@@ -1,11 +1,13 @@
 package io.pika.manager.status;
 
+import io.pika.core.rpc.TableTiering;
 import io.pika.core.rpc.TableUpload;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.plan.Alert.Code;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.table.TableRecord;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -33,6 +35,7 @@ public final class ServerlessAlerts {
     checks.checkWal(WalGroupHealth.State.DEGRADED, Code.WAL_MEMBER_DOWN, "is degraded",
         "one more failure stops its tables; start the server, or add a node with the wal role to replace it");
     status.storage().forEach(checks::checkStorage);
+    Tiering.tables(status.storage()).filter(TableTiering::hasHistoryLimitedMs).forEach(checks::reportHistory);
     status.wakeErrors().forEach((table, error) -> checks.addForTable(Code.WAKE_FAILED, table,
         "cannot wake: " + error, "fix the cause, then check with pika table wake"));
     return List.copyOf(checks.alerts);
@@ -92,6 +95,13 @@ public final class ServerlessAlerts {
             "see the log of " + name);
       }
     }
+  }
+
+  private void reportHistory(TableTiering table) {
+    addForTable(Code.HISTORY_LIMITED, table.getTable(),
+        "has reached its history limit, so it can be restored only back to "
+            + Instant.ofEpochMilli(table.getHistoryLimitedMs()),
+        "shorten its retention or take backups; an operator can raise history-ratio or history-allowance");
   }
 
   private void addForTable(Code code, int id, String condition, String hint) {
