@@ -88,7 +88,7 @@ public final class MetadataMain {
         Duration.ofSeconds(Integer.parseInt(arguments[2])), MetadataRestore.Loss.valueOf(arguments[3]));
     Settings settings = settings(rest(arguments, 4));
     try (MetadataStore store = open(settings)) {
-      return command.run(settings, new Place(store, name(settings)));
+      return command.run(settings, new Place(store, name(settings)), System.out::println);
     }
   }
 

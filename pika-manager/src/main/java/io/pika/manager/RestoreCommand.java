@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RestoreCommand(@Nullable Path export, Duration timeout, MetadataRestore.Loss loss) {
   /** Returns the text for the operator. After a failure, managers refuse the store instead of founding a new cluster in it. */
-  String run(Settings settings, MetadataTransfer.Place target)
+  String run(Settings settings, MetadataTransfer.Place target, Consumer<String> progress)
       throws IOException, TransferRefused, UnsafeSettings, KeyException, InterruptedException {
     MetadataRestore.Options options = new MetadataRestore.Options(
         export == null ? null : MetadataFile.read(export),
@@ -50,7 +51,7 @@ record RestoreCommand(@Nullable Path export, Duration timeout, MetadataRestore.L
     StateEntries metadata;
     try (TopologyCollector collector = new TopologyCollector(listener);
         NodeChannels channels = new NodeChannels(secret, tls == null ? null : tls.rpcClient(null))) {
-      metadata = new MetadataRestore(options, channels, System.out::println).run(collector);
+      metadata = new MetadataRestore(options, channels, progress).run(collector);
     }
     Path directory = settings.get(ManagerSettings.DIR);
     addAdminToken(metadata, directory);

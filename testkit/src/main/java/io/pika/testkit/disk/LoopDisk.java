@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** An ext4 file system in an image file. Unsynced data is only in the page cache, so a copy of the image lacks it. Needs root. */
 public final class LoopDisk implements AutoCloseable {
@@ -17,9 +19,9 @@ public final class LoopDisk implements AutoCloseable {
   /** Skips the test if this machine cannot mount one. */
   public static LoopDisk create(Path directory) throws IOException {
     LoopDisk disk = new LoopDisk(directory);
-    assumeTrue(
-        disk.run("mkdir disk; truncate -s 4G image; mkfs.ext4 -q -J size=16 image; mount -o loop image disk"),
-        "mounting a loop device needs root and mkfs.ext4");
+    Optional<String> error = disk
+        .run("mkdir disk; truncate -s 4G image; mkfs.ext4 -q -J size=16 image; mount -o loop image disk");
+    assumeTrue(error.isEmpty(), "mounting a loop device needs root and mkfs.ext4: " + error.orElse(""));
     return disk;
   }
 
@@ -34,7 +36,7 @@ public final class LoopDisk implements AutoCloseable {
         run("""
             until before=$(stat -c %y image); cp --sparse=always image synced; [ "$before" = "$(stat -c %y image)" ]; do :; done
             umount disk; mv synced image; mount -o loop image disk"""))
-        .isTrue();
+        .isEmpty();
   }
 
   /** Ends a stall. */
@@ -56,15 +58,16 @@ public final class LoopDisk implements AutoCloseable {
     };
   }
 
-  private boolean run(String script) throws IOException {
+  /** Returns the output if the script fails. */
+  private Optional<String> run(String script) throws IOException {
     Process shell = new ProcessBuilder("timeout", "120", "sh", "-ec", script).directory(directory.toFile())
         .redirectErrorStream(true).start();
-    shell.getInputStream().transferTo(System.out);
-    return shell.onExit().join().exitValue() == 0;
+    String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return shell.onExit().join().exitValue() == 0 ? Optional.empty() : Optional.of(output);
   }
 
   @Override
   public void close() throws IOException {
-    assertThat(run("umount disk")).isTrue();
+    assertThat(run("umount disk")).isEmpty();
   }
 }

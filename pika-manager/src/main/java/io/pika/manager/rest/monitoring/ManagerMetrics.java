@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.pika.core.model.KeyRanges;
+import io.pika.core.time.PauseMonitor;
 import io.pika.manager.backup.TableBackups;
 import io.pika.manager.control.Term;
 import io.pika.manager.history.AlertBook;
@@ -39,6 +40,7 @@ public final class ManagerMetrics {
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
+    PauseMonitor.system().bindTo(registry);
     new FileDescriptorMetrics().bindTo(registry);
     Gauge.builder("pika_manager_leading", () -> terms.get() == null ? 0 : 1)
         .description("1 while this manager leads").register(registry);

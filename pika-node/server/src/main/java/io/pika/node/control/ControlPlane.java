@@ -10,6 +10,8 @@ import io.pika.core.rpc.SlotLoadOrder;
 import io.pika.core.rpc.SlotsAsked;
 import io.pika.core.rpc.TopologyOffer;
 import io.pika.core.topology.Topology;
+import io.pika.node.control.barrier.ManagerBarrier;
+import io.pika.node.control.barrier.TopologyBarrier;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseGrants;

@@ -18,7 +18,7 @@ import io.pika.core.model.TableState;
 import io.pika.core.settings.Settings;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
-import io.pika.node.control.TopologyBarrier;
+import io.pika.node.control.barrier.TopologyBarrier;
 import io.pika.node.control.lease.EpochFences;
 import io.pika.node.control.lease.Lease;
 import io.pika.node.control.lease.PeerLeaseGrants;

@@ -2,7 +2,7 @@ package io.pika.node.server.auth;
 
 import io.pika.core.bytes.Bytes;
 import io.pika.core.topology.Topology;
-import io.pika.node.control.TopologyBarrier;
+import io.pika.node.control.barrier.TopologyBarrier;
 import io.pika.node.server.auth.LoginNames.Principal;
 import io.pika.node.server.auth.PasswordChecks.Candidate;
 import io.pika.node.server.auth.PasswordChecks.Verdict;

@@ -1,4 +1,4 @@
-package io.pika.node.control;
+package io.pika.node.control.barrier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.pika.node.control;
+package io.pika.node.control.barrier;
 
 import io.pika.core.topology.Topology;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * Asks the manager for its topology version, and waits until this node has it. Clients without a login cause the calls, so they are made
  * one at a time with a pause between them, and each serves all who were waiting when it began.
  */
-final class ManagerBarrier implements TopologyBarrier {
+public final class ManagerBarrier implements TopologyBarrier {
   static final int MAX_WAITERS = 4096;
   private static final Duration PAUSE = Duration.ofMillis(20);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(200);
@@ -32,7 +32,7 @@ final class ManagerBarrier implements TopologyBarrier {
   }
 
   /** The supplier blocks, and is empty if the manager does not answer. */
-  ManagerBarrier(Topology topology, Supplier<OptionalLong> managerVersion) {
+  public ManagerBarrier(Topology topology, Supplier<OptionalLong> managerVersion) {
     this.topology = topology;
     this.managerVersion = managerVersion;
     topology.listen(_ -> release());

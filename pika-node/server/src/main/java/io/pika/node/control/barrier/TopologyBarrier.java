@@ -1,4 +1,4 @@
-package io.pika.node.control;
+package io.pika.node.control.barrier;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
