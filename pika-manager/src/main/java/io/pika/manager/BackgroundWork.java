@@ -33,7 +33,8 @@ final class BackgroundWork implements AutoCloseable {
   private final List<Workers<?>> workers;
   private final MetadataBackup backup;
 
-  BackgroundWork(Supplier<@Nullable Term> terms, Settings settings, NodeChannels channels, MetadataStore store) {
+  BackgroundWork(Supplier<@Nullable Term> terms, Settings settings, NodeChannels channels,
+      MetadataStore store) {
     backup = new MetadataBackup(store, terms, channels);
     Map<JobKind, Task> tasks = new EnumMap<>(new BranchTasks(channels).byKind());
     tasks.putAll(BackupJobs.tasks());

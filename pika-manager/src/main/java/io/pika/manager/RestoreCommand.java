@@ -64,7 +64,8 @@ record RestoreCommand(@Nullable Path export, Duration timeout, MetadataRestore.L
   /** The only copy of the old one may have been on the lost disk. */
   private static void addAdminToken(StateEntries metadata, Path directory) throws IOException {
     String token = Tokens.random(new SecureRandom());
-    switch (Decider.decide(metadata.state(), new Request.CreateToken("admin", Role.ADMIN, Tokens.hash(token), 0),
+    switch (Decider.decide(metadata.state(),
+        new Request.CreateToken("admin", Role.ADMIN, Tokens.hash(token), 0),
         System.currentTimeMillis())) {
       case Decision.Accepted accepted -> accepted.changes().forEach(metadata::apply);
       case Decision.Rejected rejected ->

@@ -23,7 +23,9 @@ public record WalGroup(int id, List<Integer> founders, List<Integer> members, Re
     /** Of the table's group. */
     public static Recovery of(ClusterConfig config, Table table) {
       Serverless serverless = table.serverless();
-      return serverless == null ? NONE : config.walGroup(serverless.walGroup()).map(WalGroup::recovery).orElse(NONE);
+      return serverless == null
+          ? NONE
+          : config.walGroup(serverless.walGroup()).map(WalGroup::recovery).orElse(NONE);
     }
 
     public boolean isRunning() { return survivor != 0; }

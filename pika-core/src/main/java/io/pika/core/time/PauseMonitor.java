@@ -79,7 +79,8 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
   @Override
   public long nanos() {
     Sample sample = last;
-    return sample.atNanos - sample.pausedNanos + Math.min(nanoTime.getAsLong() - sample.atNanos, MAX_STEP_NANOS);
+    return sample.atNanos - sample.pausedNanos
+        + Math.min(nanoTime.getAsLong() - sample.atNanos, MAX_STEP_NANOS);
   }
 
   @Override
@@ -126,7 +127,8 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
         .baseUnit("seconds").description("Added to timeouts because the process is short of CPU time")
         .register(registry);
     FunctionCounter.builder("process.paused", this, monitor -> monitor.last.pausedNanos / NANOS_PER_SECOND)
-        .baseUnit("seconds").description("Time in which the process did not run, and that timeouts do not count")
+        .baseUnit("seconds")
+        .description("Time in which the process did not run, and that timeouts do not count")
         .register(registry);
   }
 }

@@ -48,7 +48,8 @@ public final class ServerlessCodec {
         .setKeyEpoch(config.keyEpoch()).setRegions(encode(config.regions()))
         .setObjectStoreId(config.objectStoreId());
     config.walGroups().forEach(group -> entry.addWalGroupsBuilder().setId(group.id())
-        .addAllFounders(group.founders()).addAllMembers(group.members()).setRecovery(group.recovery().number())
+        .addAllFounders(group.founders()).addAllMembers(group.members())
+        .setRecovery(group.recovery().number())
         .setSurvivor(group.recovery().survivor()).setFirstNewTable(group.recovery().firstNewTable()));
     return entry.build();
   }

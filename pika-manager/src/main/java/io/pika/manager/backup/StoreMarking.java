@@ -115,7 +115,8 @@ public final class StoreMarking implements Workers.Work<String> {
   /** Where an upgraded cluster has certainly written: the descriptors of serverless tables, and the newest backups. */
   private static List<String> usedPrefixes(Term term) {
     Stream<String> tables = term.state().tables().values().stream()
-        .filter(table -> table.isServerless() && table.state() == TableState.READY && !table.needsDescriptor())
+        .filter(
+            table -> table.isServerless() && table.state() == TableState.READY && !table.needsDescriptor())
         .map(table -> table.asServerless().storage().prefix());
     Stream<String> backups = TableBackups.all(term).stream().map(table -> table.status().getNewest())
         .filter(id -> !id.isEmpty()).map(id -> "backups/catalog/" + id + "/");
@@ -136,7 +137,8 @@ public final class StoreMarking implements Workers.Work<String> {
     String current = term.state().config().objectStoreId();
     List<Integer> withStore = new StoreMarking().awaitNodesWithStore(term, nodes);
     for (int node : withStore) {
-      if (!current.isEmpty() && nodes.on(node, BackupOrder.newBuilder().setFindMarker(current)).getHasMarker()) {
+      if (!current.isEmpty()
+          && nodes.on(node, BackupOrder.newBuilder().setFindMarker(current)).getHasMarker()) {
         return Optional.empty();
       }
     }

@@ -116,7 +116,8 @@ public final class EtcdCompactor implements AutoCloseable {
 
   private boolean hasKeys(ByteSequence from, ByteSequence to)
       throws ExecutionException, TimeoutException, InterruptedException {
-    return await(client.getKVClient().get(from, GetOption.builder().withRange(to).withCountOnly(true).build()))
+    return await(
+        client.getKVClient().get(from, GetOption.builder().withRange(to).withCountOnly(true).build()))
         .getCount() > 0;
   }
 

@@ -69,7 +69,8 @@ final class BackupSeries {
       KeyId id = new KeyId(UUID.randomUUID(), 1);
       byte[] secret = new byte[DataKey.SECRET_BYTES];
       new SecureRandom().nextBytes(secret);
-      header.setKeyring(Keyring.newBuilder().setId(id.keyring().toString()).addKeys(masters.wrap(id, secret)));
+      header
+          .setKeyring(Keyring.newBuilder().setId(id.keyring().toString()).addKeys(masters.wrap(id, secret)));
     }
     if (!leads.getAsBoolean() || !objects.put(headerName(series), header.build().toByteArray())) {
       throw new IOException("another manager is writing a backup");
@@ -210,7 +211,8 @@ final class BackupSeries {
       return keyring.getKeysCount() == 0
           ? Optional.empty()
           : Optional.of(
-              new DataKey(KeyId.of(keyring, keyring.getKeys(0)), masters.unwrap(keyring, keyring.getKeys(0))));
+              new DataKey(KeyId.of(keyring, keyring.getKeys(0)),
+                  masters.unwrap(keyring, keyring.getKeys(0))));
     }
 
     @Override

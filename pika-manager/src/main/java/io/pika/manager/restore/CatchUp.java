@@ -146,7 +146,8 @@ final class CatchUp {
     for (TenantRecord tenant : List.copyOf(state.tenants().values())) {
       if (tenant.id() != Tenant.DEFAULT_ID && !ids.contains(tenant.id())) {
         // The ordinary deletion also removes its tokens, accounts and keys.
-        boolean nameReused = topology.tenants().stream().anyMatch(other -> other.name().equals(tenant.name()));
+        boolean nameReused = topology.tenants().stream()
+            .anyMatch(other -> other.name().equals(tenant.name()));
         if (nameReused) {
           removeAtOnce(tenant);
         } else {

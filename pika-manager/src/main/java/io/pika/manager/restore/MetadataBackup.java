@@ -43,7 +43,8 @@ public final class MetadataBackup implements Workers.Work<String>, MeterBinder {
   }
 
   static boolean isWritten(@Nullable ClusterConfig config) {
-    return config != null && config.featureLevel() >= FeatureLevel.SAFEGUARDS && !config.walGroups().isEmpty();
+    return config != null && config.featureLevel() >= FeatureLevel.SAFEGUARDS
+        && !config.walGroups().isEmpty();
   }
 
   @Override
@@ -76,6 +77,7 @@ public final class MetadataBackup implements Workers.Work<String>, MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     Gauge.builder("pika_metadata_backup_timestamp_seconds", () -> uploader.uploadedAtMs() / 1000.0)
-        .description("When this manager last updated the metadata backup; 0 if it has not").register(registry);
+        .description("When this manager last updated the metadata backup; 0 if it has not")
+        .register(registry);
   }
 }

@@ -50,7 +50,8 @@ public final class MetadataRestore {
   }
 
   public StateEntries run(TopologyCollector collector) throws TransferRefused, InterruptedException {
-    progress.accept("waiting up to " + options.timeout().toSeconds() + " s for the nodes to send their topology");
+    progress
+        .accept("waiting up to " + options.timeout().toSeconds() + " s for the nodes to send their topology");
     TopologyCollector.Collected nodes = collector.await(options.timeout())
         .orElseThrow(() -> new TransferRefused("no node has connected: start the nodes, and check that their"
             + " setting manager names this machine and that they have the same cluster secret"));
@@ -79,11 +80,14 @@ public final class MetadataRestore {
 
   private void check(TopologyCollector.Collected nodes) throws TransferRefused {
     if (!nodes.otherClusters().isEmpty()) {
-      throw new TransferRefused("nodes of several clusters have connected: " + nodes.offers().getFirst().clusterId()
-          + ", " + String.join(", ", nodes.otherClusters()) + "; stop those that do not belong to the lost one");
+      throw new TransferRefused(
+          "nodes of several clusters have connected: " + nodes.offers().getFirst().clusterId()
+              + ", " + String.join(", ", nodes.otherClusters())
+              + "; stop those that do not belong to the lost one");
     }
     if (!nodes.missing().isEmpty()) {
-      lose("no topology from " + nodes.missing().stream().map(NodeRecord::label).collect(Collectors.joining(", "))
+      lose("no topology from "
+          + nodes.missing().stream().map(NodeRecord::label).collect(Collectors.joining(", "))
           + ", which may know of later changes", "start these nodes");
     }
   }
@@ -98,12 +102,14 @@ public final class MetadataRestore {
     // A node offers its topology before its storage server listens.
     long deadline = System.nanoTime() + options.timeout().toNanos();
     for (int attempt = 0;; attempt++) {
-      Channel server = channels.to(nodes.offers().getFirst().clusterId(), servers.get(attempt % servers.size()));
+      Channel server = channels.to(nodes.offers().getFirst().clusterId(),
+          servers.get(attempt % servers.size()));
       try {
         return BackupSeries.readNewest(new StorageObjects(() -> server), options.masters());
       } catch (IOException e) {
         if (!StorageObjects.isUnavailable(e) || System.nanoTime() - deadline > 0) {
-          lose("cannot read the metadata backup: " + e.getMessage(), "correct this, or give an export with --from");
+          lose("cannot read the metadata backup: " + e.getMessage(),
+              "correct this, or give an export with --from");
           return Optional.empty();
         }
         Thread.sleep(RETRY);

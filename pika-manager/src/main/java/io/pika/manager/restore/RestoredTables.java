@@ -54,7 +54,8 @@ final class RestoredTables {
     for (AttachmentsChange set : topology.attachments()) {
       attached.computeIfAbsent(set.table(), _ -> new TreeMap<>()).put(set.kind(), set.version());
       set.puts().forEach(attachment -> metadata.apply(
-          new Change.AttachmentPut(new AttachmentKey(set.table(), set.kind(), attachment.name()), attachment)));
+          new Change.AttachmentPut(new AttachmentKey(set.table(), set.kind(), attachment.name()),
+              attachment)));
     }
     for (Table table : topology.tables()) {
       metadata.apply(new Change.TablePut(
@@ -72,7 +73,8 @@ final class RestoredTables {
     TableRecord merged = new TableRecord(table.id(), table.name(), table.slots(), table.state(),
         table.blocked(), table.passwordHash(), table.crossSlot(), replication(table, known, reshaping),
         table.ranges(), known == null ? backupMs : known.createdAtMs(), version, attached,
-        known != null && reshaping ? known.earlier() : List.of(), table.coming(), table.serverless(), details);
+        known != null && reshaping ? known.earlier() : List.of(), table.coming(), table.serverless(),
+        details);
     boolean sameDescriptor = known != null && known.settingsVersion() == merged.settingsVersion()
         && known.attached().equals(attached);
     return known != null && sameDescriptor
@@ -108,7 +110,8 @@ final class RestoredTables {
       if (table.state() != TableState.READY) {
         start(JobKind.DROP_TABLE, table, -1);
       } else if (ranges != null && ranges.change() != null) {
-        start(ranges.change() instanceof RangeChange.Split ? JobKind.SPLIT_RANGE : JobKind.MERGE_RANGES, table,
+        start(ranges.change() instanceof RangeChange.Split ? JobKind.SPLIT_RANGE : JobKind.MERGE_RANGES,
+            table,
             table.slots() + 1);
       } else if (table.coming() > 0) {
         start(JobKind.DOUBLE_SLOTS, table, 2 * Integer.highestOneBit(table.slots()));
@@ -128,8 +131,9 @@ final class RestoredTables {
   }
 
   private void start(JobKind kind, TableRecord table, int cursor) {
-    metadata.apply(new Change.JobPut(JobRecord.begun(state.counters().nextJob(), kind, table.id(), table.name(),
-        version, JobRecord.Origin.because(RESTORED), nowMs).waitingFor(version, cursor)));
+    metadata
+        .apply(new Change.JobPut(JobRecord.begun(state.counters().nextJob(), kind, table.id(), table.name(),
+            version, JobRecord.Origin.because(RESTORED), nowMs).waitingFor(version, cursor)));
     metadata.apply(new Change.CountersPut(state.counters().jobTaken()));
   }
 

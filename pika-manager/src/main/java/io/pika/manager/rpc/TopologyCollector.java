@@ -72,7 +72,8 @@ public final class TopologyCollector implements AutoCloseable {
   private Optional<Collected> collected() {
     return Optional.ofNullable(newest).map(topology -> new Collected(topology,
         topology.nodes().stream().map(NodeInfo::id).filter(offers::containsKey).map(offers::get).toList(),
-        topology.nodes().stream().filter(node -> !node.has(NodeRole.COMPUTE) && !offers.containsKey(node.id()))
+        topology.nodes().stream()
+            .filter(node -> !node.has(NodeRole.COMPUTE) && !offers.containsKey(node.id()))
             .toList(),
         List.copyOf(otherClusters))).filter(collected -> !collected.offers().isEmpty());
   }

@@ -91,9 +91,9 @@ public final class MetadataUse {
       case Change.AccountGone gone ->
         add(TenantNames.tenantOf(gone.name()), -Footprint.of(state.access().account(gone.name())));
       // Jobs, sessions and audit entries have bounds of their own, and only operators add the rest.
-      case Change.JobPut _, Change.JobGone _, Change.OfAccess _, Change.NodePut _, Change.NodeGone _ -> {
+      case Change.JobPut _,Change.JobGone _,Change.OfAccess _,Change.NodePut _,Change.NodeGone _ -> {
       }
-      case Change.ClusterPut _, Change.ConfigPut _, Change.CountersPut _ -> {
+      case Change.ClusterPut _,Change.ConfigPut _,Change.CountersPut _ -> {
       }
     }
   }

@@ -30,7 +30,8 @@ final class EtcdCompactorTest {
   }
 
   private static long put(Client client, String key) throws Exception {
-    return client.getKVClient().put(bytes(key), bytes("v")).get(1, TimeUnit.MINUTES).getHeader().getRevision();
+    return client.getKVClient().put(bytes(key), bytes("v")).get(1, TimeUnit.MINUTES).getHeader()
+        .getRevision();
   }
 
   private static long countAt(Client client, long revision) throws Exception {

@@ -110,7 +110,8 @@ class BackupUploaderTest {
 
   @Test
   void deposedManagerWritesNothing() {
-    assertThatThrownBy(() -> BackupSeries.begin(objects, masters, () -> false)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> BackupSeries.begin(objects, masters, () -> false))
+        .isInstanceOf(IOException.class);
     assertThat(objects.objects).isEmpty();
   }
 

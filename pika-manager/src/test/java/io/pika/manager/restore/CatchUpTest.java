@@ -57,7 +57,8 @@ class CatchUpTest {
   private final StateEntries backup = new StateEntries(List.of());
 
   CatchUpTest() {
-    backup.apply(new Change.ClusterPut(new ClusterRecord("c", 1, true, new Eras(List.of(new Eras.Era(ERA, 0, 1))))));
+    backup.apply(
+        new Change.ClusterPut(new ClusterRecord("c", 1, true, new Eras(List.of(new Eras.Era(ERA, 0, 1))))));
     backup.apply(new Change.ConfigPut(CONFIG));
     backup.apply(new Change.CountersPut(new Counters(BACKUP_VERSION, 3, 2, 5, 2, 1, 2, 1)));
     backup.apply(new Change.NodePut(new NodeRecord(node(1), "store-1", "", 1, false, false, 7, 1, 1)));
@@ -98,7 +99,8 @@ class CatchUpTest {
     Counters counters = restore(OFFERS, List.of()).counters();
 
     long possible = (VERSION - BACKUP_VERSION) * StateStore.MAX_CHANGES;
-    assertThat(List.of(counters.nextTable(), counters.nextNode(), counters.nextTenant(), counters.nextRaftGroup()))
+    assertThat(
+        List.of(counters.nextTable(), counters.nextNode(), counters.nextTenant(), counters.nextRaftGroup()))
         .allMatch(next -> next > possible + 3);
   }
 
@@ -118,7 +120,8 @@ class CatchUpTest {
   void jobsFollowTheTablesAndNotTheBackup() throws Exception {
     Table splitting = record(5, "splitting", TableState.READY).withComing(1, 1).table();
     ClusterState state = restore(OFFERS, List.of(record(2, "ready-since", TableState.READY).table(),
-        record(3, "half-made", TableState.CREATING).table(), record(4, "half-dropped", TableState.DROPPING).table(),
+        record(3, "half-made", TableState.CREATING).table(),
+        record(4, "half-dropped", TableState.DROPPING).table(),
         splitting));
 
     assertThat(requireNonNull(state.job(4)).status()).isEqualTo(JobStatus.FAILED);

@@ -62,9 +62,11 @@ class ArchivedUsageTest {
 
       assertThat(cluster.objects.objects).hasSize(2 * 35 - 1);
       cluster.objects.requests.set(0);
-      assertThat(cluster.rows(new HourlyUsage.Query(13, null, HourlyUsage.Grouping.TENANT, 0, Long.MAX_VALUE)))
+      assertThat(
+          cluster.rows(new HourlyUsage.Query(13, null, HourlyUsage.Grouping.TENANT, 0, Long.MAX_VALUE)))
           .isNotEmpty();
-      assertThat(cluster.objects.requests).as("one object a day, and yesterday is still in the metadata store")
+      assertThat(cluster.objects.requests)
+          .as("one object a day, and yesterday is still in the metadata store")
           .hasValue(34);
     }
   }

@@ -107,12 +107,14 @@ final class MeteredCluster implements AutoCloseable {
   void put(int id, Serverless.Phase phase) {
     MeteredTable table = table(id);
     state.evolve(new Change.TenantPut(
-        new TenantRecord(new Tenant(table.getTenant(), "t" + table.getTenant(), "", Limits.NONE, List.of()), 0,
+        new TenantRecord(new Tenant(table.getTenant(), "t" + table.getTenant(), "", Limits.NONE, List.of()),
+            0,
             false, TenantRecord.DEFAULT.sequences(), 0)));
     int node = phase == Serverless.Phase.SUSPENDED ? SlotRange.NO_LEADER : COMPUTE_NODE;
     state.evolve(new Change.TablePut(
         new TableRecord(id, table.getName(), 1, TableState.READY, false, "", CrossSlot.REFUSE,
-            Replication.NONE, List.of(new SlotRange(0, 0, 1, node, List.of(node))), 0, 0, Map.of(), List.of(), 0,
+            Replication.NONE, List.of(new SlotRange(0, 0, 1, node, List.of(node))), 0, 0, Map.of(), List.of(),
+            0,
             new Serverless(1, new Serverless.Storage(1, 1, table.getName() + "/"), 0,
                 Serverless.Activation.of(phase, 0)),
             new TableDetails(null, 0, new Tenancy(table.getTenant(), id, Limits.NONE)))));

@@ -19,7 +19,8 @@ class ReportMemoryTest {
     ReportMemory.Builder large = maxBytes -> Optional.of(new UsageReport())
         .filter(_ -> maxBytes == ReportMemory.LARGE_BYTES);
     for (int round = 0; round < 20; round++) {
-      List<Optional<UsageReport>> open = List.of(memory.run(ofTenant(1), large), memory.run(ofTenant(1), small),
+      List<Optional<UsageReport>> open = List.of(memory.run(ofTenant(1), large),
+          memory.run(ofTenant(1), small),
           memory.run(ofTenant(2), small),
           memory.run(new HourlyUsage.Query(null, null, HourlyUsage.Grouping.TABLE, 0, 1), large));
       assertThat(open).allMatch(Optional::isPresent);

@@ -330,7 +330,8 @@ final class Roles implements AutoCloseable {
               settings.get(NodeSettings.UPLOAD_INTERVAL),
               settings.get(NodeSettings.STORAGE_CACHE), storageKeys(node, store),
               new HistoryLimit(settings.get(NodeSettings.HISTORY_RATIO),
-                  settings.get(NodeSettings.HISTORY_ALLOWANCE))), node.server().meters()));
+                  settings.get(NodeSettings.HISTORY_ALLOWANCE))),
+              node.server().meters()));
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
     try {

@@ -281,7 +281,8 @@ final class PeerClient {
     int timeoutMs = Math.toIntExact(shared.options().connectTimeout().toMillis());
     Connection connection = new Connection();
     Bootstrap bootstrap = new Bootstrap().group(loop).channel(shared.transport().socket())
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeoutMs + shared.timer().extensionMs()))
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS,
+            Math.toIntExact(timeoutMs + shared.timer().extensionMs()))
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.ALLOCATOR, shared.transport().allocator())
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(256 << 10, 1 << 20))

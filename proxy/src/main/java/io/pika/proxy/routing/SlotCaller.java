@@ -224,7 +224,8 @@ final class SlotCaller {
         throws InterruptedException, ExecutionException, TimeoutException {
       while (true) {
         try {
-          return answer.get(Math.max(deadlineMs + timer.extensionMs() - timer.nowMs(), 1), TimeUnit.MILLISECONDS);
+          return answer.get(Math.max(deadlineMs + timer.extensionMs() - timer.nowMs(), 1),
+              TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
           if (timer.hasExpired(deadlineMs)) {
             throw late;

@@ -158,9 +158,11 @@ final class RouterTest {
   void aStarvedRouterHoldsARequestForItsExtensionToo() {
     Upstream unreachable = (_, request, callback) -> {
       request.command().release();
-      table.timer.after(1, () -> callback.done(new PeerOutcome.NotSent(PeerOutcome.NotSent.Cause.UNREACHABLE)));
+      table.timer.after(1,
+          () -> callback.done(new PeerOutcome.NotSent(PeerOutcome.NotSent.Cause.UNREACHABLE)));
     };
-    Router router = new Router(1, table.topology, table, Runnable::run, unreachable, table.timer, new Random(1),
+    Router router = new Router(1, table.topology, table, Runnable::run, unreachable, table.timer,
+        new Random(1),
         RouterOptions.DEFAULTS);
     List<Reply> replies = new ArrayList<>();
     String keyOfNode2 = FakeTable.spreadKeys(16).get(4);

@@ -53,7 +53,8 @@ class SetMoveTest {
     long stamp = watched.getLong();
     byte[] key = new byte[watched.getInt()];
     watched.get(key);
-    if (stamp < forgottenBefore || stamp < touchedAt.getOrDefault(new String(key, StandardCharsets.UTF_8), 0L)) {
+    if (stamp < forgottenBefore
+        || stamp < touchedAt.getOrDefault(new String(key, StandardCharsets.UTF_8), 0L)) {
       return Reply.NULL_ARRAY;
     }
     return Reply.array(Reply.of(request.text(2).contains("SREM") && holders.remove(set) ? 1 : 0));
@@ -61,7 +62,8 @@ class SetMoveTest {
 
   /** Runs a move such as {@code ab}, from a to b. */
   private static Reply move(String sets, BiFunction<byte[], Request, Reply> leaders) {
-    return new SetMove(leaders, _ -> {}, Request.of("SMOVE", sets.substring(0, 1), sets.substring(1), "m")).run();
+    return new SetMove(leaders, _ -> {}, Request.of("SMOVE", sets.substring(0, 1), sets.substring(1), "m"))
+        .run();
   }
 
   /** Lets one move at a time send a request. */

@@ -54,7 +54,8 @@ class BusyMachineIT {
 
   private static ServerlessCluster prepare() {
     ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout()).withEncryption();
-    Stream.of("failover-after", "compute-timeout", "wal-groups").forEach(cluster.processes().manager()::unset);
+    Stream.of("failover-after", "compute-timeout", "wal-groups")
+        .forEach(cluster.processes().manager()::unset);
     Map<String, String> defaultExtension = Map.of(JavaProcess.MAX_TIMEOUT_EXTENSION, "");
     cluster.processes().manager().setEnvironment(defaultExtension);
     for (Member node : cluster.processes().nodes()) {
@@ -140,7 +141,8 @@ class BusyMachineIT {
     cluster.dropTable("waking");
     cluster.awaitIdleCompute();
     int group = cluster.view("active").get("walGroup").asInt();
-    int leader = cluster.status().get("walGroups").valueStream().filter(each -> each.get("id").asInt() == group)
+    int leader = cluster.status().get("walGroups").valueStream()
+        .filter(each -> each.get("id").asInt() == group)
         .findFirst().orElseThrow().get("leader").asInt();
     killAndAwaitReplies(cluster.node(leader).orElseThrow());
     killAndAwaitReplies(cluster.compute("active").orElseThrow());
@@ -151,7 +153,8 @@ class BusyMachineIT {
     long started = System.nanoTime();
     member.kill();
     clients.getFirst().awaitRound();
-    System.out.println(member.name() + " was replaced after " + (System.nanoTime() - started) / 1_000_000 + " ms");
+    System.out
+        .println(member.name() + " was replaced after " + (System.nanoTime() - started) / 1_000_000 + " ms");
   }
 
   private void assertNothingFailed() throws IOException {
@@ -188,7 +191,8 @@ class BusyMachineIT {
   private static void collectTerms(Path path, Map<Path, String> terms) throws IOException {
     if (path.endsWith("raft-meta")) {
       terms.put(path,
-          Files.readAllLines(path).stream().filter(line -> line.startsWith("term=")).findFirst().orElseThrow());
+          Files.readAllLines(path).stream().filter(line -> line.startsWith("term=")).findFirst()
+              .orElseThrow());
     }
     String[] children = path.toFile().list();
     for (String child : children == null ? new String[0] : children) {

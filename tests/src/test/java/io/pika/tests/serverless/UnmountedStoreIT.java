@@ -40,7 +40,8 @@ class UnmountedStoreIT {
       drop = cluster.api().delete("/tables/old");
       await("the upload fails", () -> cluster.view("new").get("uploadError").asString().contains(CAUSE));
       await("the alert names the cause", () -> cluster.api().get("/alerts").good().get("alerts").valueStream()
-          .map(Object::toString).anyMatch(alert -> alert.contains("object-store-failing") && alert.contains(CAUSE)));
+          .map(Object::toString)
+          .anyMatch(alert -> alert.contains("object-store-failing") && alert.contains(CAUSE)));
     }
 
     Member storage = cluster.processes().node(1);

@@ -30,7 +30,8 @@ class WalRecoveryIT {
     Member replaced = cluster.processes().node("node-3");
     cluster.createTable("active");
     cluster.createTable("uploaded");
-    try (RespConnection active = cluster.connect("active"); RespConnection uploaded = cluster.connect("uploaded")) {
+    try (RespConnection active = cluster.connect("active");
+        RespConnection uploaded = cluster.connect("uploaded")) {
       assertThat(active.call("SET", "key", "kept")).isEqualTo(RespValue.OK);
       ServerlessCluster.await("the survivor has the write", () -> retainsRecords(survivor));
       survivor.kill();

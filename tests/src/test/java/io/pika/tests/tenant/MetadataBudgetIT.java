@@ -114,9 +114,11 @@ class MetadataBudgetIT {
     return cluster.api().post("/tables", Map.of("name", name, "serverless", true));
   }
 
-  private static long metric(ServerlessCluster cluster, String name) throws IOException, InterruptedException {
+  private static long metric(ServerlessCluster cluster, String name)
+      throws IOException, InterruptedException {
     HttpRequest request = HttpRequest
-        .newBuilder(URI.create("http://127.0.0.1:" + cluster.processes().manager().setting("port") + "/metrics"))
+        .newBuilder(
+            URI.create("http://127.0.0.1:" + cluster.processes().manager().setting("port") + "/metrics"))
         .header("Authorization", "Bearer " + cluster.processes().adminToken()).build();
     try (HttpClient http = HttpClient.newHttpClient()) {
       return (long) http.send(request, HttpResponse.BodyHandlers.ofString()).body().lines()

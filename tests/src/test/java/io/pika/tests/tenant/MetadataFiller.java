@@ -118,7 +118,8 @@ final class MetadataFiller {
   }
 
   private int createTenant(String name, String passwordHash) {
-    return (int) accept(new Request.CreateTenant(new Tenant(0, name, passwordHash, Limits.NONE, List.of()), 0));
+    return (int) accept(
+        new Request.CreateTenant(new Tenant(0, name, passwordHash, Limits.NONE, List.of()), 0));
   }
 
   private Request creation(String table) {

@@ -42,7 +42,8 @@ class UsageArchiveIT {
   private static Write record(int day, int table) {
     int tenant = table / TABLES_PER_TENANT;
     UsageDay.Builder record = UsageDay.newBuilder().setTable(MeteredTable.newBuilder().setId(1000 + table)
-        .setTenant(tenant).setName(TenantNames.qualify(tenant == 0 ? "default" : "t" + tenant, "table" + table)));
+        .setTenant(tenant)
+        .setName(TenantNames.qualify(tenant == 0 ? "default" : "t" + tenant, "table" + table)));
     for (int hour = 0; hour < 24; hour++) {
       long growth = hour % 2 == 0 ? 100_000 : -100_000;
       record.putHours(day * 24 + hour,
@@ -51,7 +52,8 @@ class UsageArchiveIT {
               .setUnheldByteSeconds(growth * 1800.0).build());
     }
     return new Write.Put(
-        Bytes.of(String.format(Locale.ROOT, "pika/1/usage/day/%08x/table/%08x/%08x", day, tenant, 1000 + table)),
+        Bytes.of(
+            String.format(Locale.ROOT, "pika/1/usage/day/%08x/table/%08x/%08x", day, tenant, 1000 + table)),
         Bytes.of(ByteString.copyFrom(new byte[]{1}).concat(record.build().toByteString()).toByteArray()));
   }
 
@@ -67,7 +69,8 @@ class UsageArchiveIT {
   }
 
   private static JsonNode total(ServerlessCluster cluster, String query) {
-    ServerlessCluster.await("usage is loaded", () -> cluster.api().get("/usage/month?tenant=default").isGood());
+    ServerlessCluster.await("usage is loaded",
+        () -> cluster.api().get("/usage/month?tenant=default").isGood());
     return cluster.api().get("/usage?" + query).good().path("total");
   }
 
@@ -82,7 +85,8 @@ class UsageArchiveIT {
       manager.start();
       String ofTenant = "tenant=default&by=table&from=" + today.minusDays(DAYS) + "&to=" + today;
       JsonNode before = total(cluster, ofTenant);
-      assertThat(before.path("requestUnits").asLong()).isEqualTo(UNITS_PER_HOUR * 24 * DAYS * TABLES_PER_TENANT);
+      assertThat(before.path("requestUnits").asLong())
+          .isEqualTo(UNITS_PER_HOUR * 24 * DAYS * TABLES_PER_TENANT);
       ServerlessCluster.await("the alert", () -> hasAlert(cluster));
 
       cluster.startAll();

@@ -76,19 +76,24 @@ public final class WalCommands implements Runnable {
   private boolean confirm(Screen screen, WalRecoveryBody preview) throws IOException {
     describe(preview).lines().forEach(screen::hint);
     screen.hint("Type the group's id to continue:");
-    String answer = new BufferedReader(new InputStreamReader(surroundings.in(), StandardCharsets.UTF_8)).readLine();
+    String answer = new BufferedReader(new InputStreamReader(surroundings.in(), StandardCharsets.UTF_8))
+        .readLine();
     return answer != null && answer.strip().equals(Integer.toString(preview.group()));
   }
 
   private static String describe(WalRecoveryBody recovery) {
     List<String> lines = new ArrayList<>();
-    lines.add("logs: " + recovery.members().stream().map(member -> "node " + member.node() + " " + member.log())
-        .collect(Collectors.joining(", ")));
+    lines.add(
+        "logs: " + recovery.members().stream().map(member -> "node " + member.node() + " " + member.log())
+            .collect(Collectors.joining(", ")));
     if (recovery.survivor() != null) {
-      String writes = recovery.missingAfter() == null ? "that are not uploaded" : "after " + recovery.missingAfter();
+      String writes = recovery.missingAfter() == null
+          ? "that are not uploaded"
+          : "after " + recovery.missingAfter();
       lines.add(recovery.tables().isEmpty()
           ? "node " + recovery.survivor() + " has every acknowledged write"
-          : "writes " + writes + " may be missing from these tables: " + String.join(", ", recovery.tables()));
+          : "writes " + writes + " may be missing from these tables: "
+              + String.join(", ", recovery.tables()));
     }
     if (!recovery.canRecover()) {
       lines.add("cannot recover: " + recovery.reason() + "; " + recovery.hint());

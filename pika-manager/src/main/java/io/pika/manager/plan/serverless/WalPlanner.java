@@ -60,7 +60,9 @@ public final class WalPlanner {
 
   /** The only member of a group has the only copy, so it must be running to hand it over. */
   private boolean canReplace(WalGroup group, int member) {
-    return isBlock(group) ? leader(group).isPresent() : worksWithout(group, member) || isVacant(group, member);
+    return isBlock(group)
+        ? leader(group).isPresent()
+        : worksWithout(group, member) || isVacant(group, member);
   }
 
   /** After a recovery the survivor is the only voter, and no quorum depends on the lost members. */

@@ -71,7 +71,8 @@ public final class WalRecoveryPlan {
   private boolean hasNamesake(NodeRecord node) {
     String name = node.info().profile().name();
     return !name.isEmpty() && state.nodes().stream().anyMatch(
-        other -> other.id() > node.id() && other.has(NodeRole.WAL) && other.info().profile().name().equals(name));
+        other -> other.id() > node.id() && other.has(NodeRole.WAL)
+            && other.info().profile().name().equals(name));
   }
 
   public WalGroup group() {
@@ -113,11 +114,13 @@ public final class WalRecoveryPlan {
     List<Integer> present = nodesWith(Log.PRESENT);
     List<Integer> unknown = nodesWith(Log.UNKNOWN);
     if (state.config().featureLevel() < FeatureLevel.SAFEGUARDS) {
-      return refuse("upgrade_not_finalized", "recovering a WAL group needs feature level " + FeatureLevel.SAFEGUARDS,
+      return refuse("upgrade_not_finalized",
+          "recovering a WAL group needs feature level " + FeatureLevel.SAFEGUARDS,
           "upgrade every manager and node, remove the lost nodes, then run ./pika upgrade finalize");
     }
     if (group.recovery().isRunning()) {
-      return refuse("wal_recovery_running", name + " is being recovered from node " + group.recovery().survivor(),
+      return refuse("wal_recovery_running",
+          name + " is being recovered from node " + group.recovery().survivor(),
           "keep that node running; ./pika serverless shows the group's state");
     }
     if (hasLeader()) {

@@ -20,7 +20,8 @@ public final class TenantGate {
   private static final Set<String> PUBLIC_CONFLICTS = Set.of("table_exists", "table_quota_exceeded",
       "table_not_ready",
       "database_name", "not_serverless", "outside_window", "too_many", "too_large_in_all", "too_many_tokens",
-      "too_many_accounts", "too_many_jobs", "too_many_backups", "no_session", "no_account", MemoryAdmission.CODE);
+      "too_many_accounts", "too_many_jobs", "too_many_backups", "no_session", "no_account",
+      MemoryAdmission.CODE);
 
   private final LongSupplier nowMs;
   /** Half of the controller's queue always stays free for nodes and operators. */

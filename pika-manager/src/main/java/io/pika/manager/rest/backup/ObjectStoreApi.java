@@ -39,7 +39,8 @@ public final class ObjectStoreApi {
       term.awaitNodes(term.state().counters().topologyVersion(), TOPOLOGY_WAIT);
     }
     call.answer(200,
-        Call.object().put("storeId", term.state().config().objectStoreId()).put("changed", storeId.isPresent()));
+        Call.object().put("storeId", term.state().config().objectStoreId()).put("changed",
+            storeId.isPresent()));
   }
 
   private static Optional<String> markReplacement(Term term) throws InterruptedException {

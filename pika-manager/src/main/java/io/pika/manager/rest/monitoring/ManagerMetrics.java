@@ -46,7 +46,8 @@ public final class ManagerMetrics {
         .description("1 while this manager leads").register(registry);
     gauge("pika_tables", "Tables, including those being dropped", term -> term.state().tables().size());
     gauge("pika_tenants", "Tenants, without the default one", term -> term.state().tenants().size());
-    gauge("pika_metadata_used_bytes", "Estimated heap of tables, users, functions, tenants, tokens and accounts",
+    gauge("pika_metadata_used_bytes",
+        "Estimated heap of tables, users, functions, tenants, tokens and accounts",
         term -> term.state().use().total().heapBytes());
     gauge("pika_metadata_limit_bytes", "The metadata budget", term -> term.state().budget().limitBytes());
     gauge("pika_metadata_share_bytes", "The size up to which one tenant's metadata may grow now",

@@ -42,7 +42,8 @@ final class RetentionMetrics {
       }
     });
     RetentionMetrics metrics = new RetentionMetrics();
-    metrics.gauge("pika_serverless_history_bytes", "Object store size of the history that restore windows keep",
+    metrics.gauge("pika_serverless_history_bytes",
+        "Object store size of the history that restore windows keep",
         total.getHistoryBytes());
     metrics.gauge("pika_serverless_history_limited_tables",
         "Tables whose restore window the history limit has shortened",

@@ -66,14 +66,16 @@ final class WalRecoveryApi {
   private static WalGroup group(Call call) {
     String id = call.path("group");
     return call.term().state().config().walGroup(id.matches("\\d{1,9}") ? Integer.parseInt(id) : 0)
-        .orElseThrow(() -> new ApiError(404, "wal_group_not_found", "there is no WAL group " + Call.printable(id),
-            "./pika serverless lists the groups"));
+        .orElseThrow(
+            () -> new ApiError(404, "wal_group_not_found", "there is no WAL group " + Call.printable(id),
+                "./pika serverless lists the groups"));
   }
 
   private static WalRecoveryBody view(Call call, WalRecoveryPlan plan) {
     Optional<Refusal> refusal = plan.refusal();
     List<WalRecoveryBody.Member> members = plan.logs().entrySet().stream()
-        .map(each -> new WalRecoveryBody.Member(each.getKey(), each.getValue().name().toLowerCase(Locale.ROOT)))
+        .map(each -> new WalRecoveryBody.Member(each.getKey(),
+            each.getValue().name().toLowerCase(Locale.ROOT)))
         .toList();
     List<String> tables = plan.survivor().isEmpty()
         ? List.of()

@@ -157,7 +157,9 @@ public final class AttachmentChanges {
   /** Zero for the default tenant, which has no such limit. */
   private static long bytesOfTenant(StateView state, int table) {
     String name = Objects.requireNonNull(state.table(table)).name();
-    return TenantNames.isQualified(name) ? state.use().ofTenant(TenantNames.tenantOf(name)).contentBytes() : 0;
+    return TenantNames.isQualified(name)
+        ? state.use().ofTenant(TenantNames.tenantOf(name)).contentBytes()
+        : 0;
   }
 
   private static long bytes(Map<AttachmentKey, Attachment> attachments) {

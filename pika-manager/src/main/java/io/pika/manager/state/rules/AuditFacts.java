@@ -179,7 +179,8 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
         (name, remote) -> facts.put("region " + name, remote.gateways() + (remote.tls() ? " over TLS" : "")));
     config.regions().homes().forEach((pattern, region) -> facts.put("home of " + pattern, region));
     config.walGroups().stream().filter(group -> group.recovery().isRunning())
-        .forEach(group -> facts.put("WAL group " + group.id(), "recovering from node " + group.recovery().survivor()));
+        .forEach(group -> facts.put("WAL group " + group.id(),
+            "recovering from node " + group.recovery().survivor()));
     return facts;
   }
 

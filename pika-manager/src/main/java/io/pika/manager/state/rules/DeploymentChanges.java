@@ -68,7 +68,8 @@ final class DeploymentChanges {
   }
 
   private Decision put(ClusterConfig next) {
-    return new Decision.Accepted(next.equals(state.config()) ? List.of() : List.of(new Change.ConfigPut(next)), 0);
+    return new Decision.Accepted(
+        next.equals(state.config()) ? List.of() : List.of(new Change.ConfigPut(next)), 0);
   }
 
   private Decision addRevision(Rollout.Revision revision) {

@@ -53,7 +53,8 @@ public final class Registration {
       return refuse("node_removed", "node " + id + " was removed from this cluster",
           "start it with an empty directory; it becomes a new node");
     }
-    if (!known.storeId().equals(request.storeId()) && !known.storeId().equals(NodeRecord.UNKNOWN_STORE + id)) {
+    if (!known.storeId().equals(request.storeId())
+        && !known.storeId().equals(NodeRecord.UNKNOWN_STORE + id)) {
       return refuse("wrong_store",
           "node " + id + " is registered with another directory (store " + known.storeId()
               + ", this one is " + request.storeId() + ")",

@@ -203,7 +203,8 @@ public final class Tenants {
     String tenant = TenantNames.tenantOf(by);
     Collection<JobRecord> running = state.runningJobs();
     if ((order instanceof Request.StartTask || order instanceof Request.RestoreTable) && running.stream()
-        .filter(job -> job.kind().runsTask() && job.tenantName().equals(tenant)).count() >= MAX_RUNNING_TASKS) {
+        .filter(job -> job.kind().runsTask() && job.tenantName().equals(tenant))
+        .count() >= MAX_RUNNING_TASKS) {
       return Refusal.conflict("too_many_jobs",
           "a tenant can run at most " + MAX_RUNNING_TASKS + " branch and backup jobs at a time",
           "wait for one to end, or cancel it");

@@ -20,7 +20,8 @@ final class WalGroups {
     groups.removeIf(other -> other.id() == group.id());
     groups.add(group);
     groups.sort(Comparator.comparingInt(WalGroup::id));
-    return new Decision.Accepted(List.of(new Change.ConfigPut(state.config().withWalGroups(groups))), group.id());
+    return new Decision.Accepted(List.of(new Change.ConfigPut(state.config().withWalGroups(groups))),
+        group.id());
   }
 
   /** A survivor that was being replaced becomes a member again, in place of a lost one. */
@@ -35,7 +36,8 @@ final class WalGroups {
       members.set(0, request.survivor());
     }
     return put(state, new WalGroup(group.id(), group.founders(), members,
-        new WalGroup.Recovery(group.recovery().number() + 1, request.survivor(), state.counters().nextTable())));
+        new WalGroup.Recovery(group.recovery().number() + 1, request.survivor(),
+            state.counters().nextTable())));
   }
 
   static Decision abortActivation(StateView state, Request.AbortActivation request) {

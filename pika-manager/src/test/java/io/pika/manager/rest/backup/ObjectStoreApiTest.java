@@ -37,7 +37,8 @@ final class ObjectStoreApiTest {
 
     @Override
     public void send(Order order) {
-      term.answered(id, 1, OrderAnswer.newBuilder().setId(order.getId()).setBackup(run(order.getBackup())).build());
+      term.answered(id, 1,
+          OrderAnswer.newBuilder().setId(order.getId()).setBackup(run(order.getBackup())).build());
     }
 
     private BackupAnswer.Builder run(BackupOrder order) {
@@ -48,7 +49,8 @@ final class ObjectStoreApiTest {
         markers.add(order.getMarkStore());
       }
       return BackupAnswer.newBuilder().setState(BackupAnswer.State.DONE)
-          .setHasMarker(markers.stream().anyMatch(marker -> marker.getStoreId().equals(order.getFindMarker())));
+          .setHasMarker(
+              markers.stream().anyMatch(marker -> marker.getStoreId().equals(order.getFindMarker())));
     }
 
     @Override
@@ -84,7 +86,8 @@ final class ObjectStoreApiTest {
     nodes.get(1).hasObjects = true;
     marking.attempt(term, "marker");
     MarkStore marker = nodes.get(1).markers.getFirst();
-    assertThat(marker.getUsedPrefixesList()).containsExactly(cluster.shop().asServerless().storage().prefix());
+    assertThat(marker.getUsedPrefixesList())
+        .containsExactly(cluster.shop().asServerless().storage().prefix());
     term.submit(new Request.PutWalGroup(new WalGroup(9, List.of(1, 2, 3), List.of(1, 2, 3)))).join();
     term.submit(new Request.KeysChanged()).join();
     assertThat(storeId()).isEqualTo(marker.getStoreId());

@@ -156,14 +156,16 @@ final class ServerlessMonitoringTest {
     int id = cluster.shop().id();
     cluster.serverReports(1,
         heartbeat -> heartbeat.getStorageBuilder().getTieringBuilder().addTablesBuilder().setTable(id));
-    cluster.serverReports(2, heartbeat -> heartbeat.getStorageBuilder().getTieringBuilder().setHistoryBytes(700)
-        .putTenantHistoryBytes(0, 700).addTablesBuilder().setTable(id).setHistoryBytes(700)
-        .setHistoryLimitedMs(60_000));
+    cluster.serverReports(2,
+        heartbeat -> heartbeat.getStorageBuilder().getTieringBuilder().setHistoryBytes(700)
+            .putTenantHistoryBytes(0, 700).addTablesBuilder().setTable(id).setHistoryBytes(700)
+            .setHistoryLimitedMs(60_000));
 
     assertThat(cluster.get("/tables/shop").at("/serverless/tiering/historyBytes").asInt()).isEqualTo(700);
     assertThat(cluster.get("/serverless").at("/tiering/historyBytes").asInt()).isEqualTo(700);
     assertThat(cluster.metrics()).contains("pika_serverless_history_bytes 700.0",
-        "pika_serverless_history_limited_tables 1.0", "pika_serverless_table_history_bytes{table=\"shop\"} 700.0",
+        "pika_serverless_history_limited_tables 1.0",
+        "pika_serverless_table_history_bytes{table=\"shop\"} 700.0",
         "pika_serverless_tenant_history_bytes{tenant=\"default\"} 700.0");
     assertThat(lastingAlerts()).isEqualTo(Map.of("history-limited",
         "table shop has reached its history limit, so it can be restored only back to 1970-01-01T00:01:00Z"));

@@ -77,8 +77,10 @@ final class WalRecoveryApiTest {
     assertThat(cluster.get("/audit").toString()).contains("recover-wal-group", "recovering from node 1");
     assertThat(refusal()).isEqualTo("wal_recovery_running");
 
-    report(1, WalGroupStatus.newBuilder().setLog(Log.LOG_PRESENT).setRecovery(1).setLeader(true).addVoters(1));
-    assertThat(cluster.server.term().controller().await(() -> !group().recovery().isRunning(), Duration.ofMinutes(1)))
+    report(1,
+        WalGroupStatus.newBuilder().setLog(Log.LOG_PRESENT).setRecovery(1).setLeader(true).addVoters(1));
+    assertThat(cluster.server.term().controller().await(() -> !group().recovery().isRunning(),
+        Duration.ofMinutes(1)))
         .isTrue();
   }
 

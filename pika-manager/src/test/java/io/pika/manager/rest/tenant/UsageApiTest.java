@@ -94,7 +94,8 @@ class UsageApiTest {
         .setNodeId(cluster.shop().asServerless().storage().node())
         .setHour((int) (cluster.server.nowMs.get() / 3_600_000)).putStoredBytes(cluster.shop().id(), 1000)
         .build();
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> cluster.server.term().metering().record(size));
+    Awaitility.await().atMost(Duration.ofMinutes(1))
+        .until(() -> cluster.server.term().metering().record(size));
     cluster.server.nowMs.addAndGet(Duration.ofHours(500).toMillis());
     JsonNode report = cluster.get("/usage?from=2027-01-01&table=shop");
     assertThat(report.path("items")).hasSize(500);

@@ -202,7 +202,8 @@ final class MemoryAdmissionTest {
 
   @Test
   void theSmallestNodeLimitsTheBudget() {
-    int node = (int) accept(new Request.RegisterNode(new NodeInfo(0, "host", 1, 2, 3, ""), "", "store", "1", 0));
+    int node = (int) accept(
+        new Request.RegisterNode(new NodeInfo(0, "host", 1, 2, 3, ""), "", "store", "1", 0));
     state.noteHeap(node, HEAP / 4);
     assertThat(state.budget().limitBytes()).isEqualTo(HEAP / 8);
     assertThat(fillWithLibraries("t").hint()).contains("smallest node");

@@ -155,7 +155,8 @@ class TenantLoginTest {
   void everyFailedLoginWaitsAlikeAndNoSuccessfulOneDoes() throws IOException {
     AtomicInteger waits = new AtomicInteger();
     lagBehind(waits::incrementAndGet);
-    assertThat(all(client, "AUTH acme wrong", "AUTH nobody wrong", "AUTH acme/shop wrong", "AUTH acme/no wrong"))
+    assertThat(
+        all(client, "AUTH acme wrong", "AUTH nobody wrong", "AUTH acme/shop wrong", "AUTH acme/no wrong"))
         .containsOnly("WRONGPASS invalid username-password pair or user is disabled.");
     assertThat(last(client, "AUTH acme pw")).isEqualTo("OK");
     assertThat(waits).hasValue(4);

@@ -263,7 +263,8 @@ public final class GuardedObjectStore implements ObjectStore {
   /** Not MISCONFIGURED, which callers take for damage to one table or backup, and skip. */
   private ObjectStoreException refusal(String cause) {
     observers.forEach(Observer::storeRefused);
-    return new ObjectStoreException(Kind.UNAVAILABLE, "object store " + location() + " is unavailable: " + cause);
+    return new ObjectStoreException(Kind.UNAVAILABLE,
+        "object store " + location() + " is unavailable: " + cause);
   }
 
   @Override

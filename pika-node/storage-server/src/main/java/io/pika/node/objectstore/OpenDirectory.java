@@ -50,7 +50,8 @@ final class OpenDirectory implements Closeable {
   @Nullable
   BasicFileAttributes find(String path, LinkOption... options) throws IOException {
     try {
-      return handle.getFileAttributeView(relative(path), BasicFileAttributeView.class, options).readAttributes();
+      return handle.getFileAttributeView(relative(path), BasicFileAttributeView.class, options)
+          .readAttributes();
     } catch (NoSuchFileException e) {
       return null;
     }

@@ -211,7 +211,9 @@ final class S3ObjectStore implements ObjectStore {
     int status = reply.statusCode();
     boolean temporary = (status >= 500 && status != 501) || status == 408 || status == 409
         || reply.isThrottlingException()
-        || Set.of("RequestTimeout", "BadDigest", "IncompleteBody", "XMinioAdminBucketQuotaExceeded", "QuotaExceeded")
+        || Set
+            .of("RequestTimeout", "BadDigest", "IncompleteBody", "XMinioAdminBucketQuotaExceeded",
+                "QuotaExceeded")
             .contains(code);
     return ObjectStoreException.failed(temporary ? Kind.UNAVAILABLE : Kind.MISCONFIGURED, location(),
         explain(reply, code),

@@ -39,7 +39,8 @@ final class SortedNames {
   private record Version(@Nullable Object inode, FileTime modified) {}
 
   /** The smallest names above {@code after}, of which the scan found {@code size}. Guarded by the directory's lock. */
-  private record Window(Version version, String after, NavigableSet<String> names, int size, long scannedNanos) {
+  private record Window(Version version, String after, NavigableSet<String> names, int size,
+      long scannedNanos) {
     boolean isExpired() { return System.nanoTime() - scannedNanos > MAX_AGE_NANOS; }
 
     List<String> batchAfter(String name) {

@@ -47,7 +47,8 @@ class DirectoryListingTest {
   void pagingReadsEachEntryAFewTimes() throws Exception {
     List<String> keys = create("table/history/", KEYS);
     SortedNames names = new SortedNames();
-    assertThat(listByPages(new DirectoryObjectStore(root, names, null), "table/history/", 50)).isEqualTo(keys);
+    assertThat(listByPages(new DirectoryObjectStore(root, names, null), "table/history/", 50))
+        .isEqualTo(keys);
     assertThat(names.scannedNames()).isLessThanOrEqualTo(4 * KEYS);
   }
 

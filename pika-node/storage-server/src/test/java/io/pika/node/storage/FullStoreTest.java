@@ -134,7 +134,8 @@ class FullStoreTest {
   private void publish(ModelTable of, TableState state, long retentionMs) {
     Table table = of.table(state, Phase.SUSPENDED, 1, 1);
     Table changed = new Table(table.id(), table.name(), table.slots(), state, false, "", table.crossSlot(),
-        table.acks(), table.ranges(), 0, Objects.requireNonNull(table.serverless()).withRetention(retentionMs));
+        table.acks(), table.ranges(), 0,
+        Objects.requireNonNull(table.serverless()).withRetention(retentionMs));
     topology.apply(
         new TopologyChange(topology.version() + 1, false, List.of(), List.of(changed), List.of(), List.of()));
   }
@@ -279,7 +280,9 @@ class FullStoreTest {
       Action delete = deletion.equals("drop")
           ? server(model)::drop
           : () -> expireWithoutWrites(server(model), Long.MAX_VALUE);
-      if (!(paused.equals("branch") ? interleave(create, pauseAt, delete) : interleave(delete, pauseAt, create))) {
+      if (!(paused.equals("branch")
+          ? interleave(create, pauseAt, delete)
+          : interleave(delete, pauseAt, create))) {
         break;
       }
       outcomes.add(created.get());

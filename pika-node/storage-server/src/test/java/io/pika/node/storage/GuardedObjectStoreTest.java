@@ -162,7 +162,8 @@ class GuardedObjectStoreTest {
         request.send();
         return;
       } catch (ObjectStoreException e) {
-        assertThat(e.kind()).as(String.valueOf(e.getMessage())).isEqualTo(ObjectStoreException.Kind.UNAVAILABLE);
+        assertThat(e.kind()).as(String.valueOf(e.getMessage()))
+            .isEqualTo(ObjectStoreException.Kind.UNAVAILABLE);
         assertThat(deadline - System.nanoTime()).as(String.valueOf(e.getMessage())).isPositive();
       }
     }
@@ -207,7 +208,8 @@ class GuardedObjectStoreTest {
 
   @Test
   void copyIsTheSameStoreAndAnotherClustersIsNot() throws Exception {
-    new GuardedObjectStore(bucket, "other", topology, GuardedObjectStore.Witness.NONE).mark("theirs", List.of());
+    new GuardedObjectStore(bucket, "other", topology, GuardedObjectStore.Witness.NONE).mark("theirs",
+        List.of());
     ObjectStore original = marked(volume());
     assertAllRefused(guard(bucket), NO_MARKER);
 
@@ -279,7 +281,8 @@ class GuardedObjectStoreTest {
   @Test
   void nodeWithoutATopologyTouchesNothing() {
     ObjectStore store = new GuardedObjectStore(bucket, "c", new Topology(), GuardedObjectStore.Witness.NONE);
-    requests(store).forEach(request -> assertThatThrownBy(request).hasMessageContaining("reached the manager"));
+    requests(store)
+        .forEach(request -> assertThatThrownBy(request).hasMessageContaining("reached the manager"));
     assertThat(bucket.requests).hasValue(0);
   }
 }

@@ -175,8 +175,9 @@ class HistoryLimitTest {
     Table forever = new Table(table.id(), table.name(), table.slots(), table.state(), false, "",
         table.crossSlot(), table.acks(), table.ranges(), 0,
         requireNonNull(table.serverless()).withRetention(Long.MAX_VALUE / 2));
-    topology.apply(new TopologyChange(topology.version() + 1, 0, false, List.of(), List.of(forever), List.of(),
-        List.of(), List.of(), new ClusterConfig(level, List.of())));
+    topology
+        .apply(new TopologyChange(topology.version() + 1, 0, false, List.of(), List.of(forever), List.of(),
+            List.of(), List.of(), new ClusterConfig(level, List.of())));
   }
 
   private static HeartbeatRequest.Builder report(StorageServer running) {

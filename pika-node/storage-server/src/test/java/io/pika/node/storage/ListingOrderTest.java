@@ -32,7 +32,8 @@ class ListingOrderTest {
   private final ModelTable model = new ModelTable(1, wal);
 
   static Stream<UnaryOperator<List<String>>> orders() {
-    return Stream.of(keys -> keys.reversed(), by(Comparator.comparingInt(key -> Integer.reverse(key.hashCode()))),
+    return Stream.of(keys -> keys.reversed(),
+        by(Comparator.comparingInt(key -> Integer.reverse(key.hashCode()))),
         by(String.CASE_INSENSITIVE_ORDER), by(Comparator.comparingInt(String::length)),
         by(Comparator.comparing(key -> key.replace('/', '\0'))),
         keys -> keys.stream().skip(keys.size() / 2).toList());
@@ -44,8 +45,9 @@ class ListingOrderTest {
 
   private StorageServer start(TableState state) {
     publish(state);
-    return StorageServer.start(new StorageServer.Options(1, ManualServer.CLUSTER, directory, topology, _ -> wal,
-        store, Duration.ofMillis(1), 16 << 20, KeySource.NONE));
+    return StorageServer
+        .start(new StorageServer.Options(1, ManualServer.CLUSTER, directory, topology, _ -> wal,
+            store, Duration.ofMillis(1), 16 << 20, KeySource.NONE));
   }
 
   private void publish(TableState state) {

@@ -60,7 +60,8 @@ final class LeaderCalls {
   /** @param reply null if the node was not reached */
   private record Outcome(int node, @Nullable WalReply reply, String detail) {}
 
-  LeaderCalls(int group, Topology topology, ServiceChannels channels, LeaderStream stream, TimeoutClock clock) {
+  LeaderCalls(int group, Topology topology, ServiceChannels channels, LeaderStream stream,
+      TimeoutClock clock) {
     this.group = group;
     this.topology = topology;
     this.channels = channels;

@@ -187,7 +187,8 @@ final class RemoteWal implements Wal, WalTail {
   @Override
   public void resume(int table, Resumption resumption) throws WalException {
     WalResume.Builder resume = WalResume.newBuilder().setRecovery(resumption.recovery())
-        .setStored(encodeSeed(table, resumption.offset(), resumption.ends())).setFencedEpoch(resumption.fencedEpoch());
+        .setStored(encodeSeed(table, resumption.offset(), resumption.ends()))
+        .setFencedEpoch(resumption.fencedEpoch());
     execute(WalCommand.newBuilder().setTable(table).setResume(resume), TIMEOUT);
   }
 

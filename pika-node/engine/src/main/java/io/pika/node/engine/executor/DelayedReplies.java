@@ -120,7 +120,8 @@ public final class DelayedReplies {
 
   /** The last step. If the lease has run out since the commands ran, its renewal tells whether the slots are still led here. */
   public void whenLeased(long lease, int table, int[] slots, Followers.Kept then) {
-    if (leadership.holds(lease) || Arrays.stream(slots).noneMatch(slot -> leadership.needsLease(table, slot))) {
+    if (leadership.holds(lease)
+        || Arrays.stream(slots).noneMatch(slot -> leadership.needsLease(table, slot))) {
       then.settled(null);
       return;
     }
@@ -168,7 +169,7 @@ public final class DelayedReplies {
     if (unknown != null || leadership.holds(lease)) {
       deliver(task, reply, unknown);
     } else {
-      whenLeased(lease, task.table(), new int[] {task.slot()}, lost -> deliver(task, reply, lost));
+      whenLeased(lease, task.table(), new int[]{task.slot()}, lost -> deliver(task, reply, lost));
     }
   }
 

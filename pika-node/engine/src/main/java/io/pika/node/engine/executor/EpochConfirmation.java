@@ -26,13 +26,15 @@ final class EpochConfirmation {
 
   /** False if the slot needs no record, whatever it holds. */
   boolean mayBeNeeded(int table, int slot, long epoch) {
-    return mayInherit(epoch) && (epoch > 2 || mayLackDecision(table, epoch)) && waitsForFollowers(table, slot);
+    return mayInherit(epoch) && (epoch > 2 || mayLackDecision(table, epoch))
+        && waitsForFollowers(table, slot);
   }
 
   /** A hot path. */
   boolean isNeeded(Batch batch, int table, int slot, long epoch) {
     return mayInherit(epoch) && batch.epoch(table, slot) < epoch
-        && (batch.mayHaveRivals(table, slot, epoch) || mayLackDecision(table, epoch)) && waitsForFollowers(table, slot);
+        && (batch.mayHaveRivals(table, slot, epoch) || mayLackDecision(table, epoch))
+        && waitsForFollowers(table, slot);
   }
 
   /** A transaction also relies on what is absent: after a presumed abort, the previous leader must not return with a decision. */
@@ -50,7 +52,8 @@ final class EpochConfirmation {
    * committed an entry of its term before it serves.
    */
   boolean mayLackDecision(int table, long epoch) {
-    return !RaftEpoch.isRaft(epoch) && store.featureLevel() >= FeatureLevel.SERVERLESS && locks.isSharded(table);
+    return !RaftEpoch.isRaft(epoch) && store.featureLevel() >= FeatureLevel.SERVERLESS
+        && locks.isSharded(table);
   }
 
   private boolean mayInherit(long epoch) {

@@ -291,7 +291,8 @@ final class Execution {
       }
       Reply.Err refusal = noWrites == null ? tooFewFollowers(task) : SlotExecutor.refusal(task, noWrites);
       // Where that record cannot be written, nothing may be read either.
-      boolean mayRead = noWrites == null || task.job() instanceof Unblock || !confirmation.isNeeded(batch, task);
+      boolean mayRead = noWrites == null || task.job() instanceof Unblock
+          || !confirmation.isNeeded(batch, task);
       try {
         replies[i] = mayRead ? runOnce(task, batch, turn, refusal) : refusal;
       } catch (SlotLockedException e) {

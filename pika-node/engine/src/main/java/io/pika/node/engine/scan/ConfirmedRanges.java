@@ -15,7 +15,8 @@ final class ConfirmedRanges {
 
   private final SingleSlotRunner slots;
   /** The lowest slot from which each range is confirmed. A scan asks for ever shorter ends of a range. */
-  private final Cache<RangeEnd, Integer> confirmedFrom = Caffeine.newBuilder().maximumSize(MAX_RANGES).build();
+  private final Cache<RangeEnd, Integer> confirmedFrom = Caffeine.newBuilder().maximumSize(MAX_RANGES)
+      .build();
 
   private record RangeEnd(int table, int lastSlot, long epoch) {
     RangeEnd(RangeTask task) {

@@ -189,7 +189,9 @@ public final class Hashes {
     if (hash == null) {
       return null;
     }
-    PageBudget left = from.length == 0 ? budget.forFirstPage(hash.size(), () -> isCompact(keys, key)) : budget;
+    PageBudget left = from.length == 0
+        ? budget.forFirstPage(hash.size(), () -> isCompact(keys, key))
+        : budget;
     try (ElementWalk walk = hash.elements().walk(from, null)) {
       return page(walk, left, sink);
     }

@@ -195,7 +195,9 @@ public final class Sets {
     if (set == null || cursor < 0 || cursor >= HASHES) {
       return 0;
     }
-    PageBudget left = cursor == 0 ? budget.forFirstPage(set.size(), () -> isOfNumbers(keys, key) || fitsListpack(set)) : budget;
+    PageBudget left = cursor == 0
+        ? budget.forFirstPage(set.size(), () -> isOfNumbers(keys, key) || fitsListpack(set))
+        : budget;
     long last = -1;
     try (ElementWalk walk = set.elements().walk(MemberHash.from(cursor), null)) {
       while (walk.next()) {

@@ -247,6 +247,7 @@ public final class SortedSets {
     if (set == null || cursor < 0 || cursor > HASH_MAX) {
       return 0;
     }
-    return set.scan(cursor, cursor == 0 ? budget.forFirstPage(set.size(), () -> isCompact(keys, key)) : budget, out);
+    return set.scan(cursor,
+        cursor == 0 ? budget.forFirstPage(set.size(), () -> isCompact(keys, key)) : budget, out);
   }
 }

@@ -60,7 +60,8 @@ class EpochConfirmationTest {
 
   @Test
   void theFirstReadOfAnEpochLogsOneRecordEvenInAnEmptySlot() {
-    assertThat(executor.oneSlot().isUnconfirmed(store.batch(), TABLE, 1, 2)).as("the fast path stops").isTrue();
+    assertThat(executor.oneSlot().isUnconfirmed(store.batch(), TABLE, 1, 2)).as("the fast path stops")
+        .isTrue();
     read(0);
     read(1);
     assertThat(epochs()).containsExactly(2L, 2L, 0L, 0L);

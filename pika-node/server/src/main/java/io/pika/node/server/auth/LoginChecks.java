@@ -33,7 +33,8 @@ public final class LoginChecks {
    * @param principals what its user name means in the topology of the moment
    * @param loop the connection's event loop, on which names are resolved and the answer is given
    */
-  public record Attempt(Supplier<List<Principal>> principals, Bytes password, String address, Executor loop) {}
+  public record Attempt(Supplier<List<Principal>> principals, Bytes password, String address,
+      Executor loop) {}
 
   /** Told once, on the connection's event loop. */
   public interface Answer {
@@ -77,23 +78,24 @@ public final class LoginChecks {
       Answer answer) {
     long version = topology.version();
     List<Principal> first = attempt.principals.get();
-    check.run(candidates(first), attempt.password.array(), attempt.address, onLoop(attempt, (verdict, found) -> {
-      if (isFinal(verdict)) {
-        answer.checked(verdict, first, found);
-        return;
-      }
-      catchUp(attempt.loop, wait, current -> {
-        List<Principal> now = topology.version() == version ? first : attempt.principals.get();
-        PasswordChecks.Answer conclude = (last, index) -> answer
-            .checked(current || isFinal(last) ? last : unconfirmed.apply(last), now, index);
-        if (candidates(now).equals(candidates(first))) {
-          conclude.checked(verdict, found);
-        } else {
-          passwords.checkAgain(candidates(now), attempt.password.array(), attempt.address,
-              onLoop(attempt, conclude));
-        }
-      });
-    }));
+    check.run(candidates(first), attempt.password.array(), attempt.address,
+        onLoop(attempt, (verdict, found) -> {
+          if (isFinal(verdict)) {
+            answer.checked(verdict, first, found);
+            return;
+          }
+          catchUp(attempt.loop, wait, current -> {
+            List<Principal> now = topology.version() == version ? first : attempt.principals.get();
+            PasswordChecks.Answer conclude = (last, index) -> answer
+                .checked(current || isFinal(last) ? last : unconfirmed.apply(last), now, index);
+            if (candidates(now).equals(candidates(first))) {
+              conclude.checked(verdict, found);
+            } else {
+              passwords.checkAgain(candidates(now), attempt.password.array(), attempt.address,
+                  onLoop(attempt, conclude));
+            }
+          });
+        }));
   }
 
   private static boolean isFinal(Verdict verdict) {

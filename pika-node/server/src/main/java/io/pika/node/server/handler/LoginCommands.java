@@ -133,7 +133,8 @@ public final class LoginCommands {
 
   private void loginTo(ClientConnection connection, Credentials given, Consumer<Reply.@Nullable Err> done) {
     Session session = connection.session();
-    LoginChecks.Attempt attempt = attempt(connection, given.password, () -> names.resolve(session, given.user));
+    LoginChecks.Attempt attempt = attempt(connection, given.password,
+        () -> names.resolve(session, given.user));
     LoginChecks.Answer conclude = (verdict, principals, found) -> {
       if (verdict == PasswordChecks.Verdict.FITS) {
         enterOnceKnown(connection, () -> enter(connection, principals.get(found), given), done);
@@ -308,7 +309,8 @@ public final class LoginCommands {
           || verdict == PasswordChecks.Verdict.UNCONFIRMED;
       for (LoginNames.Principal principal : principals) {
         if (wrong && principal instanceof LoginNames.TableUser user && user.table() != null) {
-          log.loginRefused(session, user.table(), Objects.requireNonNullElse(user.user(), TableUsers.DEFAULT));
+          log.loginRefused(session, user.table(),
+              Objects.requireNonNullElse(user.user(), TableUsers.DEFAULT));
         }
       }
       then.checked(verdict, principals, found);

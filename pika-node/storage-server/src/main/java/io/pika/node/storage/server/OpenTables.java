@@ -80,7 +80,8 @@ final class OpenTables {
     }
     int walRecovery = WalGroup.Recovery.of(options.topology().config(), table).number();
     if (walRecovery < minWalRecovery) {
-      throw StorageException.unavailable("the topology of the storage server on node " + options.self() + " is behind");
+      throw StorageException
+          .unavailable("the topology of the storage server on node " + options.self() + " is behind");
     }
     Handle known = open.get(id);
     if (known != null && known.walRecovery != walRecovery) {

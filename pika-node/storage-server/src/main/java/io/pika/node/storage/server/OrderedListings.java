@@ -40,7 +40,8 @@ final class OrderedListings implements ObjectStore {
 
   /** Returns the error to throw. It is not MISCONFIGURED, which callers take for damage to one table, and skip. */
   ObjectStoreException distrust(String prefix) {
-    String message = "object store " + location() + " cannot be used: it does not list keys in ascending order; "
+    String message = "object store " + location()
+        + " cannot be used: it does not list keys in ascending order; "
         + "copy the objects to a store that does, such as a general purpose S3 bucket (LIST " + prefix + ")";
     error = message;
     return new ObjectStoreException(ObjectStoreException.Kind.UNAVAILABLE, message);

@@ -124,7 +124,8 @@ final class StoreProbe implements Runnable {
     }
     int half = sorted.size() / 2;
     if (!objects.list(prefix, "", half).equals(sorted.subList(0, half))
-        || !objects.list(prefix, sorted.get(half - 1), sorted.size()).equals(sorted.subList(half, sorted.size()))) {
+        || !objects.list(prefix, sorted.get(half - 1), sorted.size())
+            .equals(sorted.subList(half, sorted.size()))) {
       throw listings.distrust(prefix);
     }
     listings.trust();

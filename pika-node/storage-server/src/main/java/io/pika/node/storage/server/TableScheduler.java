@@ -89,7 +89,8 @@ final class TableScheduler implements AutoCloseable {
 
   private synchronized void topologyChanged(TopologyChange change) {
     (change.snapshot() ? workers.keySet() : change.removedTables()).forEach(this::retireIfMoved);
-    int recoveries = options.topology().config().walGroups().stream().mapToInt(group -> group.recovery().number()).sum();
+    int recoveries = options.topology().config().walGroups().stream()
+        .mapToInt(group -> group.recovery().number()).sum();
     (recoveries == walRecoveries ? change.tables() : options.topology().tables()).forEach(this::tableChanged);
     walRecoveries = recoveries;
   }

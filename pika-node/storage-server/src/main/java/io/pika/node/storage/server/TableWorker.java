@@ -40,7 +40,8 @@ final class TableWorker {
 
   private interface Planner {
     /** Null if no job is due. */
-    @Nullable Job next(Table table);
+    @Nullable
+    Job next(Table table);
   }
 
   private final int id;

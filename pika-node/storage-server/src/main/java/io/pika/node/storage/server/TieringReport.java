@@ -56,7 +56,8 @@ final class TieringReport {
         .limit(MAX_TABLES).toList();
     status.mergeFrom(totals.build()).setCacheCapacityBytes(options.cacheBytes()).addAllTables(listed);
     historyByTenant.entrySet().stream().sorted(Map.Entry.<Integer, Long>comparingByValue().reversed())
-        .limit(MAX_TENANTS).forEach(tenant -> status.putTenantHistoryBytes(tenant.getKey(), tenant.getValue()));
+        .limit(MAX_TENANTS)
+        .forEach(tenant -> status.putTenantHistoryBytes(tenant.getKey(), tenant.getValue()));
   }
 
   private void refresh(int id) {
@@ -99,7 +100,8 @@ final class TieringReport {
         sizes.setHistoryLimitedMs(head.getHistoryFromMs());
       }
     });
-    boolean windowIsWhole = sizes.getHistoryLimitedMs() <= System.currentTimeMillis() - serverless.retentionMs();
+    boolean windowIsWhole = sizes.getHistoryLimitedMs() <= System.currentTimeMillis()
+        - serverless.retentionMs();
     return windowIsWhole ? sizes.clearHistoryLimitedMs() : sizes;
   }
 }

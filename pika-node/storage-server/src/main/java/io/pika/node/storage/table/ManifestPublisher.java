@@ -45,7 +45,8 @@ final class ManifestPublisher {
     if (head.getGeneration() > table.storage.generation()) {
       throw StorageException.unavailable(
           "another storage server has taken over: manifest " + table.manifestKey(head.getNumber())
-              + " has generation " + head.getGeneration() + ", this server has " + table.storage.generation());
+              + " has generation " + head.getGeneration() + ", this server has "
+              + table.storage.generation());
     }
   }
 

@@ -38,7 +38,8 @@ public record MemberDirectory(Path wal, int group, MemberId id, int recovery) {
   /** Deletes the directories that were left incomplete, and returns the others. */
   public static List<MemberDirectory> all(Path wal, int group, int node) throws IOException {
     List<MemberDirectory> members = new ArrayList<>();
-    for (Path each : Directories.list(wal, "group-" + group + "(-recovery-\\d+)?-member-" + node + "-[0-9a-f]+")) {
+    for (Path each : Directories.list(wal,
+        "group-" + group + "(-recovery-\\d+)?-member-" + node + "-[0-9a-f]+")) {
       MatchResult name = NAME.matcher(each.getFileName().toString()).results().findFirst().orElseThrow();
       MemberDirectory found = new MemberDirectory(wal, group, MemberId.parse(name.group(2)),
           name.group(1) == null ? 0 : Integer.parseInt(name.group(1)));

@@ -25,7 +25,8 @@ public final class RaftFiles {
   public static void readLog(MemberDirectory member, Consumer<LogEntryProto> entries) throws IOException {
     List<LogSegmentPath> segments = Directories
         .list(member.raft().resolve("current"), "log_(\\d+-|inprogress_)\\d+").stream()
-        .map(LogSegmentPath::matchLogSegment).sorted(Comparator.comparing(LogSegmentPath::getStartEnd)).toList();
+        .map(LogSegmentPath::matchLogSegment).sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
+        .toList();
     try {
       for (LogSegmentPath segment : segments) {
         LogSegment.readSegmentFile(segment.getPath().toFile(), segment.getStartEnd(), SizeInBytes.ONE_MB,
@@ -42,9 +43,11 @@ public final class RaftFiles {
     RaftPeer self = RaftPeer.newBuilder().setId(member.id().toString()).build();
     Files.write(current.resolve("raft-meta.conf"),
         LogEntryProto.newBuilder().setTerm(snapshot.getTerm()).setIndex(snapshot.getIndex())
-            .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(self.getRaftPeerProto())).build()
+            .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(self.getRaftPeerProto()))
+            .build()
             .toByteArray());
-    Path vote = Files.writeString(current.resolve("raft-meta.tmp"), "term=" + snapshot.getTerm() + "\nvotedFor=\n");
+    Path vote = Files.writeString(current.resolve("raft-meta.tmp"),
+        "term=" + snapshot.getTerm() + "\nvotedFor=\n");
     Directories.syncTree(member.path());
     Directories.sync(member.wal());
     Files.move(vote, member.voteFile(), StandardCopyOption.ATOMIC_MOVE);

@@ -92,7 +92,8 @@ public final class SegmentFiles implements RecordStore, AutoCloseable {
         Files.createLink(snapshot.resolve(name(segment.table, segment.start)), segment.file);
         saved.add(describe(segment));
       }
-      saved.sort(Comparator.comparingInt(WalSnapshot.Segment::getTable).thenComparingLong(WalSnapshot.Segment::getStart));
+      saved.sort(Comparator.comparingInt(WalSnapshot.Segment::getTable)
+          .thenComparingLong(WalSnapshot.Segment::getStart));
       return saved;
     }
   }

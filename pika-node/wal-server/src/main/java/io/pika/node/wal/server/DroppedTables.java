@@ -98,7 +98,8 @@ final class DroppedTables {
       known = highestId;
     }
     return gaps.stream()
-        .filter(gap -> gap.getLast() < known && live.subSet(gap.getFirst(), true, gap.getLast(), true).isEmpty())
+        .filter(
+            gap -> gap.getLast() < known && live.subSet(gap.getFirst(), true, gap.getLast(), true).isEmpty())
         .toList();
   }
 }

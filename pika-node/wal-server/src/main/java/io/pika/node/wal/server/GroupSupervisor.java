@@ -156,7 +156,8 @@ final class GroupSupervisor {
       return found;
     }
     if (recovery.survivor() == options.self()) {
-      MemberDirectory old = found.orElseThrow(() -> new IOException("the log to recover from has disappeared"));
+      MemberDirectory old = found
+          .orElseThrow(() -> new IOException("the log to recover from has disappeared"));
       LOG.warn("WAL group {}: recovering from {} alone", id, old.path());
       return Optional.of(SurvivorLog.recover(old, group));
     }
@@ -206,7 +207,8 @@ final class GroupSupervisor {
     WalGroupService service = new WalGroupService(member, new GroupCommit(id, member::propose, metrics),
         options.topology(), options.tableLimitBytes());
     running = new Running(directory, member, service, new Membership(member, transport),
-        new Compaction(member, intervals.snapshot()), new DroppedTables(id, options.topology(), member.machine()));
+        new Compaction(member, intervals.snapshot()),
+        new DroppedTables(id, options.topology(), member.machine()));
   }
 
   private void maintain(Running now, WalGroup group) throws IOException {
@@ -261,7 +263,8 @@ final class GroupSupervisor {
   private Optional<WalMemberStatus> otherLeader(WalGroup group) {
     return group.members().stream().filter(node -> node != options.self())
         .flatMap(node -> transport.status(node, id).stream())
-        .filter(status -> status.getLeader() && status.getRecovery() == group.recovery().number()).findFirst();
+        .filter(status -> status.getLeader() && status.getRecovery() == group.recovery().number())
+        .findFirst();
   }
 
   private void logChanges() {

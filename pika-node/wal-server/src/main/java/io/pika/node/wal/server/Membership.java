@@ -60,7 +60,8 @@ public final class Membership {
     nodes.remove(member.id().node());
     List<MemberId> running = new ArrayList<>(List.of(member.id()));
     for (int node : nodes) {
-      transport.status(node, group.id()).filter(status -> status.getRecovery() == member.status().getRecovery())
+      transport.status(node, group.id())
+          .filter(status -> status.getRecovery() == member.status().getRecovery())
           .ifPresent(status -> running.add(MemberId.parse(status.getMember())));
     }
     List<MemberId> next = next(voters, group.members(), running);

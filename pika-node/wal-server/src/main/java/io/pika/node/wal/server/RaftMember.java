@@ -21,8 +21,9 @@ final class RaftMember extends RatisHost<WalStateMachine> {
   private final int recovery;
 
   RaftMember(MemberDirectory directory, List<Integer> founders, RaftTransport transport) throws IOException {
-    super(directory, founders, transport, snapshots -> new WalStateMachine(new SegmentFiles(directory.records()),
-        snapshots, () -> format(transport.topology())));
+    super(directory, founders, transport,
+        snapshots -> new WalStateMachine(new SegmentFiles(directory.records()),
+            snapshots, () -> format(transport.topology())));
     topology = transport.topology();
     recovery = directory.recovery();
   }
@@ -47,7 +48,8 @@ final class RaftMember extends RatisHost<WalStateMachine> {
     WalStamp.Builder stamp = WalStamp.newBuilder().setTimeMs(System.currentTimeMillis())
         .setTopologyVersion(topology.version());
     try {
-      return commit(WalFormat.encodeEntry(WalEntry.newBuilder().addAllCommands(commands).setStamp(stamp).build()))
+      return commit(
+          WalFormat.encodeEntry(WalEntry.newBuilder().addAllCommands(commands).setStamp(stamp).build()))
           .thenApply(reply -> ((WalStateMachine.Replies) reply).all());
     } catch (IOException error) {
       return CompletableFuture.failedFuture(error);

@@ -67,7 +67,8 @@ final class WalStateMachine extends HostedStateMachine {
     Optional<WalSnapshot> found = other.readLatest();
     WalSnapshot snapshot = found.orElse(WalSnapshot.getDefaultInstance());
     restore(snapshot, other.directory(snapshot.getIndex()));
-    setLastAppliedTermIndex(TermIndex.valueOf(snapshot.getTerm(), found.isPresent() ? snapshot.getIndex() : -1));
+    setLastAppliedTermIndex(
+        TermIndex.valueOf(snapshot.getTerm(), found.isPresent() ? snapshot.getIndex() : -1));
   }
 
   /** Without Ratis: applies an entry, unless the loaded snapshot covers it. */

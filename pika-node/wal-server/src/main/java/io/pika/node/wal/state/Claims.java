@@ -33,7 +33,8 @@ final class Claims {
     long highest = claims.stream().mapToLong(claim -> claim.getWriter().getEpoch()).reduce(epoch, Math::max);
     claims.clear();
     if (highest > 0) {
-      claims.add(Claim.newBuilder().setWriter(WalWriter.newBuilder().setToSlot(Table.MAX_SLOTS - 1).setEpoch(highest)));
+      claims.add(Claim.newBuilder()
+          .setWriter(WalWriter.newBuilder().setToSlot(Table.MAX_SLOTS - 1).setEpoch(highest)));
     }
   }
 

@@ -93,7 +93,8 @@ public final class SnapshotBuilder {
   public WalSnapshot.Builder whole() {
     WalSnapshot.Builder snapshot = withAllTables(header.toBuilder());
     dropped.toList()
-        .forEach(range -> IntStream.rangeClosed(range.getFirst(), range.getLast()).forEach(snapshot::addDropped));
+        .forEach(
+            range -> IntStream.rangeClosed(range.getFirst(), range.getLast()).forEach(snapshot::addDropped));
     return snapshot;
   }
 

@@ -310,7 +310,8 @@ final class TableLog {
 
   private static NavigableMap<Integer, Wal.SlotEnd> decode(List<WalSlotEnd> saved) {
     NavigableMap<Integer, Wal.SlotEnd> ends = new TreeMap<>();
-    saved.forEach(end -> ends.put(end.getSlot(), new Wal.SlotEnd(end.getSlot(), end.getIndex(), end.getDigest())));
+    saved.forEach(
+        end -> ends.put(end.getSlot(), new Wal.SlotEnd(end.getSlot(), end.getIndex(), end.getDigest())));
     return ends;
   }
 

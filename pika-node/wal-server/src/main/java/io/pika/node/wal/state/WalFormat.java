@@ -31,8 +31,9 @@ public final class WalFormat {
     private static final long serialVersionUID = 1L;
 
     NewerFormatException(String what, int version) {
-      super("a WAL " + what + " has format version " + version + ", but this release reads only up to version "
-          + VERSION + "; upgrade this node");
+      super(
+          "a WAL " + what + " has format version " + version + ", but this release reads only up to version "
+              + VERSION + "; upgrade this node");
     }
   }
 

@@ -130,7 +130,8 @@ public final class WalState {
       case FENCE -> command.getIfReleased()
           ? created(id).fenceIfReleased(writer, command.getFence())
           : created(id).fence(writer, command.getFence());
-      case APPEND -> (command.getAppend().isEmpty() ? table(id) : changing(id)).append(writer, command.getAppend());
+      case APPEND ->
+        (command.getAppend().isEmpty() ? table(id) : changing(id)).append(writer, command.getAppend());
       case FRAGMENT -> changing(id).stage(writer, command.getFragment());
       case RELEASE -> changing(id).release(writer);
       case TRIM -> changing(id).trim(command.getTrim());
@@ -161,7 +162,8 @@ public final class WalState {
         created(id).resume(WalResume.newBuilder().setRecovery(recovery).setStored(command.getSeed()).build());
       case EXTENT -> WalReply.newBuilder().setStatus(Status.OK)
           .addExtents(table(id).extent().toBuilder().setAwaitsResume(true)).build();
-      case APPEND, FRAGMENT, RELEASE -> table(id).refusal(Status.FENCED, "its group was recovered from one member");
+      case APPEND, FRAGMENT, RELEASE ->
+        table(id).refusal(Status.FENCED, "its group was recovered from one member");
       case FENCE, TRIM -> refuseUntilResumed(id);
       case DROP, DROP_UNUSED, OPERATION_NOT_SET -> execute(id, command);
     };
@@ -276,7 +278,8 @@ public final class WalState {
 
   /** What belongs to no table. */
   WalSnapshot header() {
-    WalSnapshot.Builder header = WalSnapshot.newBuilder().setRecovery(recovery).setFirstNewTable(firstNewTable);
+    WalSnapshot.Builder header = WalSnapshot.newBuilder().setRecovery(recovery)
+        .setFirstNewTable(firstNewTable);
     return (stamp.getTimeMs() == 0 ? header : header.setStamp(stamp)).build();
   }
 

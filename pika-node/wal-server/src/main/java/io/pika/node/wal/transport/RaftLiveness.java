@@ -86,7 +86,8 @@ final class RaftLiveness {
 
   /** One at a time, on its own thread, so that it outlives the election round that asked for it. */
   private synchronized Probe probe(Heartbeat last) {
-    if (probe == null || (probe.isGone.isDone() && !(probe.after.equals(last) && probe.isGone.getNow(false)))) {
+    if (probe == null
+        || (probe.isGone.isDone() && !(probe.after.equals(last) && probe.isGone.getNow(false)))) {
       probe = new Probe(last,
           CompletableFuture.supplyAsync(() -> isGone.test(last.leader), Thread::startVirtualThread)
               .exceptionally(_ -> false));

@@ -45,7 +45,8 @@ public interface RaftNetwork {
     long started = System.nanoTime();
     try {
       return !WalMemberStatus
-          .parseFrom(call(node, new Frame(Frame.STATUS, group, new byte[0]), clock().extend(TIMEOUT))).getLeader();
+          .parseFrom(call(node, new Frame(Frame.STATUS, group, new byte[0]), clock().extend(TIMEOUT)))
+          .getLeader();
     } catch (IOException failed) {
       // Half of the timeout, because a handshake may give up earlier than the call.
       return System.nanoTime() - started < TIMEOUT.toNanos() / 2;

@@ -67,7 +67,9 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     }
 
     /** Its disk does not answer, so it takes no part in elections. */
-    default boolean isStalled() { return false; }
+    default boolean isStalled() {
+      return false;
+    }
 
     /** It has given up leading in that term, whether or not Ratis has noticed. Its followers must hear nothing more. */
     default boolean hasResigned(long term) {
@@ -178,7 +180,8 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     long extensionMs = transport.clock().extensionMs();
     return extensionMs == 0
         ? request
-        : request.toBuilder().setServerRequest(request.getServerRequest().toBuilder().setTimeoutMs(extensionMs))
+        : request.toBuilder()
+            .setServerRequest(request.getServerRequest().toBuilder().setTimeoutMs(extensionMs))
             .build();
   }
 

@@ -13,7 +13,8 @@ class BlockedThreadsTest {
     ReentrantLock lock = new ReentrantLock();
     CompletableFuture<Boolean> otherNode = new CompletableFuture<>();
     Thread owner = Thread.ofPlatform().daemon().start(() -> holding(lock, otherNode::join));
-    WalCluster.eventually(() -> assertThat(lock.isLocked() && owner.getState() == Thread.State.WAITING).isTrue());
+    WalCluster
+        .eventually(() -> assertThat(lock.isLocked() && owner.getState() == Thread.State.WAITING).isTrue());
     Thread applier = Thread.ofPlatform().daemon().group(member).name("1-0@group-StateMachineUpdater")
         .start(() -> holding(lock, () -> {}));
     WalCluster.eventually(() -> {

@@ -19,7 +19,8 @@ class GroupRecoveryTest {
   private static final List<Integer> MEMBERS = List.of(1, 2, 3);
 
   @Test
-  void theSurvivorContinuesAfterACrashAndAMemberThatReturnsGivesUpItsLongerLog(@TempDir Path root) throws Exception {
+  void theSurvivorContinuesAfterACrashAndAMemberThatReturnsGivesUpItsLongerLog(@TempDir Path root)
+      throws Exception {
     try (WalCluster cluster = new WalCluster(root, WalCluster.PLAIN)) {
       cluster.start(1, 2);
       CheckedTable table = new CheckedTable(cluster.wal, 1);
@@ -34,9 +35,11 @@ class GroupRecoveryTest {
       cluster.stop(2, 3);
       FileUtils.deleteFully(cluster.directory(2));
       cluster.start(2);
-      WalCluster.eventually(() -> assertThat(cluster.status(2).getLog()).isEqualTo(WalGroupStatus.Log.LOG_NONE));
+      WalCluster
+          .eventually(() -> assertThat(cluster.status(2).getLog()).isEqualTo(WalGroupStatus.Log.LOG_NONE));
       // An attempt that crashed before it wrote its vote file.
-      Path interrupted = Files.createDirectories(cluster.directory(1).resolve("group-1-recovery-1-member-1-5/records"));
+      Path interrupted = Files
+          .createDirectories(cluster.directory(1).resolve("group-1-recovery-1-member-1-5/records"));
 
       cluster.members(MEMBERS, new WalGroup.Recovery(1, 1, 2));
       cluster.start(1, 3);
@@ -61,7 +64,8 @@ class GroupRecoveryTest {
       cluster.stop(1);
 
       assertThat(table.read(0).remaining()).isEqualTo(kept);
-      assertThat(WalCluster.retry(() -> cluster.wal.fence(new Wal.Writer(1, 0, 0, 2, 78))).extent().end()).isEqualTo(kept);
+      assertThat(WalCluster.retry(() -> cluster.wal.fence(new Wal.Writer(1, 0, 0, 2, 78))).extent().end())
+          .isEqualTo(kept);
     }
   }
 }

@@ -178,12 +178,14 @@ class SnapshotCostTest {
     }
 
     assertThat(append(100, 1).getMessage()).contains("dropped");
-    assertThat(apply(TestRecords.command(writer(neverWoken, 2)).setFence(1)).getStatus()).isEqualTo(Status.OK);
+    assertThat(apply(TestRecords.command(writer(neverWoken, 2)).setFence(1)).getStatus())
+        .isEqualTo(Status.OK);
   }
 
   private static Table table(int id, int group) {
     return new Table(id, "t" + id, 1, TableState.READY, false, "", CrossSlot.REFUSE, Acks.NONE,
-        List.of(new SlotRange(0, 0, 1, 0, List.of(0))), 0, new Serverless(group, new Serverless.Storage(1, 1, "t/"), 0,
+        List.of(new SlotRange(0, 0, 1, 0, List.of(0))), 0,
+        new Serverless(group, new Serverless.Storage(1, 1, "t/"), 0,
             Serverless.Activation.of(Serverless.Phase.SUSPENDED, 0)));
   }
 
@@ -209,9 +211,11 @@ class SnapshotCostTest {
     try {
       byte[] data = WalFormat.encodeEntry(WalEntry.newBuilder().addCommands(command).build());
       LogEntryProto entry = LogEntryProto.newBuilder().setTerm(1).setIndex(++index)
-          .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(UnsafeByteOperations.unsafeWrap(data)))
+          .setStateMachineLogEntry(
+              StateMachineLogEntryProto.newBuilder().setLogData(UnsafeByteOperations.unsafeWrap(data)))
           .build();
-      TransactionContext transaction = TransactionContext.newBuilder().setStateMachine(machine).setLogEntry(entry)
+      TransactionContext transaction = TransactionContext.newBuilder().setStateMachine(machine)
+          .setLogEntry(entry)
           .setServerRole(RaftPeerRole.FOLLOWER).build();
       return ((WalStateMachine.Replies) machine.applyTransaction(transaction).join()).all().getFirst();
     } catch (IOException failure) {

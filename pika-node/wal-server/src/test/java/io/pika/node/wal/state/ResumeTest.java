@@ -67,7 +67,8 @@ class ResumeTest {
     ByteString next = TestRecords.record(NEW, 0, 4, 10);
     assertThat(append(NEW, next)).isEqualTo(Status.OK);
     resume(stored);
-    assertThat((Object) state.read(7, stored.getOffset()).getData()).as("after a late repeat").isEqualTo(next);
+    assertThat((Object) state.read(7, stored.getOffset()).getData()).as("after a late repeat")
+        .isEqualTo(next);
   }
 
   @Test
@@ -99,7 +100,8 @@ class ResumeTest {
 
   private void resume(WalSeed stored) throws IOException {
     state.apply(WalCommand.newBuilder().setTable(7)
-        .setResume(WalResume.newBuilder().setRecovery(1).setStored(stored).setFencedEpoch(UNSEEN.epoch())).build());
+        .setResume(WalResume.newBuilder().setRecovery(1).setStored(stored).setFencedEpoch(UNSEEN.epoch()))
+        .build());
   }
 
   private WalReply fence(Wal.Writer writer) throws IOException {

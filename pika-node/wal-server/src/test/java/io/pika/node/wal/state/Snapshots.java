@@ -7,6 +7,7 @@ final class Snapshots {
 
   /** In format version 1. */
   static WalSnapshot.Builder of(WalState state) {
-    return new SnapshotBuilder(state, WalSnapshot.getDefaultInstance(), WalSnapshot.getDefaultInstance()).whole();
+    return new SnapshotBuilder(state, WalSnapshot.getDefaultInstance(), WalSnapshot.getDefaultInstance())
+        .whole();
   }
 }

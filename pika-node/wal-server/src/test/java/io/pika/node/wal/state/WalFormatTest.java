@@ -77,13 +77,16 @@ class WalFormatTest {
     WalStamp stamp = WalStamp.newBuilder().setTimeMs(5).setTopologyVersion(10).build();
     byte[] entry = HexFormat.of().parseHex("020a0862060a040808100c0a0c08076a08080112020864180312040805100a");
     assertThat(WalFormat.decodeEntry(entry)).isEqualTo(WalEntry.newBuilder().setStamp(stamp)
-        .addCommands(WalCommand.newBuilder().setDropUnused(WalUnusedIds.newBuilder().addRanges(IdRanges.range(8, 12))))
+        .addCommands(
+            WalCommand.newBuilder().setDropUnused(WalUnusedIds.newBuilder().addRanges(IdRanges.range(8, 12))))
         .addCommands(WalCommand.newBuilder().setTable(7).setResume(
-            WalResume.newBuilder().setRecovery(1).setStored(WalSeed.newBuilder().setOffset(100)).setFencedEpoch(3)))
+            WalResume.newBuilder().setRecovery(1).setStored(WalSeed.newBuilder().setOffset(100))
+                .setFencedEpoch(3)))
         .build());
     assertThat(WalFormat.encodeEntry(WalFormat.decodeEntry(entry))).isEqualTo(entry);
 
-    byte[] snapshot = HexFormat.of().parseHex("5057414c021237fe6f080210091a040807500132040805100a380342040808100c48015014");
+    byte[] snapshot = HexFormat.of()
+        .parseHex("5057414c021237fe6f080210091a040807500132040805100a380342040808100c48015014");
     assertThat(WalFormat.decodeSnapshot(snapshot)).isEqualTo(WalSnapshot.newBuilder().setTerm(2).setIndex(9)
         .addTables(WalSnapshot.Table.newBuilder().setId(7).setRecovery(1)).setStamp(stamp).setBaseIndex(3)
         .addDroppedRanges(IdRanges.range(8, 12)).setRecovery(1).setFirstNewTable(20).build());

@@ -152,12 +152,14 @@ class WalStatePropertyTest {
 
     private WalReply send(WalCommand.Builder builder) throws IOException {
       WalCommand command = WalFormat
-          .decodeEntry(WalFormat.encodeEntry(WalEntry.newBuilder().addCommands(builder).build())).getCommands(0);
+          .decodeEntry(WalFormat.encodeEntry(WalEntry.newBuilder().addCommands(builder).build()))
+          .getCommands(0);
       assertThat(WalState.isWellFormed(command)).isTrue();
       sent.add(command);
       WalReply reply = state.apply(command);
       if (random.nextBoolean()) {
-        state = new WalState(WalFormat.decodeSnapshot(WalFormat.encodeSnapshot(Snapshots.of(state).build())), store);
+        state = new WalState(WalFormat.decodeSnapshot(WalFormat.encodeSnapshot(Snapshots.of(state).build())),
+            store);
       } else if (random.nextBoolean()) {
         var _ = state.takeChanges();
       }

@@ -126,7 +126,8 @@ class WalStateTest {
   @Test
   void aStoredSeedStaysReadable() throws IOException {
     assertThat(WalFormat
-        .decodeEntry(HexFormat.of().parseHex("010a17080852130864120d08011005190900000000000000180a")).getCommandsList())
+        .decodeEntry(HexFormat.of().parseHex("010a17080852130864120d08011005190900000000000000180a"))
+        .getCommandsList())
         .containsExactly(seed(8));
   }
 
@@ -179,14 +180,16 @@ class WalStateTest {
     state.apply(TestRecords.command(WRITER).setRelease(true).build());
     List<WalCommand> commands = WalFormat.decodeEntry(HexFormat.of().parseHex(
         "010a13080712" + writer + "180a5801" + "0a21080712" + writer
-            + "2a10090600000000000000182a2201002801")).getCommandsList();
+            + "2a10090600000000000000182a2201002801"))
+        .getCommandsList();
     assertThat(commands).startsWith(fenceIfReleased(LEFT));
     for (WalCommand command : commands) {
       state.apply(command);
     }
     WalSnapshot.Table stored = WalSnapshot.Table
         .parseFrom(ByteString.fromHex("4a1a0a" + writer + "11060000000000000018012001"));
-    assertThat(Snapshots.of(state).getTables(0).getUploadsList()).hasSize(1).isEqualTo(stored.getUploadsList());
+    assertThat(Snapshots.of(state).getTables(0).getUploadsList()).hasSize(1)
+        .isEqualTo(stored.getUploadsList());
   }
 
   private static WalCommand fenceIfReleased(Wal.Writer writer) {
