@@ -144,6 +144,9 @@ class TroubleIT {
     }
     TestCluster.await("served without a manager\n" + cluster.logs(), SOON, () -> serves("alone", "2"));
     put("alone", "3");
+    try (RespConnection client = cluster.nodes().getLast().connect()) {
+      assertThat(client.call("AUTH", "trouble", "wrong")).asString().contains("WRONGPASS");
+    }
     cluster.manager().start();
     cluster.createTable("after-the-manager", 4, "");
     assertThat(get("alone")).isEqualTo(RespValue.bulk("3"));

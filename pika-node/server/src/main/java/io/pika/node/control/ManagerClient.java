@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -35,6 +36,7 @@ import io.pika.core.rpc.WakeTableRequest;
 import io.pika.core.rpc.WatchTopologyRequest;
 import io.pika.core.settings.HostPort;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -171,19 +173,26 @@ public final class ManagerClient implements AutoCloseable {
   }
 
   /**
-   * Clients cause this call, so its failure does not make the node leave the manager. Empty if the manager does not answer, and 0 if it is
-   * too old to know the call.
+   * Clients cause this call, so its failure does not make the node leave the manager. Empty if the manager does not answer, and 0 if there
+   * is nothing to wait for: the manager is too old to know the call, or none is running.
    */
   OptionalLong topologyVersion(String clusterId) {
-    try {
-      return OptionalLong.of(stub(channels.get(current.get()))
-          .getTopologyVersion(TopologyVersionRequest.newBuilder().setClusterId(clusterId).build())
-          .getVersion());
-    } catch (StatusRuntimeException failure) {
-      return failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-          ? OptionalLong.of(0)
-          : OptionalLong.empty();
+    int first = current.get();
+    for (int tried = 0; tried < channels.size(); tried++) {
+      try {
+        return OptionalLong.of(stub(channels.get((first + tried) % channels.size()))
+            .getTopologyVersion(TopologyVersionRequest.newBuilder().setClusterId(clusterId).build())
+            .getVersion());
+      } catch (StatusRuntimeException failure) {
+        if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+          break;
+        }
+        if (!(failure.getCause() instanceof ConnectException cause) || cause instanceof ConnectTimeoutException) {
+          return OptionalLong.empty();
+        }
+      }
     }
+    return OptionalLong.of(0);
   }
 
   ComputeReportReply report(ComputeReport report) throws ManagerRefusal, ManagerUnreachable {
