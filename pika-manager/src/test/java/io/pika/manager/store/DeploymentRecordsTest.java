@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.Regions;
+import io.pika.core.model.WalGroup;
 import io.pika.core.settings.HostPort;
 import io.pika.core.topology.ServerlessCodec;
 import io.pika.manager.state.cluster.ClusterRecord;
@@ -33,6 +34,16 @@ class DeploymentRecordsTest {
   void objectStoreIdStaysReadable() {
     ClusterConfig config = Records.config(json("{'level':3,'objectStore':'f00d'}"));
     assertThat(config).isEqualTo(new ClusterConfig(3, List.of()).withObjectStore("f00d"));
+    assertThat(Records.config(Records.write(config))).isEqualTo(config);
+    assertThat(ServerlessCodec.decode(ServerlessCodec.encode(config))).isEqualTo(config);
+  }
+
+  @Test
+  void walRecoveryStaysReadable() {
+    ClusterConfig config = Records.config(json("{'level':3,'wal':[{'id':1,'founders':[1,2,3],'members':[1],"
+        + "'recovery':2,'survivor':1,'firstNewTable':9}]}"));
+    assertThat(config.walGroups())
+        .containsExactly(new WalGroup(1, List.of(1, 2, 3), List.of(1), new WalGroup.Recovery(2, 1, 9)));
     assertThat(Records.config(Records.write(config))).isEqualTo(config);
     assertThat(ServerlessCodec.decode(ServerlessCodec.encode(config))).isEqualTo(config);
   }
