@@ -27,7 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tenants' keys during one term. A key is durable before any node gets it. Thread-safe: lookups take no lock, and changes run one at
@@ -47,7 +47,7 @@ public final class Keyrings {
   private final AtomicBoolean unannounced = new AtomicBoolean();
   /** New keys that may be missing from the metadata backup. */
   private final Set<KeyId> unused = ConcurrentHashMap.newKeySet();
-  private volatile Consumer<String> awaitBackup = _ -> {};
+  private volatile @Nullable Backup backup;
   private volatile MasterKeys masters = MasterKeys.NONE;
   private volatile String error = "";
 
@@ -85,9 +85,23 @@ public final class Keyrings {
     return masters;
   }
 
-  /** The action gets a keyring's id, and may block the callers that are about to get its new key. */
-  public void beforeFirstUse(Consumer<String> action) {
-    awaitBackup = action;
+  /** The metadata backup, which holds the keyrings and is itself encrypted under a master key. */
+  public interface Backup {
+    /** May block the callers that are about to get the keyring's new key. */
+    void awaitKeyring(String id);
+
+    /** The fingerprint of the only master key that a restore needs; empty if that is not known yet. */
+    String masterKey();
+  }
+
+  public void backedUpBy(Backup running) {
+    backup = running;
+  }
+
+  /** What a rotation waits for: the pending keyrings, and the metadata backup as one more. */
+  public int unfinished() {
+    Backup running = backup;
+    return pending() + (running == null || masters.isEmpty() || running.masterKey().equals(masterKey()) ? 0 : 1);
   }
 
   /** The fingerprint of the first master key; empty if there is none. */
@@ -129,7 +143,7 @@ public final class Keyrings {
     Keyring keyring = known.isPresent() ? known.get() : create(tenant);
     KeyId newest = KeyId.of(keyring, keyring.getKeysList().getLast());
     if (unused.contains(newest)) {
-      awaitBackup.accept(keyring.getId());
+      Optional.ofNullable(backup).ifPresent(running -> running.awaitKeyring(keyring.getId()));
       unused.remove(newest);
     }
     return unwrap(keyring);

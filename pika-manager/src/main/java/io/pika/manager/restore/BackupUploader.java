@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /** Copies a metadata store to the object store, and then its changes. One thread uploads, and any may ask for the progress. */
 final class BackupUploader {
@@ -23,13 +22,14 @@ final class BackupUploader {
   private static final int MIN_CHANGE_BYTES = 1 << 20;
 
   /** What one term provides. */
-  record Target(ManagerObjects objects, Supplier<MasterKeys> masters, BooleanSupplier leads) {}
+  record Target(ManagerObjects objects, MasterKeys masters, BooleanSupplier leads) {}
 
   private final MetadataStore store;
   private final Duration delay;
   private long uploadedRevision;
   private long uploadedAtMs;
   private String error = "";
+  private volatile String masterKey = "";
 
   /** @param delay how long a change that is not urgent waits for others */
   BackupUploader(MetadataStore store, Duration delay) {
@@ -40,16 +40,19 @@ final class BackupUploader {
   /** Writes one series. Returns when it has failed, or when a new snapshot is needed. */
   void runSeries(Target target) throws InterruptedException {
     try {
-      MasterKeys masters = target.masters().get();
-      BackupSeries series = BackupSeries.begin(target.objects(), masters, target.leads());
+      BackupSeries series = BackupSeries.begin(target.objects(), target.masters(), target.leads());
       long revision = store.scan(Layout.EVERY_LAYOUT, entry -> addToSnapshot(series, entry));
       PendingChanges pending = new PendingChanges(delay);
       try (MetadataStore.Watch _ = store.watch(Layout.EVERY_LAYOUT, revision + 1, pending)) {
         commit(series, revision);
         series.deleteOlderSeries();
-        follow(series, pending, () -> target.masters().get().fingerprint().equals(masters.fingerprint()));
+        masterKey = target.masters().fingerprint();
+        follow(series, pending);
       }
     } catch (IOException | UncheckedIOException | MetadataException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
       failed(e);
     }
   }
@@ -64,13 +67,13 @@ final class BackupUploader {
     }
   }
 
-  private void follow(BackupSeries series, PendingChanges pending, BooleanSupplier sameMasterKey)
+  private void follow(BackupSeries series, PendingChanges pending)
       throws IOException, InterruptedException {
     int maxParts = series.parts() + MAX_CHANGE_PARTS;
     long maxBytes = series.bytes() + Math.max(series.bytes(), MIN_CHANGE_BYTES);
     while (series.parts() < maxParts && series.bytes() < maxBytes) {
       Optional<PendingChanges.Batch> batch = pending.take();
-      if (batch.isEmpty() || !sameMasterKey.getAsBoolean()) {
+      if (batch.isEmpty()) {
         return;
       }
       for (Write write : batch.get().writes()) {
@@ -94,6 +97,11 @@ final class BackupUploader {
   private synchronized void failed(Exception cause) {
     error = String.valueOf(cause.getMessage());
     notifyAll();
+  }
+
+  /** The fingerprint of the master key of the newest series, once the older ones are deleted. */
+  String masterKey() {
+    return masterKey;
   }
 
   /** Why the last upload failed; empty if it did not. */

@@ -8,6 +8,7 @@ import io.pika.core.meta.MetadataStore;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
 import io.pika.manager.control.Term;
+import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.objects.StorageObjects;
 import io.pika.manager.plan.Alert;
 import io.pika.manager.store.Layout;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the metadata backup current while this manager leads a cluster that has storage servers. */
-public final class MetadataBackup implements Workers.Work<String>, MeterBinder {
+public final class MetadataBackup implements Workers.Work<String>, Keyrings.Backup, MeterBinder {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataBackup.class);
   /** Below the deadline of a node's call for its keys. */
   private static final Duration KEY_TIMEOUT = Duration.ofSeconds(2);
@@ -37,9 +38,10 @@ public final class MetadataBackup implements Workers.Work<String>, MeterBinder {
     this.uploader = new BackupUploader(store, PendingChanges.DELAY);
   }
 
+  /** The item is the master key's fingerprint, so a rotation starts a new series. */
   @Override
   public Set<String> due(Term term) {
-    return isWritten(term.state().config()) ? Set.of("metadata") : Set.of();
+    return isWritten(term.state().config()) ? Set.of(term.keyrings().masterKey()) : Set.of();
   }
 
   static boolean isWritten(@Nullable ClusterConfig config) {
@@ -49,13 +51,14 @@ public final class MetadataBackup implements Workers.Work<String>, MeterBinder {
 
   @Override
   public void attempt(Term term, String item) throws InterruptedException {
-    term.keyrings().beforeFirstUse(this::awaitKeyring);
-    uploader.runSeries(new BackupUploader.Target(StorageObjects.of(term, channels), term.keyrings()::masters,
+    term.keyrings().backedUpBy(this);
+    uploader.runSeries(new BackupUploader.Target(StorageObjects.of(term, channels), term.keyrings().masters(),
         () -> term.equals(terms.get())));
   }
 
   /** Writes that are only in the WAL would be lost with their key. An outage of the object store must not stop them, though. */
-  private void awaitKeyring(String id) {
+  @Override
+  public void awaitKeyring(String id) {
     try {
       if (!uploader.await(Bytes.of(Layout.KEYRING + id), KEY_TIMEOUT)) {
         LOG.warn("a new key of keyring {} is used before the metadata backup has it", id);
@@ -63,6 +66,11 @@ public final class MetadataBackup implements Workers.Work<String>, MeterBinder {
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  @Override
+  public String masterKey() {
+    return uploader.masterKey();
   }
 
   public List<Alert> alerts(Term term) {

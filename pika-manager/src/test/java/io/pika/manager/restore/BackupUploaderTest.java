@@ -101,7 +101,7 @@ class BackupUploaderTest {
   @Test
   void outageIsReportedAndDelaysNoKey() throws Exception {
     objects.failFrom = 0;
-    uploader.runSeries(new BackupUploader.Target(objects, () -> masters, () -> true));
+    uploader.runSeries(new BackupUploader.Target(objects, masters, () -> true));
     put(KEYRING, "new");
 
     assertThat(uploader.error()).contains("unavailable");
@@ -165,7 +165,7 @@ class BackupUploaderTest {
   private void upload() {
     try {
       while (!Thread.interrupted()) {
-        uploader.runSeries(new BackupUploader.Target(objects, () -> masters, () -> true));
+        uploader.runSeries(new BackupUploader.Target(objects, masters, () -> true));
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

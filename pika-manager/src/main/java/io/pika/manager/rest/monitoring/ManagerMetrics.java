@@ -66,7 +66,7 @@ public final class ManagerMetrics {
     gauge("pika_encryption_keyrings", "Keyrings in the metadata store", term -> term.keyrings().size());
     gauge("pika_encryption_pending_keyrings",
         "Keyrings that wait to be rewrapped, or updated in the object store",
-        term -> term.keyrings().pending());
+        term -> term.keyrings().unfinished());
     gauge("pika_usage_metadata_bytes", "Memory of the hourly usage records in the metadata store",
         term -> term.metering().bytes());
     gauge("pika_usage_metadata_limit_bytes", "Size above which old usage is merged into totals",

@@ -48,7 +48,7 @@ public final class EncryptionApi {
     Keyrings keyrings = term.keyrings();
     return Call.object().put("enabled", term.state().config().keyEpoch() > 0)
         .put("masterKey", keyrings.masterKey())
-        .put("keyrings", keyrings.size()).put("pending", keyrings.pending()).put("error", keyrings.error());
+        .put("keyrings", keyrings.size()).put("pending", keyrings.unfinished()).put("error", keyrings.error());
   }
 
   private static void rotateMasterKey(Call call) throws InterruptedException {
@@ -63,7 +63,7 @@ public final class EncryptionApi {
           "nothing was changed; put the new key on the first line, and keep the old one below it");
     }
     StateChanges.decide(call, new Request.Note("rotate-master-key", keyrings.masterKey(), AuditRecord.DONE));
-    while (keyrings.pending() > 0 && System.nanoTime() - deadline < 0
+    while (keyrings.unfinished() > 0 && System.nanoTime() - deadline < 0
         && !call.term().controller().isStopped()) {
       Thread.sleep(POLL);
     }
