@@ -101,7 +101,8 @@ public final class Keyrings {
   /** What a rotation waits for: the pending keyrings, and the metadata backup as one more. */
   public int unfinished() {
     Backup running = backup;
-    return pending() + (running == null || masters.isEmpty() || running.masterKey().equals(masterKey()) ? 0 : 1);
+    return pending()
+        + (running == null || masters.isEmpty() || running.masterKey().equals(masterKey()) ? 0 : 1);
   }
 
   /** The fingerprint of the first master key; empty if there is none. */

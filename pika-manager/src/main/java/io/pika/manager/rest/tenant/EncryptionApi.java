@@ -48,7 +48,8 @@ public final class EncryptionApi {
     Keyrings keyrings = term.keyrings();
     return Call.object().put("enabled", term.state().config().keyEpoch() > 0)
         .put("masterKey", keyrings.masterKey())
-        .put("keyrings", keyrings.size()).put("pending", keyrings.unfinished()).put("error", keyrings.error());
+        .put("keyrings", keyrings.size()).put("pending", keyrings.unfinished())
+        .put("error", keyrings.error());
   }
 
   private static void rotateMasterKey(Call call) throws InterruptedException {

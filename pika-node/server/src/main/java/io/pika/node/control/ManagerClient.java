@@ -187,7 +187,8 @@ public final class ManagerClient implements AutoCloseable {
         if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
           break;
         }
-        if (!(failure.getCause() instanceof ConnectException cause) || cause instanceof ConnectTimeoutException) {
+        if (!(failure.getCause() instanceof ConnectException cause)
+            || cause instanceof ConnectTimeoutException) {
           return OptionalLong.empty();
         }
       }
