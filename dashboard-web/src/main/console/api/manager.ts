@@ -3,7 +3,7 @@ import type { Bounds, RaftGroup, ReadConsistency, Regions, Rollout, RolloutScope
 import type { KeyRange } from './ranges';
 import { path, request, type Query } from './request';
 import type { Backup, BackupPolicy, BackupStatus, Branch, NewBranch, Recovery, Restore, Timeline } from './restore';
-import type { ServerlessStatus, Upgrade } from './serverless';
+import type { ServerlessStatus, Upgrade, WalRecovery } from './serverless';
 import type { Encryption, Keyring, Limits, MonthUsage, Tenant, Usage, UsageQuery } from './tenants';
 import type {
   Account, Activation, Alert, AuditEntry, BigKey, Cluster, Failover, History, HotKey, Job, JobStatus, MoveOrder, NewTable, Node, Occurrence, Placement, Plan, Role, Seen, Session,
@@ -79,6 +79,9 @@ export const tables = {
 
 export const serverless = {
   status: () => get<ServerlessStatus>('/serverless'),
+  walRecovery: (group: number) => get<WalRecovery>(`/wal-groups/${group}/recovery`),
+  recoverWal: (group: number) => post<WalRecovery>(`/wal-groups/${group}/recovery`),
+  acceptObjectStore: () => post<{ changed: boolean }>('/object-store/accept'),
   suspend: (table: string) => post<Activation>(`/tables${path(table)}/suspend`, undefined, WAIT),
   wake: (table: string) => post<Activation>(`/tables${path(table)}/wake`, undefined, WAIT),
   setSuspendAfter: (table: string, suspendAfter: string, seen?: Seen) => put<Table>(`/tables${path(table)}/suspend-after`, { suspendAfter }, seen),

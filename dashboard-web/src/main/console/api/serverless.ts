@@ -57,6 +57,14 @@ export interface WalGroup {
   error: string;
 }
 
+export interface WalRecovery {
+  canRecover: boolean;
+  reason: string;
+  hint: string;
+  missingAfter?: string | null;
+  tables: string[];
+}
+
 export interface Server {
   id: number;
   name: string;

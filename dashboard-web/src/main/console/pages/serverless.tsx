@@ -5,6 +5,7 @@ import type { Tone } from '../derive/health';
 import { totalLag } from '../derive/serverless';
 import { useAsked } from '../live/asked';
 import { Answer, Badge, Button, Card, For, Page, Quiet } from '../ui/parts';
+import { AcceptObjectStore, RecoverWalGroup } from '../ui/recovery';
 import { go, Link, to } from '../ui/route';
 import { Rows } from '../ui/rows';
 import { ErrorNotice, lagText, NodeLink } from '../ui/serverless';
@@ -105,6 +106,7 @@ function WalCard({ groups }: { groups: WalGroup[] }) {
   return (
     <Card title={t('wal.groups')} class="stack">
       {groups.map(({ id, error }) => <ErrorNotice key={id} subject={t('wal.name', { id })} error={error} />)}
+      {groups.filter(({ state }) => state === 'unavailable').map(({ id }) => <RecoverWalGroup key={id} id={id} />)}
       {groups.length === 0 ? <Quiet icon="warning">{t('wal.none')}</Quiet> : (
         <Rows label={t('wal.groups')} items={groups} keyOf={(group) => group.id} columns={[
           { title: t('wal.group'), cell: ({ id }) => t('wal.name', { id }) },
@@ -122,6 +124,7 @@ function StorageCard({ servers }: { servers: StorageServer[] }) {
   return (
     <Card title={t('storage.servers')} class="stack">
       {servers.map(({ id, name, error }) => <ErrorNotice key={id} subject={name || t('node.name', { id })} error={error} />)}
+      {servers.some(({ error }) => error.includes('object-store accept')) && <AcceptObjectStore />}
       {servers.length === 0 ? <Quiet icon="warning">{t('storage.none')}</Quiet> : (
         <Rows label={t('storage.servers')} items={servers} keyOf={(server) => server.id} columns={[
           { title: t('node'), cell: nodeCell },

@@ -65,6 +65,7 @@ const TOLD: Partial<Record<Language, Record<string, string>>> = {
     'alert.descriptor-outdated.hint': '检查对象存储，以及管理器能否访问存储节点的 service-port',
     'alert.metadata-backup-failing.hint': '检查对象存储，以及管理器能否访问存储节点的 service-port',
     'alert.upload-failed.hint': '查看存储节点的日志',
+    'alert.manager-disk-failing.hint': '检查磁盘；磁盘不可用时，使用内置存储的管理器无法唤醒表、执行故障转移或修改表',
     'alert.wake-failed.hint': '排除原因后，用 pika table wake 检查',
     'occurrence.table-woke': '表 {table} 已唤醒',
     'occurrence.table-suspended': '表 {table} 已挂起',

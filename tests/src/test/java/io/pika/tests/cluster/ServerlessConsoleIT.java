@@ -10,10 +10,13 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.RequestOptions;
+import io.pika.core.model.NodeRole;
+import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -43,6 +46,8 @@ final class ServerlessConsoleIT {
       elastic.rollOutAndBack();
       elastic.relocateAndScale("copy");
       elastic.createRaftTable();
+      replaceObjectStore(page, cluster);
+      recoverWalGroup(page, cluster);
       chromium.assertNoComplaints();
     }
   }
@@ -146,6 +151,39 @@ final class ServerlessConsoleIT {
         page.waitForResponse("**/upgrade/finalize", page.locator("dialog [type=submit]")::click).status())
         .isEqualTo(200);
     assertThat(page.getByText("is finalized")).isVisible();
+  }
+
+  private static void replaceObjectStore(Page page, ServerlessCluster cluster) throws IOException {
+    String before = cluster.status().get("objectStoreId").asString();
+    Files.move(cluster.objectDirectory(), cluster.objectDirectory().resolveSibling("lost"));
+    Files.createDirectories(cluster.objectDirectory());
+    // A storage server notices the loss at its next request.
+    cluster.api().put("/tables/shop/retention", Map.of("retention", "1h")).good();
+    page.navigate("/serverless");
+    button(page, "Accept this object store").click();
+    confirm(page, "accept", "**/object-store/accept");
+    assertThat(cluster.status().get("objectStoreId").asString()).isNotEqualTo(before);
+  }
+
+  private static void recoverWalGroup(Page page, ServerlessCluster cluster) {
+    var lost = cluster.nodes(NodeRole.WAL).subList(1, 3);
+    lost.forEach(Member::kill);
+    page.navigate("/serverless");
+    button(page, "Recover group 1").click();
+    assertThat(page.locator("dialog .notice")).isVisible();
+    assertThat(page.locator("dialog [type=submit]")).hasCount(0);
+    for (Member server : lost) {
+      TestCluster.delete(server.dir().resolve("wal"));
+      server.launch();
+    }
+    assertThat(page.locator("dialog")).containsText("may be lost");
+    confirm(page, "1", "**/wal-groups/1/recovery");
+    cluster.awaitHealthyWal();
+  }
+
+  private static void confirm(Page page, String word, String route) {
+    page.locator("dialog input").fill(word);
+    assertThat(page.waitForResponse(route, page.locator("dialog [type=submit]")::click).ok()).isTrue();
   }
 
   private static Locator state(Page page) {
