@@ -11,6 +11,7 @@ import io.pika.core.model.TableState;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.HistoryProto.TableDescriptor;
 import io.pika.core.rpc.StorageStatus;
+import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.encryption.KeySource;
@@ -19,6 +20,7 @@ import io.pika.node.storage.history.Catalog;
 import io.pika.node.storage.history.Descriptors;
 import io.pika.node.storage.history.GarbageCollector;
 import io.pika.node.storage.history.ManifestContents;
+import io.pika.node.storage.history.Manifests;
 import io.pika.node.storage.server.StorageServer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -165,6 +167,22 @@ class FullStoreTest {
     ModelTable branch = model.branch(2, 25);
     server(branch).branchFrom(restarted, 25);
     server(branch).assertLoadsTheModel();
+  }
+
+  @Test
+  void manifestThatADelayedPutRecreatesIsNotOfferedToBranches() throws Exception {
+    writeAt(10, 20, 30);
+    ManualServer server = server(model);
+    Manifests manifests = new Manifests(server.blocks, "t1/");
+    Manifest expiring = manifests.atTime(server.table.fetchManifest(), 15);
+    expireWithoutWrites(server, 25);
+
+    manifests.archive(expiring);
+
+    try (var source = server.table.snapshot()) {
+      assertThat(source.manifest().getHistoryFromMs()).isEqualTo(20);
+      assertThatThrownBy(() -> manifests.atTime(source.manifest(), 15)).isInstanceOf(StorageException.class);
+    }
   }
 
   @Test

@@ -112,12 +112,24 @@ final class Retention {
     if (expiry == null) {
       return false;
     }
+    if (!expiry.manifests().isEmpty() && !hideFromBranches(expiry.manifests().getLast())) {
+      return false;
+    }
     unpublished = true;
     for (ArchivedManifest archived : expiry.manifests()) {
       table.checkNotRetired();
       table.history.delete(archived);
     }
     return !collect() || !expiry.manifests().isEmpty();
+  }
+
+  /** A branch opens its snapshot and then reads the mark, so either it sees the mark or this returns false. */
+  private boolean hideFromBranches(ArchivedManifest newest) {
+    ArchivedManifest before = table.expiredWithoutWrites;
+    if (before == null || before.number() < newest.number()) {
+      table.expiredWithoutWrites = newest;
+    }
+    return table.snapshots.get() == 0;
   }
 
   private boolean collect() throws StorageException {

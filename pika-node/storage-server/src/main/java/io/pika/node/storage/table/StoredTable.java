@@ -11,6 +11,7 @@ import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.format.Spool;
+import io.pika.node.storage.history.ArchivedManifest;
 import io.pika.node.storage.history.Deltas;
 import io.pika.node.storage.history.ManifestContents;
 import io.pika.node.storage.history.Manifests;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** A table's manifests and log, as any storage server reads them during one storage generation. Thread-safe. */
 public final class StoredTable {
@@ -55,6 +57,8 @@ public final class StoredTable {
   final Manifests history;
   /** Open snapshots. History expires only while there are none. */
   final AtomicInteger snapshots = new AtomicInteger();
+  /** The newest manifest that this server has expired without publishing that. A delayed PUT may have recreated it. */
+  volatile @Nullable ArchivedManifest expiredWithoutWrites;
   private final AtomicLong pin = new AtomicLong(-1);
   private volatile long suspendedEpoch = -1;
   private final String clusterId;
@@ -110,11 +114,19 @@ public final class StoredTable {
   public Snapshot snapshot() throws StorageException {
     snapshots.incrementAndGet();
     try {
-      return new Snapshot(fetchManifest());
+      return new Snapshot(withUnpublishedExpiry(fetchManifest()));
     } catch (StorageException | RuntimeException e) {
       snapshots.decrementAndGet();
       throw e;
     }
+  }
+
+  private Manifest withUnpublishedExpiry(Manifest head) {
+    ArchivedManifest expired = expiredWithoutWrites;
+    return expired == null || expired.number() < head.getHistoryFrom()
+        ? head
+        : head.toBuilder().setHistoryFrom(expired.number() + 1)
+            .setHistoryFromMs(Math.max(head.getHistoryFromMs(), expired.timeMs())).build();
   }
 
   public Wal.Extent extent() throws StorageException {
