@@ -9,6 +9,7 @@ import io.pika.core.encryption.KeyId;
 import io.pika.core.encryption.MasterKeys;
 import io.pika.core.meta.Entry;
 import io.pika.core.meta.MetadataStore;
+import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Tenant;
 import io.pika.core.rpc.EncryptionProto.Keyring;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +45,6 @@ public final class Keyrings {
   /** Keyrings that are not wrapped by the first master key, or not up to date in the object store. */
   private final Set<String> pending = new ConcurrentSkipListSet<>();
   private final AtomicBoolean unannounced = new AtomicBoolean();
-  /** New keys that may be missing from the metadata backup. */
-  private final Set<KeyId> unused = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Backup backup;
   private volatile MasterKeys masters = MasterKeys.NONE;
   private volatile String error = "";
@@ -87,8 +85,13 @@ public final class Keyrings {
 
   /** The metadata backup, which holds the keyrings and is itself encrypted under a master key. */
   public interface Backup {
-    /** May block the callers that are about to get the keyring's new key. */
-    void awaitKeyring(String id);
+    static boolean isWritten(@Nullable ClusterConfig config) {
+      return config != null && config.featureLevel() >= FeatureLevel.SAFEGUARDS
+          && !config.walGroups().isEmpty();
+    }
+
+    /** Waits briefly, and returns whether the backup has the keyring as it is now. */
+    boolean awaitKeyring(String id);
 
     /** The fingerprint of the only master key that a restore needs; empty if that is not known yet. */
     String masterKey();
@@ -141,13 +144,27 @@ public final class Keyrings {
   /** Creates the keyring on first use. The first node that encrypts an object with it copies it to the object store. */
   public KeysReply ofTenant(int tenant) throws KeyException {
     Optional<Keyring> known = find(tenant);
-    Keyring keyring = known.isPresent() ? known.get() : create(tenant);
-    KeyId newest = KeyId.of(keyring, keyring.getKeysList().getLast());
-    if (unused.contains(newest)) {
-      Optional.ofNullable(backup).ifPresent(running -> running.awaitKeyring(keyring.getId()));
-      unused.remove(newest);
+    return unwrap(known.isPresent() ? known.get() : create(tenant));
+  }
+
+  /** Like {@link #ofTenant}, but withholds a new key until the backup has it: writes that are only in the WAL would be lost with it. */
+  public KeysReply forWrites(int tenant) throws KeyException {
+    KeysReply keys = ofTenant(tenant);
+    Keyring keyring = keys.getKeyring();
+    if (keyring.getAwaitsBackup() && Backup.isWritten(state.config())) {
+      Backup running = backup;
+      if (running == null || !running.awaitKeyring(keyring.getId())) {
+        return KeysReply.newBuilder().setAwaitsBackup(true).build();
+      }
+      markBackedUp(keyring);
     }
-    return unwrap(keyring);
+    return keys;
+  }
+
+  private synchronized void markBackedUp(Keyring keyring) {
+    if (isCurrent(keyring)) {
+      write(keyring.toBuilder().clearAwaitsBackup());
+    }
   }
 
   private synchronized Keyring create(int tenant) throws KeyException {
@@ -188,8 +205,7 @@ public final class Keyrings {
     random.nextBytes(secret);
     long nowMs = System.currentTimeMillis();
     KeyId key = new KeyId(UUID.fromString(keyring.getId()), id);
-    keyring.getKeysList().forEach(older -> unused.remove(new KeyId(key.keyring(), older.getId())));
-    unused.add(key);
+    keyring.setAwaitsBackup(state.config().featureLevel() >= FeatureLevel.SAFEGUARDS);
     return keyring.addKeys(masters.wrap(key, secret).setCreatedMs(nowMs).setGeneration(nowMs));
   }
 

@@ -5,8 +5,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.meta.MetadataStore;
-import io.pika.core.model.ClusterConfig;
-import io.pika.core.model.FeatureLevel;
 import io.pika.manager.control.Term;
 import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.objects.StorageObjects;
@@ -19,12 +17,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps the metadata backup current while this manager leads a cluster that has storage servers. */
 public final class MetadataBackup implements Workers.Work<String>, Keyrings.Backup, MeterBinder {
-  private static final Logger LOG = LoggerFactory.getLogger(MetadataBackup.class);
   /** Below the deadline of a node's call for its keys. */
   private static final Duration KEY_TIMEOUT = Duration.ofSeconds(2);
 
@@ -41,12 +36,7 @@ public final class MetadataBackup implements Workers.Work<String>, Keyrings.Back
   /** The item is the master key's fingerprint, so a rotation starts a new series. */
   @Override
   public Set<String> due(Term term) {
-    return isWritten(term.state().config()) ? Set.of(term.keyrings().masterKey()) : Set.of();
-  }
-
-  static boolean isWritten(@Nullable ClusterConfig config) {
-    return config != null && config.featureLevel() >= FeatureLevel.SAFEGUARDS
-        && !config.walGroups().isEmpty();
+    return Keyrings.Backup.isWritten(term.state().config()) ? Set.of(term.keyrings().masterKey()) : Set.of();
   }
 
   @Override
@@ -56,15 +46,13 @@ public final class MetadataBackup implements Workers.Work<String>, Keyrings.Back
         () -> term.equals(terms.get())));
   }
 
-  /** Writes that are only in the WAL would be lost with their key. An outage of the object store must not stop them, though. */
   @Override
-  public void awaitKeyring(String id) {
+  public boolean awaitKeyring(String id) {
     try {
-      if (!uploader.await(Bytes.of(Layout.KEYRING + id), KEY_TIMEOUT)) {
-        LOG.warn("a new key of keyring {} is used before the metadata backup has it", id);
-      }
+      return uploader.await(Bytes.of(Layout.KEYRING + id), KEY_TIMEOUT);
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
+      return false;
     }
   }
 

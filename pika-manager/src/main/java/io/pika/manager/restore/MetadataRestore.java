@@ -5,6 +5,7 @@ import io.pika.core.encryption.MasterKeys;
 import io.pika.core.meta.Write;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.model.NodeRole;
+import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.objects.StorageObjects;
 import io.pika.manager.rpc.TopologyCollector;
 import io.pika.manager.state.cluster.NodeRecord;
@@ -96,7 +97,7 @@ public final class MetadataRestore {
       throws TransferRefused, InterruptedException {
     List<NodeInfo> servers = new ArrayList<>(nodes.topology().nodes());
     servers.removeIf(node -> !node.has(NodeRole.STORAGE));
-    if (servers.isEmpty() || !MetadataBackup.isWritten(nodes.topology().config())) {
+    if (servers.isEmpty() || !Keyrings.Backup.isWritten(nodes.topology().config())) {
       return Optional.empty();
     }
     // A node offers its topology before its storage server listens.

@@ -29,7 +29,7 @@ final class KeyService extends KeyServiceGrpc.KeyServiceImplBase {
 
   @Override
   public void getTableKeys(TableKeysRequest request, StreamObserver<KeysReply> reply) {
-    answer(reply, term -> term.keyrings().ofTenant(tenant(term, request.getTable())));
+    answer(reply, term -> term.keyrings().forWrites(tenant(term, request.getTable())));
   }
 
   @Override

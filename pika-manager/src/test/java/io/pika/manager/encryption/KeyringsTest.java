@@ -19,6 +19,7 @@ import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenant;
+import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.EncryptionProto.Keyring;
 import io.pika.core.rpc.EncryptionProto.KeysReply;
 import io.pika.manager.state.Change;
@@ -171,6 +172,38 @@ class KeyringsTest {
 
   private static MetadataStore newStore() throws IOException {
     return EmbeddedMetadataStore.open(new FakeDisk(), EmbeddedMetadataStore.Bounds.DEFAULT, System::nanoTime);
+  }
+
+  @Test
+  void aNewKeyIsWithheldUntilItIsBackedUpAlsoAcrossARestart() throws Exception {
+    state.evolve(new Change.ConfigPut(
+        new ClusterConfig(FeatureLevel.MAX, List.of(new WalGroup(1, List.of(1), List.of(1))))));
+    assertThat(withBackup(false).forWrites(1))
+        .isEqualTo(KeysReply.newBuilder().setAwaitsBackup(true).build());
+    assertThat(lead(store, OLD).forWrites(1).getSecretsCount()).as("before the backup has started").isZero();
+    assertThat(withBackup(true).forWrites(1).getSecretsCount()).isOne();
+
+    Keyrings outage = withBackup(false);
+    assertThat(outage.forWrites(1).getSecretsCount()).as("a key that has been backed up").isOne();
+    outage.rotate(1);
+    assertThat(outage.forWrites(1).getSecretsCount()).isZero();
+    assertThat(withBackup(true).forWrites(1).getSecretsCount()).isEqualTo(2);
+  }
+
+  private Keyrings withBackup(boolean works) throws IOException, KeyException {
+    Keyrings keyrings = lead(store, OLD);
+    keyrings.backedUpBy(new Keyrings.Backup() {
+      @Override
+      public boolean awaitKeyring(String id) {
+        return works;
+      }
+
+      @Override
+      public String masterKey() {
+        return keyrings.masterKey();
+      }
+    });
+    return keyrings;
   }
 
   /** Starts a term, which deposes the previous one. */

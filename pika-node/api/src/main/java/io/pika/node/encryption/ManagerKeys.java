@@ -10,6 +10,7 @@ import io.pika.node.storage.StorageException;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** The keys that this node has fetched from the manager. They are kept in memory only. Thread-safe. */
@@ -86,6 +87,10 @@ public final class ManagerKeys {
   private CompletableFuture<UnwrappedKeyring> fetch(Supplier<CompletableFuture<KeysReply>> call) {
     long requestEpoch = epoch();
     return call.get().thenApply(reply -> {
+      if (reply.getAwaitsBackup()) {
+        throw new CompletionException(
+            StorageException.unavailable("the new encryption key is not backed up to the object store yet"));
+      }
       UnwrappedKeyring keyring = new UnwrappedKeyring(reply);
       if (!keyring.isEmpty()) {
         cache.offer(keyring.wrapped().getId(), requestEpoch, keyring);

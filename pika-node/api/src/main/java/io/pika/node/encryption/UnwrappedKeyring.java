@@ -34,7 +34,9 @@ public final class UnwrappedKeyring {
       }
       return keyring;
     } catch (ExecutionException e) {
-      throw StorageException.unavailable("the encryption key is unavailable: no manager provides it");
+      throw e.getCause() instanceof StorageException known
+          ? known
+          : StorageException.unavailable("the encryption key is unavailable: no manager provides it");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw StorageException.unavailable("the node is stopping");
