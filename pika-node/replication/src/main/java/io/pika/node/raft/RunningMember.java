@@ -155,6 +155,7 @@ final class RunningMember {
   }
 
   void tick() throws IOException {
+    member.syncTerm();
     inSync = leads() ? followersAt(previousCommit) : List.of();
     previousCommit = member.commitIndex();
     updateFreshness();

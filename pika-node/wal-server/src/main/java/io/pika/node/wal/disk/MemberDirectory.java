@@ -111,6 +111,10 @@ public record MemberDirectory(Path wal, int group, MemberId id, int recovery) {
     FileUtils.deleteFully(path());
   }
 
+  boolean hasJoined() {
+    return Files.exists(marker());
+  }
+
   Path voteFile() {
     return raft().resolve("current/raft-meta");
   }

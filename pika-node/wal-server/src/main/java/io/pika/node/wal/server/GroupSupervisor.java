@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -231,6 +232,7 @@ final class GroupSupervisor {
       startMember(group);
       return;
     }
+    member.syncTerm();
     now.dropped().recheck();
     now.service().refresh(options.directory().toFile().getUsableSpace());
     if (member.isLeader()) {
@@ -249,6 +251,9 @@ final class GroupSupervisor {
     if (now.membership().reconcile(group)) {
       // Ratis notices that a newcomer has caught up only when it acknowledges an entry.
       var _ = now.member().propose(List.of());
+    } else if (now.service().isDiskLow()) {
+      // The leader's disk sets the limit for all tables of the group.
+      transferLeadership(node -> transport.status(node, id).filter(WalMemberStatus::getHasSpace).isPresent());
     }
   }
 
@@ -304,6 +309,10 @@ final class GroupSupervisor {
 
   /** Does nothing unless this member leads and reaches another voter. Any thread. */
   void transferLeadership() {
+    transferLeadership(_ -> true);
+  }
+
+  private void transferLeadership(IntPredicate isEligible) {
     Running now = running;
     if (now == null || !now.member().isLeader()) {
       return;
@@ -311,6 +320,7 @@ final class GroupSupervisor {
     RaftMember member = now.member();
     Optional<MemberId> transferee = member.voters().stream()
         .filter(voter -> voter.node() != options.self() && member.rpc().error(voter.node()) == null)
+        .filter(voter -> isEligible.test(voter.node()))
         .findFirst();
     try {
       if (transferee.isPresent() && member.transferLeadership(transferee.get())

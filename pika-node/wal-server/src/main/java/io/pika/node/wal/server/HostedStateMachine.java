@@ -1,6 +1,7 @@
 package io.pika.node.wal.server;
 
 import io.pika.core.rpc.WalSnapshot;
+import io.pika.node.wal.disk.RaftMetadata;
 import io.pika.node.wal.disk.SnapshotFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -26,6 +28,7 @@ public abstract class HostedStateMachine extends BaseStateMachine {
   private volatile LifeCycle.State phase = LifeCycle.State.NEW;
   private volatile @Nullable Throwable failure;
   private volatile Runnable beforeLogSync = () -> {};
+  private volatile @Nullable RaftMetadata metadata;
 
   protected HostedStateMachine(SnapshotFiles snapshots) {
     this.snapshots = snapshots;
@@ -113,7 +116,8 @@ public abstract class HostedStateMachine extends BaseStateMachine {
   public synchronized long takeSnapshot() throws IOException {
     WalSnapshot snapshot = draft;
     draft = null;
-    if (snapshot != null && phase == LifeCycle.State.RUNNING && snapshot.getIndex() > snapshotIndex()) {
+    if (snapshot != null && failure == null && phase == LifeCycle.State.RUNNING
+        && snapshot.getIndex() > snapshotIndex()) {
       try {
         snapshots.publishDraft(snapshot.getIndex());
       } catch (IOException error) {
@@ -152,6 +156,20 @@ public abstract class HostedStateMachine extends BaseStateMachine {
 
   @Override
   public LifeCycle.State getLifeCycleState() { return phase; }
+
+  void guard(RaftMetadata files) {
+    metadata = files;
+  }
+
+  /** Ratis ignores a failure to store the configuration, which the next snapshot would then purge from the log. */
+  @Override
+  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+    try {
+      Objects.requireNonNull(metadata).confirmConfiguration(index);
+    } catch (IOException lost) {
+      fail(lost);
+    }
+  }
 
   void beforeLogSync(Runnable action) {
     beforeLogSync = action;

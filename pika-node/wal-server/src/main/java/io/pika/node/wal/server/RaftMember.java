@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 final class RaftMember extends RatisHost<WalStateMachine> {
   private final Topology topology;
   private final int recovery;
+  private volatile boolean hasSpace;
 
   RaftMember(MemberDirectory directory, List<Integer> founders, RaftTransport transport) throws IOException {
     super(directory, founders, transport,
@@ -36,7 +37,11 @@ final class RaftMember extends RatisHost<WalStateMachine> {
 
   @Override
   public WalMemberStatus status() {
-    return super.status().toBuilder().setRecovery(recovery).build();
+    return super.status().toBuilder().setRecovery(recovery).setHasSpace(hasSpace && !isStalled()).build();
+  }
+
+  void noteSpace(SpaceBudget budget) {
+    hasSpace = budget.canTakeOver();
   }
 
   int recovery() {

@@ -4,6 +4,7 @@ import io.pika.core.model.FeatureLevel;
 import io.pika.core.rpc.WalMemberStatus;
 import io.pika.node.wal.disk.CommitHint;
 import io.pika.node.wal.disk.MemberDirectory;
+import io.pika.node.wal.disk.RaftMetadata;
 import io.pika.node.wal.disk.SnapshotFiles;
 import io.pika.node.wal.disk.TornTail;
 import io.pika.node.wal.state.MemberId;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -40,7 +42,7 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
   private static final long SNAPSHOT_TIMEOUT_MS = 1_000;
   public static final long TRANSFER_TIMEOUT_MS = 1_000;
 
-  private final MemberDirectory directory;
+  private final RaftMetadata metadata;
   private final MemberId id;
   private final RaftServer server;
   private final RaftServer.Division division;
@@ -52,16 +54,21 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
   private final DiskWatchdog watchdog;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
+  private volatile long confirmedTerm = -1;
 
   protected RatisHost(MemberDirectory directory, List<Integer> founders, RaftNetwork transport,
       Function<SnapshotFiles, M> newMachine) throws IOException {
-    this.directory = directory;
+    BooleanSupplier hasSafeguards = () -> transport.topology().config()
+        .featureLevel() >= FeatureLevel.SAFEGUARDS;
+    metadata = new RaftMetadata(directory, hasSafeguards);
     id = directory.id();
     group = RaftGroupId.valueOf(directory.groupUuid());
     rpc = new RaftRpc(transport, directory.group(), id.node());
     snapshots = new SnapshotFiles(directory.raft());
     machine = newMachine.apply(snapshots);
     directory.recover();
+    metadata.repair();
+    machine.guard(metadata);
     snapshots.recover();
     machine.reinitialize();
     // A configuration in the log overrides this one. Without any, a member waits until a leader adds it.
@@ -86,7 +93,7 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
     }
     commitHint = new CommitHint(directory.raft());
     machine.beforeLogSync(() -> {
-      if (transport.topology().config().featureLevel() >= FeatureLevel.SAFEGUARDS) {
+      if (hasSafeguards.getAsBoolean()) {
         commitHint.write(commitIndex());
       }
     });
@@ -171,7 +178,29 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
 
   @Override
   public void syncVote() throws IOException {
-    directory.syncVote();
+    long term;
+    // Ratis changes the term and writes it under this lock.
+    synchronized (division) {
+      term = info().getCurrentTerm();
+    }
+    try {
+      metadata.confirmVote(term);
+    } catch (IOException lost) {
+      // Ratis interrupts the vote requests that are still running when an election ends.
+      if (!Thread.currentThread().isInterrupted()) {
+        machine.fail(lost);
+      }
+      throw lost;
+    }
+    confirmedTerm = term;
+  }
+
+  /** Also to be called periodically: a candidate that could not write its vote never campaigns again, unless it is restarted. */
+  @Override
+  public void syncTerm() throws IOException {
+    if (info().getCurrentTerm() != confirmedTerm) {
+      syncVote();
+    }
   }
 
   /** Commits one entry. If the future fails, the outcome is unknown. */

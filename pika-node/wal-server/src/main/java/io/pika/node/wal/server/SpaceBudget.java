@@ -57,6 +57,11 @@ record SpaceBudget(long tableLimitBytes, long retainedBytes, Map<Share, Retained
 
   boolean isDiskLow() { return freeBytes < LOW_DISK_BYTES; }
 
+  /** The margin keeps members that share a disk from passing the leadership around. */
+  boolean canTakeOver() {
+    return freeBytes >= 2 * LOW_DISK_BYTES;
+  }
+
   /** Writers stop by themselves at the limit. This guards the disk against what they have already accepted. */
   boolean admits(WalCommand command) {
     long bytes = recordBytes(command);

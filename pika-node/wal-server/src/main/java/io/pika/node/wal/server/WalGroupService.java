@@ -133,6 +133,7 @@ final class WalGroupService implements AutoCloseable {
             .setRetainedBytes(extent.getEnd() - extent.getStart()).build())
         .sorted(Comparator.comparingLong(TableBacklog::getRetainedBytes).reversed()).toList();
     budget = SpaceBudget.of(budget.tableLimitBytes(), tables, shares, freeBytes);
+    member.noteSpace(budget);
     largest = tables.stream().limit(MAX_REPORTED_TABLES).toList();
     stamp = member.machine().stamp();
     List<MemberId> committed = member.voters();
@@ -152,6 +153,8 @@ final class WalGroupService implements AutoCloseable {
   }
 
   boolean isStalled() { return member.isStalled(); }
+
+  boolean isDiskLow() { return budget.isDiskLow(); }
 
   private String error() {
     String stall = member.stall();

@@ -108,7 +108,10 @@ final class RaftEndpoint implements RaftNetwork.Handler {
       throw new IOException("it is still writing an earlier request");
     }
     try {
-      return handler.handle(frame);
+      local.syncTerm();
+      byte[] reply = handler.handle(frame);
+      local.syncTerm();
+      return reply;
     } finally {
       writing.unlock();
     }

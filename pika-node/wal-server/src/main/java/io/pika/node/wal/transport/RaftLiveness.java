@@ -34,7 +34,8 @@ final class RaftLiveness {
   /** The last request of a leader, with the extension of the leader's own timeouts. */
   private record Heartbeat(int leader, long atNanos, long extensionNanos) {}
 
-  private record Reply(long atNanos, long atRealNanos) {}
+  /** Ratis notes a reply later than this class does, and until then counts from the previous one. */
+  private record Reply(long atNanos, long atRealNanos, long previousRealNanos) {}
 
   private record Probe(Heartbeat after, CompletableFuture<Boolean> isGone) {}
 
@@ -56,7 +57,9 @@ final class RaftLiveness {
   }
 
   void heardReply(int node) {
-    replies.put(node, new Reply(clock.nanos(), nanoTime.getAsLong()));
+    long now = nanoTime.getAsLong();
+    replies.compute(node,
+        (_, previous) -> new Reply(clock.nanos(), now, previous == null ? now : previous.atRealNanos));
   }
 
   /** Refuses to send or grant a pre-vote while the leader may be merely slow. */
@@ -96,14 +99,14 @@ final class RaftLiveness {
   }
 
   /**
-   * The real time within which a leader needs replies from a majority. It reaches back to every reply that is recent by the
+   * The real time within which a leader needs replies from a majority. It reaches back to the predecessor of every reply that is recent by the
    * {@link TimeoutClock}, and no further.
    */
   Duration quorumTimeout(Duration timeout) {
     long nanos = timeout.toNanos();
     for (Reply reply : replies.values()) {
       if (!clock.hasExpired(reply.atNanos, timeout)) {
-        nanos = Math.max(nanos, nanoTime.getAsLong() - reply.atRealNanos);
+        nanos = Math.max(nanos, nanoTime.getAsLong() - reply.previousRealNanos);
       }
     }
     return Duration.ofNanos(nanos);

@@ -57,6 +57,11 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
     void syncVote() throws IOException;
 
+    /** Like {@link #syncVote}, but free while the term stays the same. */
+    default void syncTerm() throws IOException {
+      syncVote();
+    }
+
     /** A member whose state is not in the snapshot's files answers false until it has fetched that state from the leader. */
     default boolean isReadyForSnapshot(int leader, long index) {
       return true;

@@ -154,6 +154,46 @@ class DiskFaultsTest {
     }
   }
 
+  @Test
+  void membersWhoseVoteAndConfigurationWereEmptiedByAFullDiskStartAgain() throws Exception {
+    try (WalCluster cluster = new WalCluster(root, WalCluster.PLAIN)) {
+      CheckedTable table = startThree(cluster);
+      long term = cluster.status(cluster.leader()).getTerm();
+      cluster.stop(1, 2, 3);
+      for (int node = 1; node <= 3; node++) {
+        assertThat(cluster.files(node, ".*/current/raft-meta(.conf)?.last")).hasSize(2);
+        for (Path file : cluster.files(node, ".*/raft-meta(.conf)?")) {
+          Files.delete(file);
+          Files.createFile(file);
+        }
+      }
+
+      cluster.start(1, 2, 3);
+
+      table.append(100);
+      table.verify();
+      assertThat(cluster.status(cluster.leader()).getTerm()).isGreaterThan(term);
+    }
+  }
+
+  @Test
+  void candidatesThatCouldNotWriteTheirVotesCampaignAgain() throws Exception {
+    try (WalCluster cluster = new WalCluster(root, WalCluster.PLAIN)) {
+      CheckedTable table = startThree(cluster);
+      int leader = cluster.leader();
+      for (int node = 1; node <= 3; node++) {
+        // Ratis cannot open this as a file, and deletes it when the member starts.
+        Files.createDirectory(MemberDirectory.find(cluster.directory(node), 1, node).orElseThrow().raft()
+            .resolve("current/raft-meta.tmp"));
+      }
+
+      cluster.stop(leader);
+
+      table.append(100);
+      table.verify();
+    }
+  }
+
   private static CheckedTable startThree(WalCluster cluster) throws Exception {
     cluster.start(1, 2, 3);
     CheckedTable table = new CheckedTable(cluster.wal, 1);
