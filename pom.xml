@@ -237,6 +237,8 @@
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkCount>${test.processes}</forkCount>
+          <!-- A test that waits for a timeout must not depend on how many threads another module's tests run. -->
+          <environmentVariables><PIKA_TEST_MAX_TIMEOUT_EXTENSION_MS>30000</PIKA_TEST_MAX_TIMEOUT_EXTENSION_MS></environmentVariables>
           <!-- The longest of the node come first: package server. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>

@@ -1,5 +1,7 @@
 package io.pika.manager;
 
+import io.pika.core.disk.DiskProbe;
+import io.pika.core.disk.LogOutput;
 import io.pika.core.encryption.KeyException;
 import io.pika.core.encryption.MasterKeys;
 import io.pika.core.journal.DirectoryDisk;
@@ -85,6 +87,7 @@ public final class ManagerMain {
 
   /** Until the process is asked to end; gives its exit code. */
   private static int run(Settings settings, AdminToken.When newToken) {
+    System.setOut(LogOutput.wrap(System.out));
     if (settings.get(ManagerSettings.LOG_FORMAT) == ManagerSettings.LogFormat.JSON) {
       JsonLog.begin();
     }
@@ -149,6 +152,7 @@ public final class ManagerMain {
               identity, cluster, secret, settings.get(ManagerSettings.HEARTBEAT), silence(settings)),
           leader::term, leader::rival);
           Recorder recorder = new Recorder(disk, leader::term, System::currentTimeMillis);
+          DiskProbe probe = DiskProbe.start(settings.get(ManagerSettings.DIR));
           NodeChannels channels = new NodeChannels(secret, cluster == null ? null : cluster.rpcClient(null));
           BackgroundWork work = new BackgroundWork(leader::term, settings, channels, store);
           RestServer rest = new RestServer(options(settings, entrance, () -> {
@@ -159,6 +163,7 @@ public final class ManagerMain {
               channels, random, System::currentTimeMillis)) {
         rest.export(rpc.metrics());
         work.reportTo(recorder, rest);
+        recorder.watchDisk(probe);
         recorder.start();
         if (provisioner instanceof KubernetesProvisioner kubernetes) {
           kubernetes.start(leader::term, rest);

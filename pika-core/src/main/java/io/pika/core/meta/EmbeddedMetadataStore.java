@@ -47,7 +47,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
   private final History history;
   private long nextLease;
   private long compactionNotBefore;
-  private @Nullable String closedBecause;
+  private volatile @Nullable String closedBecause;
 
   /**
    * How much is kept for what.
@@ -306,7 +306,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
     try {
       while (closedBecause == null) {
         long now = nanoTime.getAsLong();
-        List<HeldLease> over = leases.values().stream().filter(lease -> lease.deadline - now <= 0).toList();
+        List<HeldLease> over = leases.values().stream().filter(HeldLease::isOver).toList();
         long wait = leases.isEmpty()
             ? Long.MAX_VALUE
             : Collections.min(leases.values().stream().map(lease -> lease.deadline - now).toList());
@@ -336,6 +336,7 @@ public final class EmbeddedMetadataStore implements MetadataStore {
   /** Holds the lock. */
   private void end(HeldLease lease) {
     write(lease.keys.stream().sorted().<Write>map(Write.Delete::new).toList());
+    lease.ended = true;
     leases.remove(lease.id);
   }
 
@@ -344,7 +345,8 @@ public final class EmbeddedMetadataStore implements MetadataStore {
     private final long id;
     private final long ttlNanos;
     private final Set<Bytes> keys = new HashSet<>();
-    private long deadline;
+    private volatile long deadline;
+    private volatile boolean ended;
 
     HeldLease(long id, long ttlNanos) {
       this.id = id;
@@ -357,19 +359,20 @@ public final class EmbeddedMetadataStore implements MetadataStore {
       return id;
     }
 
+    /** Stays true once it is. */
+    synchronized boolean isOver() {
+      return ended || deadline - nanoTime.getAsLong() <= 0;
+    }
+
+    /** Does not take the store's lock, which a write to a stalled disk keeps. */
     @Override
-    public boolean keepAlive() {
-      lock.lock();
-      try {
-        refuseIfClosed();
-        if (!leases.containsKey(id) || deadline - nanoTime.getAsLong() <= 0) {
-          return false;
-        }
-        deadline = nanoTime.getAsLong() + ttlNanos;
-        return true;
-      } finally {
-        lock.unlock();
+    public synchronized boolean keepAlive() {
+      refuseIfClosed();
+      if (isOver()) {
+        return false;
       }
+      deadline = nanoTime.getAsLong() + ttlNanos;
+      return true;
     }
 
     @Override

@@ -4,8 +4,10 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * follows the recent lateness: a steady 16 ms per sample gives 5 s. A single pause adds little, however long it is.
  *
  * <p>While starvation lasts, the extension also keeps growing. A garbage collection can then stop one process for 20 s, during which the
- * others wait for it and are hardly late at all.
+ * others wait for it and are hardly late at all. A long {@link RunQueue} shows such starvation sooner than lateness does.
  */
 public final class PauseMonitor implements TimeoutClock, MeterBinder {
   static final Duration INTERVAL = Duration.ofMillis(100);
@@ -35,12 +37,17 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
   private static final long RECOVERED_NANOS = Duration.ofSeconds(1).toNanos();
   /** Added with each sample while starvation lasts. */
   private static final long GROWTH_NANOS = INTERVAL.toNanos() / 2;
-  /** Lowers the bound for tests that freeze a process on a loaded machine and wait for its failover. */
+  /** With a long run queue, the extension grows this many times faster than time passes. */
+  private static final int QUEUE_GROWTH_FACTOR = 3;
+  /** Without one, each sample takes this fraction off that growth, which halves it in 0.7 s. */
+  private static final int QUEUE_DECAY_DIVISOR = 10;
+  /** Lowers the bound and ignores the run queue, for tests that freeze a process on a loaded machine and wait for its failover. */
   private static final String TEST_LIMIT = "PIKA_TEST_MAX_TIMEOUT_EXTENSION_MS";
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final LongSupplier nanoTime;
   private final long limitNanos;
+  private final BooleanSupplier isRunQueueLong;
   private volatile Sample last;
 
   /**
@@ -49,23 +56,31 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
    * @param pausedNanos the total that the clock has skipped
    * @param recentNanos the extension for the recent lateness
    * @param lastingNanos the extension for the length of the starvation; 0 without one
+   * @param queueNanos the extension for the length of the run queue
    */
-  private record Sample(long atNanos, long pausedNanos, long recentNanos, long lastingNanos) {
+  private record Sample(long atNanos, long pausedNanos, long recentNanos, long lastingNanos,
+      long queueNanos) {
     boolean isStarved() { return lastingNanos > 0; }
   }
 
   private static final class Holder {
-    static final PauseMonitor SYSTEM = new PauseMonitor(System::nanoTime, limit(System.getenv(TEST_LIMIT)));
+    static final PauseMonitor SYSTEM = ofThisProcess(limit(System.getenv(TEST_LIMIT)));
 
     static {
       Thread.ofPlatform().daemon().name("pause-monitor").start(SYSTEM::run);
     }
   }
 
-  PauseMonitor(LongSupplier nanoTime, Duration limit) {
+  PauseMonitor(LongSupplier nanoTime, Duration limit, BooleanSupplier isRunQueueLong) {
     this.nanoTime = nanoTime;
+    this.isRunQueueLong = isRunQueueLong;
     this.limitNanos = Math.min(limit.toNanos(), MAX_EXTENSION.toNanos());
-    this.last = new Sample(nanoTime.getAsLong(), 0, 0, 0);
+    this.last = new Sample(nanoTime.getAsLong(), 0, 0, 0, 0);
+  }
+
+  private static PauseMonitor ofThisProcess(Duration limit) {
+    return new PauseMonitor(System::nanoTime, limit,
+        limit.equals(MAX_EXTENSION) ? RunQueue.of(Path.of("/proc")) : () -> false);
   }
 
   private static Duration limit(@Nullable String ms) {
@@ -86,7 +101,8 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
   @Override
   public long extensionNanos() {
     Sample sample = last;
-    return Math.min(limitNanos, Math.max(sample.recentNanos, sample.lastingNanos));
+    return Math.min(limitNanos,
+        Math.max(sample.queueNanos, Math.max(sample.recentNanos, sample.lastingNanos)));
   }
 
   /** One thread calls this, an {@link #INTERVAL} after the previous call. */
@@ -97,9 +113,12 @@ public final class PauseMonitor implements TimeoutClock, MeterBinder {
     long lateness = Math.clamp(elapsed - INTERVAL.toNanos() - IGNORED_LATENESS_NANOS, 0, MAX_LATENESS_NANOS);
     long recent = Math.min(MAX_EXTENSION.toNanos(),
         before.recentNanos - Math.ceilDiv(before.recentNanos, DECAY_DIVISOR) + LATENESS_FACTOR * lateness);
-    boolean isStarved = recent > (before.isStarved() ? RECOVERED_NANOS : STARVED_NANOS);
+    long queue = isRunQueueLong.getAsBoolean()
+        ? Math.min(MAX_EXTENSION.toNanos(), before.queueNanos + QUEUE_GROWTH_FACTOR * elapsed)
+        : before.queueNanos - Math.ceilDiv(before.queueNanos, QUEUE_DECAY_DIVISOR);
+    boolean isStarved = Math.max(recent, queue) > (before.isStarved() ? RECOVERED_NANOS : STARVED_NANOS);
     last = new Sample(now, before.pausedNanos + Math.clamp(elapsed - MAX_STEP_NANOS, 0, MAX_PAUSE_NANOS),
-        recent, isStarved ? before.lastingNanos + GROWTH_NANOS : 0);
+        recent, isStarved ? before.lastingNanos + GROWTH_NANOS : 0, queue);
   }
 
   /** No timeout of the process expires without this thread, so it must neither end nor wait for the log's disk. */

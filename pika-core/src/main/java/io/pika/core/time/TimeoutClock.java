@@ -15,7 +15,9 @@ import java.util.function.LongSupplier;
  * Thread-safe.
  */
 public interface TimeoutClock {
-  Duration MAX_EXTENSION = Duration.ofSeconds(30);
+  Duration MAX_EXTENSION = Duration.ofSeconds(60);
+  /** From this extension on, a process admits less work. */
+  long OVERLOAD_MS = 10_000;
 
   /** Monotonic. Its readings cannot be compared with those of {@link System#nanoTime}. */
   long nanos();

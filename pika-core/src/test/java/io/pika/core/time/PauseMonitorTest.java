@@ -4,17 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PauseMonitorTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private long now = Long.MAX_VALUE - 1_000;
-  private final PauseMonitor clock = new PauseMonitor(() -> now, TimeoutClock.MAX_EXTENSION);
+  private boolean isRunQueueLong;
+  private final PauseMonitor clock = new PauseMonitor(() -> now, TimeoutClock.MAX_EXTENSION,
+      () -> isRunQueueLong);
   private final long started = clock.nanos();
 
   private void run(int samples, long lateMs) {
@@ -70,11 +77,40 @@ class PauseMonitorTest {
 
   @Test
   void lastingStarvationKeepsTheFullExtensionThroughALullButNotAfterItsEnd() {
-    run(700, 25);
+    run(1400, 25);
     run(200, 10);
     assertThat(clock.extensionNanos()).isEqualTo(TimeoutClock.MAX_EXTENSION.toNanos());
     run(50, 0);
     assertThat(clock.extensionMs()).isLessThan(1000);
+  }
+
+  @Test
+  void aLongRunQueueHoldsEveryTimeoutAlthoughTimersArePunctual() {
+    isRunQueueLong = true;
+    while (elapsed().compareTo(TimeoutClock.MAX_EXTENSION) < 0) {
+      assertThat(clock.hasExpired(started, PauseMonitor.INTERVAL)).isFalse();
+      run(1, 0);
+    }
+    run(1, 0);
+    assertThat(clock.hasExpired(started, PauseMonitor.INTERVAL)).isTrue();
+
+    isRunQueueLong = false;
+    run(50, 0);
+    assertThat(clock.extensionMs()).isLessThan(500);
+  }
+
+  @Test
+  void theRunQueueIsLongFromFourOtherThreadsPerCore(@TempDir Path proc) throws IOException {
+    assertThat(RunQueue.of(proc).getAsBoolean()).isFalse();
+    Files.writeString(proc.resolve("stat"), "cpu  1 2\ncpu0 1 1\ncpu1 0 1\nctxt 7\n");
+    Path loadavg = Files.writeString(proc.resolve("loadavg"), "20.00 0.18 0.12 8/80 11206\n");
+    BooleanSupplier isLong = RunQueue.of(proc);
+    assertThat(isLong.getAsBoolean()).isFalse();
+
+    Files.writeString(loadavg, "0.20 0.18 0.12 9/80 11206\n");
+    assertThat(isLong.getAsBoolean()).isTrue();
+    Files.writeString(loadavg, "");
+    assertThat(isLong.getAsBoolean()).isFalse();
   }
 
   @Test

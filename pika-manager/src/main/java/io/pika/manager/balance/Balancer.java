@@ -59,7 +59,7 @@ public final class Balancer implements Workers.Work<String> {
 
   /** Repairs and the operator's jobs come first. */
   private static boolean isCalm(Term term, TableRecord table) {
-    return term.state().runningJobs().stream()
+    return !term.reports().isOverloaded() && term.state().runningJobs().stream()
         .noneMatch(job -> job.kind().canBeHeld() || job.kind().isAboutANode() || job.subject() == table.id())
         && table.ranges().stream().flatMap(range -> range.replicas().stream()).distinct()
             .allMatch(node -> term.reports().of(node).isAlive());

@@ -47,6 +47,10 @@ final class FailureDetector {
     return computeTimeoutMs;
   }
 
+  long extensionMs() {
+    return reports.extensionMs();
+  }
+
   /** Monotonic, without the pauses of this process. */
   long nowMs() {
     return TimeUnit.NANOSECONDS.toMillis(reports.nowNanos());

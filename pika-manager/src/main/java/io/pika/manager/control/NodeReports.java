@@ -1,5 +1,6 @@
 package io.pika.manager.control;
 
+import io.pika.core.disk.DiskProbe;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.TableReplicas;
 import io.pika.core.time.TimeoutClock;
@@ -9,6 +10,7 @@ import io.pika.manager.plan.Observed;
 import io.pika.manager.plan.Observed.Behind;
 import io.pika.manager.plan.Observed.LetGo;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -125,6 +127,8 @@ public final class NodeReports {
     activities.heard(node, heartbeat);
     Set<Integer> purged = Set.copyOf(heartbeat.getPurgedTablesList());
     Map<Integer, List<Behind>> replicas = replicas(heartbeat);
+    boolean mayLead = heartbeat.getDiskStalledMs() < DiskProbe.STALLED_MS
+        || !hasWorkingPeer(node, replicas.keySet());
     boolean[] news = new boolean[1];
     Report after = reports.compute(node, (id, known) -> {
       long now = nanoTime.getAsLong();
@@ -135,18 +139,38 @@ public final class NodeReports {
           || before.heartbeat().getServes() != heartbeat.getServes()
           || before.heartbeat().getStopping() != heartbeat.getStopping()
           || !before.heartbeat().getLetGoList().equals(heartbeat.getLetGoList());
-      boolean renews = heartbeat.getAppliedVersion() >= before.leaseFrom();
+      boolean renews = mayLead && heartbeat.getAppliedVersion() >= before.leaseFrom();
       return new Report(true, heartbeat, purged, replicas, now,
           renews ? overAfter(now) : before.leaseOverNanos(), renews ? overAfter(now) : before.overNanos(),
           before.leaseFrom());
     });
     tellWaiters();
-    return new Heard(news[0], heartbeat.getAppliedVersion() >= after.leaseFrom());
+    return new Heard(news[0], mayLead && heartbeat.getAppliedVersion() >= after.leaseFrom());
   }
 
-  /** How much longer a node may be silent, because this manager is short of CPU time. */
+  /** Whether a live node with a working disk has replicas of these tables. If all share one stalled disk, a failover gains nothing. */
+  private boolean hasWorkingPeer(int node, Set<Integer> tables) {
+    return reports.entrySet().stream().anyMatch(other -> other.getKey() != node
+        && nanoTime.getAsLong() - other.getValue().heardNanos() < backedNanos
+        && other.getValue().heartbeat().getDiskStalledMs() < DiskProbe.SLOW_MS
+        && !Collections.disjoint(tables, other.getValue().replicas().keySet()));
+  }
+
+  long extensionMs() {
+    return clock.extensionMs();
+  }
+
+  /** Whether this manager is so short of CPU time that it starts no optional work. */
+  public boolean isOverloaded() {
+    return clock.extensionMs() >= TimeoutClock.OVERLOAD_MS;
+  }
+
+  /** How much longer a node may be silent, because it or this manager is short of CPU time. */
   long extensionNanos(int node) {
-    long nanos = clock.extensionNanos();
+    Report report = reports.get(node);
+    long reportedMs = report == null ? 0 : report.heartbeat().getTimeoutExtensionMs();
+    long nanos = Math.max(clock.extensionNanos(),
+        Math.min(TimeUnit.MILLISECONDS.toNanos(reportedMs), TimeoutClock.MAX_EXTENSION.toNanos()));
     return nanos > 0 && hasDisconnected.test(node) ? nanos / DISCONNECTED_DIVISOR : nanos;
   }
 

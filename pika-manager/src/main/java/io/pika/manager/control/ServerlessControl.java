@@ -160,7 +160,7 @@ public final class ServerlessControl {
     detector.tick(state);
     long nowMs = detector.nowMs();
     List<Request> steps = new ArrayList<>(compute.plan(detector.computeTimeoutMs(), wallClockMs,
-        table -> nowMs - phaseSinceMs.computeIfAbsent(table, first -> nowMs)));
+        table -> nowMs - detector.extensionMs() - phaseSinceMs.computeIfAbsent(table, first -> nowMs)));
     steps.addAll(layouts.plan(supply(), nowMs));
     steps.forEach(layouts::noteFailure);
     steps.forEach(this::log);
@@ -193,8 +193,8 @@ public final class ServerlessControl {
 
   private void log(String action, int node) {
     NodeStatus status = status(node);
-    LOG.warn("{} compute node {}: contact {}, silent for {} ms", action, node, status.contact(),
-        status.silentMs());
+    LOG.warn("{} compute node {}: contact {}, silent for {} ms {}", action, node, status.contact(),
+        status.silentMs(), status.heartbeat().getTrouble());
   }
 
   void provision() {

@@ -1,5 +1,6 @@
 package io.pika.manager.history;
 
+import io.pika.core.disk.DiskProbe;
 import io.pika.core.journal.Disk;
 import io.pika.core.model.NodeRole;
 import io.pika.core.rpc.HeartbeatRequest;
@@ -34,6 +35,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +60,7 @@ public final class Recorder implements AutoCloseable {
   private final AlertBook book = new AlertBook();
   private volatile List<AlertBook.Standing> alerts = List.of();
   private volatile Function<Term, List<Alert>> backupAlerts = _ -> List.of();
+  private volatile @Nullable DiskAlerts diskAlerts;
   private @Nullable Term lookedAt;
   private @Nullable Look last;
   private @Nullable ServerlessEvents serverless;
@@ -72,6 +75,10 @@ public final class Recorder implements AutoCloseable {
 
   public void watchBackup(Function<Term, List<Alert>> source) {
     backupAlerts = source;
+  }
+
+  public void watchDisk(DiskProbe probe) {
+    diskAlerts = new DiskAlerts(probe);
   }
 
   public synchronized void start() {
@@ -230,7 +237,10 @@ public final class Recorder implements AutoCloseable {
 
   /** What is wrong now; the worst first. */
   public List<AlertBook.Standing> alerts() {
-    return alerts;
+    DiskAlerts disk = diskAlerts;
+    return disk == null
+        ? alerts
+        : Stream.concat(disk.at(nowMs.getAsLong()).stream(), alerts.stream()).toList();
   }
 
   @Override

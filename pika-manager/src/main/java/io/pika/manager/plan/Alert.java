@@ -51,6 +51,7 @@ public record Alert(Code code, String text, String hint, int node, int table, in
     HISTORY_LIMITED(Severity.WARNING, 0),
     DESCRIPTOR_OUTDATED(Severity.WARNING, 120_000),
     METADATA_BACKUP_FAILING(Severity.WARNING, 120_000),
+    MANAGER_DISK_FAILING(Severity.ERROR, 0),
     WAKE_FAILED(Severity.ERROR, 0);
 
     private final Severity severity;

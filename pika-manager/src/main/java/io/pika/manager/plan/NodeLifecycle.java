@@ -45,10 +45,13 @@ public final class NodeLifecycle {
     this.observations = observations;
   }
 
-  /** The next leadership transfer of each stopping node. */
+  /** The next leadership transfer of each node that is stopping or has a full disk. */
   public List<HandOver> transfers() {
-    return stoppingNodes().flatMap(node -> groupsOf(node.id()).filter(group -> mustTransfer(group, node.id()))
-        .flatMap(group -> transfer(group, node).stream()).limit(1)).toList();
+    return state.nodes().stream()
+        .filter(node -> (isStopping(node.id()) || isFull(node.id())) && isRunning(node.id()))
+        .flatMap(node -> groupsOf(node.id()).filter(group -> mustTransfer(group, node.id()))
+            .flatMap(group -> transfer(group, node).stream()).limit(1))
+        .toList();
   }
 
   /** Suspends the tables that stopping compute nodes write and cannot hand over. The next command wakes them elsewhere. */
@@ -94,6 +97,7 @@ public final class NodeLifecycle {
       return Optional.empty();
     }
     return followersUp(group).filter(node -> observations.status(node).isReady() && isInSync(group, node))
+        .filter(node -> isStopping(leader.id()) || observations.status(node).hasWorkingDisk())
         .min(Comparator.comparingLong(state::slotsLed)).map(state::node)
         .map(transferee -> new HandOver(group.table.id(),
             List.of(new Request.SlotSpan(range.from(), range.to())),
@@ -157,6 +161,10 @@ public final class NodeLifecycle {
 
   private boolean isUp(int node) {
     return isRunning(node) && !isStopping(node);
+  }
+
+  private boolean isFull(int node) {
+    return observations.status(node).heartbeat().getDiskFull();
   }
 
   private boolean isStopping(int node) {

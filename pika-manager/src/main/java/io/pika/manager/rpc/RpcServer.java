@@ -1,6 +1,8 @@
 package io.pika.manager.rpc;
 
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -8,6 +10,8 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.pika.core.grpc.CertificateCheck;
 import io.pika.core.grpc.RefusalCounters;
+import io.pika.core.rpc.NodeDirectoryGrpc;
+import io.pika.core.time.TimeoutClock;
 import io.pika.core.tls.ClusterTls;
 import io.pika.core.tls.ServerIdentity;
 import io.pika.manager.control.NodeReports;
@@ -15,13 +19,14 @@ import io.pika.manager.control.Term;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The gRPC server that nodes call; every call on a virtual thread of its own. */
+/** The gRPC server that nodes call; every call but the heartbeats on a virtual thread of its own. */
 public final class RpcServer implements AutoCloseable {
   private static final int WINDOW_BYTES = 4 << 20;
   /** The largest message is a table descriptor from a backup. */
@@ -32,6 +37,9 @@ public final class RpcServer implements AutoCloseable {
   private final Server server;
   private final RefusalCounters refusals = new RefusalCounters();
   private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+  /** Virtual threads can all wait for a carrier that computes or is blocked on the disk. Each stream queues one task at most. */
+  private final ExecutorService heartbeats = Executors.newFixedThreadPool(2,
+      Thread.ofPlatform().daemon().name("heartbeats").factory());
 
   /**
    * @param identity null: no TLS
@@ -53,12 +61,17 @@ public final class RpcServer implements AutoCloseable {
       throws IOException {
     NodeDirectoryService directory = new NodeDirectoryService(terms, rival,
         new NodeDirectoryService.Beat(options.heartbeat(), options.silence()), options.secret());
-    server = builder(options).executor(calls)
+    server = builder(options).executor(Runnable::run).callExecutor(this::executorOf)
         .intercept(new ManagerRules(options.secret(), directory::term, refusals).check())
         .addService(directory)
         .addService(new UsageService(terms))
         .addService(new KeyService(directory::term))
         .build().start();
+  }
+
+  private Executor executorOf(ServerCall<?, ?> call, Metadata unused) {
+    return call.getMethodDescriptor().getFullMethodName()
+        .equals(NodeDirectoryGrpc.getHeartbeatMethod().getFullMethodName()) ? heartbeats : calls;
   }
 
   static NettyServerBuilder builder(Options options) throws IOException {
@@ -76,7 +89,9 @@ public final class RpcServer implements AutoCloseable {
         .maxInboundMessageSize(MAX_MESSAGE_BYTES).maxInboundMetadataSize(MAX_METADATA_BYTES)
         .maxConcurrentCallsPerConnection(MAX_CALLS_A_CONNECTION).permitKeepAliveTime(1, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true).keepAliveTime(10, TimeUnit.SECONDS)
-        .keepAliveTimeout(10, TimeUnit.SECONDS).handshakeTimeout(10, TimeUnit.SECONDS);
+        // A closed connection would make a starved node look dead.
+        .keepAliveTimeout(TimeoutClock.MAX_EXTENSION.toSeconds(), TimeUnit.SECONDS)
+        .handshakeTimeout(10, TimeUnit.SECONDS);
   }
 
   public MeterBinder metrics() {
@@ -96,5 +111,6 @@ public final class RpcServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     calls.shutdownNow();
+    heartbeats.shutdownNow();
   }
 }

@@ -38,6 +38,9 @@ public final class ScalingRounds {
 
   /** Call it once per {@link #INTERVAL}, with a monotonic time. */
   public List<Request> next(long nowMs) {
+    if (term.reports().isOverloaded()) {
+      return List.of();
+    }
     List<Request> requests = new ArrayList<>();
     Map<Integer, Tracked> updated = new HashMap<>();
     for (TableRecord table : term.state().serverless().assigned()) {

@@ -81,6 +81,8 @@ final class ServerlessSim implements AutoCloseable {
     boolean silent;
     boolean stopping;
     boolean toldToEnd;
+    int diskStalledMs;
+    boolean diskFull;
     StorageStatus storage = StorageStatus.getDefaultInstance();
 
     Node(NodeInfo info) {
@@ -378,7 +380,7 @@ final class ServerlessSim implements AutoCloseable {
 
   private void heartbeat(int id, Node node) {
     HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder().setNodeId(id).setServes(true)
-        .setStopping(node.stopping)
+        .setStopping(node.stopping).setDiskStalledMs(node.diskStalledMs).setDiskFull(node.diskFull)
         .setStartedAtMs(node.process).setMaxFeatureLevel(node.level).setAppliedVersion(topology.version());
     if (node.info.has(NodeRole.STORAGE)) {
       heartbeat.setStorage(node.storage);

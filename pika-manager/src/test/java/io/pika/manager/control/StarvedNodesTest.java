@@ -44,6 +44,16 @@ class StarvedNodesTest {
   }
 
   @Test
+  void aNodeThatStarvesElsewhereGetsItsOwnExtensionUpToTheBound() {
+    reports.heard(NODE, HeartbeatRequest.newBuilder().setTimeoutExtensionMs(Integer.MAX_VALUE).build());
+    reports.heard(2, HeartbeatRequest.getDefaultInstance());
+
+    assertThat(at(66_600).leaseIsOver()).isFalse();
+    assertThat(reports.of(2).leaseIsOver()).isTrue();
+    assertThat(at(66_601).leaseIsOver()).isTrue();
+  }
+
+  @Test
   void aClosedConnectionCutsTheExtensionButNotTheLease() {
     reports.heard(NODE, HeartbeatRequest.getDefaultInstance());
     extensionMs = 8_000;

@@ -27,6 +27,7 @@ final class NodeLifecycleTest implements Observations {
 
   private final ClusterState state = new ClusterState();
   private final Set<Integer> stopping = new HashSet<>();
+  private final Set<Integer> full = new HashSet<>();
   private final Set<Integer> exited = new HashSet<>();
   private final Set<Integer> lagging = new HashSet<>();
   private final Set<Integer> stale = new HashSet<>();
@@ -55,7 +56,9 @@ final class NodeLifecycleTest implements Observations {
   @Override
   public NodeStatus status(int node) {
     return new NodeStatus(
-        HeartbeatRequest.newBuilder().setServes(true).setStopping(stopping.contains(node)).build(), 0,
+        HeartbeatRequest.newBuilder().setServes(true).setStopping(stopping.contains(node))
+            .setDiskFull(full.contains(node)).build(),
+        0,
         exited.contains(node) ? NodeStatus.Contact.EXITED : NodeStatus.Contact.CURRENT);
   }
 
@@ -70,6 +73,14 @@ final class NodeLifecycleTest implements Observations {
     lagging.add(2);
     assertThat(lifecycle().transfers()).extracting(transfer -> transfer.heir().node()).containsExactly(3);
     assertThat(lifecycle().shutdownBlocker(1)).contains("the leadership transfer of slot 0 of table 7");
+  }
+
+  @Test
+  void leaderWithAFullDiskTransfersOnlyToAFollowerWithSpace() {
+    full.addAll(List.of(1, 2));
+    assertThat(lifecycle().transfers()).extracting(transfer -> transfer.heir().node()).containsExactly(3);
+    full.add(3);
+    assertThat(lifecycle().transfers()).isEmpty();
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.pika.node;
 
 import io.netty.util.internal.PlatformDependent;
+import io.pika.core.disk.DiskProbe;
+import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.Load;
 import io.pika.core.rpc.TableReplicas;
 import io.pika.core.rpc.TableSize;
@@ -34,6 +36,7 @@ public final class NodeFacts {
 
   private final @Nullable Store store;
   private final Path directory;
+  private final DiskProbe probe;
   private final Supplier<List<String>> warnings;
   private volatile @Nullable NodeServer server;
   private volatile @Nullable Supplier<List<TableReplicas>> replication;
@@ -44,11 +47,13 @@ public final class NodeFacts {
   private volatile @Nullable FileStore disk;
 
   /** @param warnings what the operator should know of certificates and roles, one sentence each; no reason to call the process unwell */
-  NodeFacts(@Nullable Store store, Path directory, Topology topology, LongSupplier heartbeatStream,
+  NodeFacts(@Nullable Store store, Path directory, DiskProbe probe, Topology topology,
+      LongSupplier heartbeatStream,
       Supplier<List<String>> warnings) {
     this.store = store;
     this.warnings = warnings;
     this.directory = directory;
+    this.probe = probe;
     this.sizes = store == null ? null : new TableSizes(store, topology, heartbeatStream, System::nanoTime);
   }
 
@@ -76,6 +81,10 @@ public final class NodeFacts {
         clients == null ? Load.getDefaultInstance() : clients.load(), counted,
         String.join("; ", Stream.concat(troubles().stream(), warnings.get().stream()).toList()),
         clients != null && followers != null);
+  }
+
+  void reportDisk(HeartbeatRequest.Builder heartbeat) {
+    heartbeat.setDiskStalledMs(probe.stalledMs()).setDiskFull(probe.isFull());
   }
 
   /** A heartbeat goes out without them. */
@@ -132,6 +141,7 @@ public final class NodeFacts {
     if (flush != null) {
       found.add(flush);
     }
+    probe.stall().ifPresent(found::add);
     long free = freeBytes();
     if (free >= 0 && free < LOW_DISK_BYTES) {
       found.add("only " + (free >> 20) + " MB are free on the disk of " + directory);

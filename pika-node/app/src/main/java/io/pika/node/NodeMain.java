@@ -1,6 +1,8 @@
 package io.pika.node;
 
 import io.netty.handler.ssl.SslContext;
+import io.pika.core.disk.DiskProbe;
+import io.pika.core.disk.LogOutput;
 import io.pika.core.model.NodeRole;
 import io.pika.core.settings.NodeMemory;
 import io.pika.core.settings.ProcessArguments;
@@ -127,6 +129,7 @@ public final class NodeMain implements AutoCloseable {
         && !RoleList.parse(settings.get(NodeSettings.ROLES)).contains(NodeRole.COMPUTE)) {
       EarlyClasses.loadLibrary();
     }
+    System.setOut(LogOutput.wrap(System.out));
     Logging.configure(settings);
     CountDownLatch stop = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
@@ -210,13 +213,15 @@ public final class NodeMain implements AutoCloseable {
     PeerTransport transport = transport(settings, certificates, end);
     TopologyCache cache = closing(TopologyCache.open(directory.resolve("topology")));
     Lease lease = new Lease(System::nanoTime);
-    NodeFacts facts = new NodeFacts(local.store, directory, topology, manager.join()::heartbeatStream,
+    NodeFacts facts = new NodeFacts(local.store, directory, closing(DiskProbe.start(directory)), topology,
+        manager.join()::heartbeatStream,
         () -> Stream.concat(certificates.troubles(clock.instant()).stream(), roles.problems().stream())
             .toList());
     ControlPlane control = closing(new ControlPlane(
         manager.join(), address(settings, listeners, roles), local.identity, topology, cache,
         local.tables, local.positions, promises, lease, facts::report,
         startedAtMs, System::nanoTime));
+    control.reporting(facts::reportDisk);
     control.ending(how -> endByOrder(how, roles, end));
     NodeAdmin admin = closing(listenForAdmin(listeners, secrets));
     if (switches.contains(DISCARD_REPLICATED)) {

@@ -25,13 +25,16 @@ public interface PeerTimer {
 
   /** Like {@link #after}, but also waits for the extension. */
   default void afterTimeout(long timeoutMs, Runnable task) {
-    after(timeoutMs, () -> {
-      long extensionMs = extensionMs();
-      if (extensionMs == 0) {
-        task.run();
-      } else {
-        after(extensionMs, task);
-      }
-    });
+    after(timeoutMs, () -> afterExtension(0, task));
+  }
+
+  /** The extension may grow while it is waited for. */
+  private void afterExtension(long waitedMs, Runnable task) {
+    long extensionMs = extensionMs();
+    if (extensionMs <= waitedMs) {
+      task.run();
+    } else {
+      after(extensionMs - waitedMs, () -> afterExtension(extensionMs, task));
+    }
   }
 }

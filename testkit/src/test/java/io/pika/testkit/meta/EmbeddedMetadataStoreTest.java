@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +89,23 @@ final class EmbeddedMetadataStoreTest extends MetadataStoreContract {
     assertThat(second.range(ALL, 0).entries()).extracting(entry -> entry.key().utf8()).containsExactly("k1");
     assertThat(second.range(ALL, 0).revision()).isEqualTo(revision + 1);
     second.close();
+  }
+
+  @Test
+  void aLeaseIsRenewedWhileAWriteWaitsForTheDisk() throws Exception {
+    FakeDisk disk = new FakeDisk();
+    try (MetadataStore stalled = open(disk)) {
+      Lease lease = stalled.grant(Duration.ofHours(1));
+      Thread writer = Thread.ofPlatform().unstarted(() -> put(stalled, "k1", 10));
+      synchronized (disk) {
+        writer.start();
+        Awaitility.await().atMost(Duration.ofMinutes(1))
+            .until(() -> writer.getState() == Thread.State.BLOCKED);
+        assertThat(CompletableFuture.supplyAsync(lease::keepAlive)).succeedsWithin(Duration.ofMinutes(1))
+            .isEqualTo(true);
+      }
+      writer.join();
+    }
   }
 
   @Test

@@ -84,6 +84,7 @@ class BusyMachineIT {
     for (String table : List.of("active", "active", "replicated", "raft")) {
       clients.add(new CountingClient(cluster, table, "counter-" + clients.size()));
     }
+    clients.add(CountingClient.acrossSlots(cluster, "default", "counter"));
     clients.forEach(CountingClient::awaitRound);
     cluster.awaitHealthyWal();
     termsBefore = raftTerms();

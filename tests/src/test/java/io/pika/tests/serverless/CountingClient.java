@@ -19,6 +19,7 @@ final class CountingClient implements AutoCloseable {
 
   private final String table;
   private final String key;
+  private final String[] increment;
   private final RespConnection connection;
   private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::run);
   private final List<String> failures = new CopyOnWriteArrayList<>();
@@ -27,6 +28,18 @@ final class CountingClient implements AutoCloseable {
   private volatile boolean closed;
 
   CountingClient(ServerlessCluster cluster, String table, String key) throws IOException {
+    this(cluster, table, key, new String[]{"INCR", key});
+  }
+
+  /** Increments in a script that also writes two keys in other slots. */
+  static CountingClient acrossSlots(ServerlessCluster cluster, String table, String key) throws IOException {
+    String script = "redis.call('INCR', KEYS[2]) redis.call('INCR', KEYS[3]) return redis.call('INCR', KEYS[1])";
+    return new CountingClient(cluster, table, key, new String[]{"EVAL", script, "3", key, "a", "b"});
+  }
+
+  private CountingClient(ServerlessCluster cluster, String table, String key, String[] increment)
+      throws IOException {
+    this.increment = increment;
     this.table = table;
     this.key = key;
     connection = cluster.connect(table);
@@ -38,10 +51,10 @@ final class CountingClient implements AutoCloseable {
     try {
       long count = -1;
       while (!closed) {
-        RespValue written = call("INCR");
+        RespValue written = call(increment);
         check(!written.isError() && (count < 0 || written.number() == count + 1), "INCR", written);
         count = written.isError() ? -1 : written.number();
-        RespValue read = call("GET");
+        RespValue read = call("GET", key);
         check(count < 0 ? !read.isError() : read.equals(RespValue.bulk(Long.toString(count))), "GET", read);
         rounds.incrementAndGet();
         Pause.millis(THINK_MS);
@@ -51,9 +64,9 @@ final class CountingClient implements AutoCloseable {
     }
   }
 
-  private RespValue call(String command) throws IOException {
+  private RespValue call(String... command) throws IOException {
     long started = System.nanoTime();
-    RespValue reply = connection.call(command, key);
+    RespValue reply = connection.call(command);
     slowestNanos.accumulateAndGet(System.nanoTime() - started, Math::max);
     return reply;
   }

@@ -40,6 +40,17 @@ public final class ComputePlanner {
     }).toList();
   }
 
+  /** The idle nodes with a working disk, or all of them if none has one. */
+  private List<Integer> spares() {
+    List<Integer> idle = idle();
+    List<Integer> working = idle.stream().filter(id -> statuses.apply(id).hasWorkingDisk()).toList();
+    return working.isEmpty() ? idle : working;
+  }
+
+  private boolean hasWorkingDisk(List<Integer> nodes) {
+    return nodes.stream().map(statuses::apply).anyMatch(NodeStatus::hasWorkingDisk);
+  }
+
   /** Includes nodes that are starting or silent. */
   public List<Integer> unassigned() {
     return nodes().filter(NodeRecord::stays).map(NodeRecord::id)
@@ -52,7 +63,7 @@ public final class ComputePlanner {
 
   /** Nodes that are merely slow stay usable: their tenant would otherwise get a second process. */
   public ComputePool pool() {
-    return new ComputePool(idle(), nodes().map(NodeRecord::id).filter(id -> {
+    return new ComputePool(spares(), nodes().map(NodeRecord::id).filter(id -> {
       NodeStatus status = statuses.apply(id);
       return status.heartbeat().getStopping() || isLost(status, Long.MAX_VALUE);
     }).toList());
@@ -60,9 +71,11 @@ public final class ComputePlanner {
 
   /** For failovers and moves, which must not choose a node that may have failed too. */
   public ComputePool healthyPool() {
-    return new ComputePool(idle(), nodes().map(NodeRecord::id).filter(id -> {
+    List<Integer> spares = spares();
+    return new ComputePool(spares, nodes().map(NodeRecord::id).filter(id -> {
       NodeStatus status = statuses.apply(id);
-      return status.heartbeat().getStopping() || status.contact() != NodeStatus.Contact.CURRENT;
+      return status.heartbeat().getStopping() || status.contact() != NodeStatus.Contact.CURRENT
+          || (!status.hasWorkingDisk() && hasWorkingDisk(spares));
     }).toList());
   }
 
@@ -85,6 +98,7 @@ public final class ComputePlanner {
       boolean leaving = evacuations.isForced(node, wallClockMs);
       boolean remove = (leaving && tables.stream().allMatch(ComputePlanner::isWaking))
           || isLost(status, timeoutMs * timeouts(id, tables, pool))
+          || (!tables.isEmpty() && status.hasFailedDisk() && hasWorkingDisk(pool.spares()))
           || stuck.stream().anyMatch(table -> table.asServerless().phase() == Phase.SUSPENDING);
       if (tables.isEmpty() && (remove || node.draining())) {
         steps.add(new Request.RemoveCompute(id));

@@ -1,5 +1,6 @@
 package io.pika.manager.plan.serverless;
 
+import io.pika.core.disk.DiskProbe;
 import io.pika.core.rpc.HeartbeatRequest;
 import io.pika.core.rpc.WalGroupStatus;
 import java.util.Optional;
@@ -37,6 +38,15 @@ public record NodeStatus(HeartbeatRequest heartbeat, long silentMs, Contact cont
   /** Whether it may be given work. */
   public boolean isReady() {
     return !hasFailed() && heartbeat.getServes() && !heartbeat.getStopping();
+  }
+
+  public boolean hasWorkingDisk() {
+    return !heartbeat.getDiskFull() && heartbeat.getDiskStalledMs() < DiskProbe.SLOW_MS;
+  }
+
+  /** Whether its work should move to a node with a working disk, if there is one. A slow disk is neither working nor failed. */
+  boolean hasFailedDisk() {
+    return heartbeat.getDiskFull() || heartbeat.getDiskStalledMs() >= DiskProbe.STALLED_MS;
   }
 
   Optional<WalGroupStatus> walGroup(int id) {

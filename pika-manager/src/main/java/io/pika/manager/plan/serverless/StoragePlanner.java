@@ -86,6 +86,16 @@ public final class StoragePlanner {
   }
 
   private boolean mustHandOver(int id) {
+    return isGone(id) || (statuses.apply(id).hasFailedDisk()
+        && state.nodes().stream().map(NodeRecord::id).anyMatch(this::isHealthy));
+  }
+
+  private boolean isHealthy(int id) {
+    return !isGone(id) && isReporting(statuses.apply(id)) && statuses.apply(id).hasWorkingDisk()
+        && storage(id).getError().isEmpty();
+  }
+
+  private boolean isGone(int id) {
     NodeRecord node = state.node(id);
     return node == null || !node.stays() || !node.has(NodeRole.STORAGE) || statuses.apply(id).hasFailed();
   }

@@ -53,7 +53,7 @@ final class Attempt {
   }
 
   private void requireBefore(long endMs) {
-    if (node.timer().nowMs() > endMs) {
+    if (node.timer().nowMs() - node.timer().extensionMs() > endMs) {
       throw new AbortException(new AbortException.Refused(TransactionErrors.TOO_SLOW));
     }
   }

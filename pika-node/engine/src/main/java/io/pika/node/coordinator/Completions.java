@@ -79,7 +79,7 @@ final class Completions {
 
     void send() {
       Table table = node.topology().table(slot.table());
-      long leftMs = deadlineMs - node.timer().nowMs();
+      long leftMs = deadlineMs + node.timer().extensionMs() - node.timer().nowMs();
       if (table == null || slot.slot() >= table.slots() || leftMs <= 0) {
         result.complete(Delivery.Unanswered.UNKNOWN);
       } else {

@@ -77,7 +77,7 @@ public final class Coordinator {
         submission.sink().reply(RouteErrors.DROPPED);
       } else if (submission.home() != null && !submission.home().isLed()) {
         submission.sink().reply(TransactionErrors.UNAVAILABLE);
-      } else if (node.timer().nowMs() >= plan.deadlineMs) {
+      } else if (node.timer().hasExpired(plan.deadlineMs)) {
         fail(unavailableSinceMs == Long.MAX_VALUE
             ? TransactionErrors.LOCK_TIMEOUT
             : TransactionErrors.UNAVAILABLE);
@@ -132,7 +132,7 @@ public final class Coordinator {
         case AbortException.Unavailable(int slot) -> {
           long nowMs = node.timer().nowMs();
           unavailableSinceMs = Math.min(unavailableSinceMs, nowMs);
-          if (nowMs - unavailableSinceMs >= submission.timeouts().leaderMs()) {
+          if (node.timer().hasExpired(unavailableSinceMs + submission.timeouts().leaderMs())) {
             fail(TransactionErrors.UNAVAILABLE);
           } else {
             restartAt(slot);

@@ -149,7 +149,7 @@ final class LockSet implements SlotReader {
   }
 
   private long limit(long timeoutMs) {
-    long leftMs = plan.deadlineMs - node.timer().nowMs();
+    long leftMs = plan.deadlineMs + node.timer().extensionMs() - node.timer().nowMs();
     if (leftMs <= 0) {
       throw new AbortException(new AbortException.Blocked(plan.slots.first()));
     }

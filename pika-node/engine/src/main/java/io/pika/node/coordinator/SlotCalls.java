@@ -22,7 +22,7 @@ record SlotCalls(Environment node, Table table, TransactionId id) {
   }
 
   Delivery await(CompletableFuture<Delivery> call, long timeoutMs) {
-    node.transport().await(call, timeoutMs);
+    waitFor(call, timeoutMs);
     return call.getNow(Delivery.Unanswered.UNKNOWN);
   }
 
@@ -34,11 +34,21 @@ record SlotCalls(Environment node, Table table, TransactionId id) {
     for (int slot : slots.stream().sorted(Comparator.comparing(this::isLocal)).toList()) {
       calls.put(slot, send(slot, messages.apply(slot), timeoutMs));
     }
-    node.transport().await(CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new)),
+    waitFor(CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new)),
         timeoutMs);
     SortedMap<Integer, Delivery> deliveries = new TreeMap<>();
     calls.forEach((slot, call) -> deliveries.put(slot, call.getNow(Delivery.Unanswered.UNKNOWN)));
     return deliveries;
+  }
+
+  /** The timer skips pauses, and its extension may grow meanwhile. */
+  private void waitFor(CompletableFuture<?> future, long timeoutMs) {
+    long deadlineMs = node.timer().nowMs() + timeoutMs;
+    long leftMs = timeoutMs;
+    do {
+      node.transport().await(future, leftMs);
+      leftMs = deadlineMs + node.timer().extensionMs() - node.timer().nowMs();
+    } while (leftMs > 0 && !future.isDone() && !Thread.currentThread().isInterrupted());
   }
 
   boolean isLocal(int slot) {

@@ -8,6 +8,7 @@ import io.pika.core.model.CrossSlot;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.time.TimeoutClock;
 import io.pika.node.engine.spi.TaskReply;
 import io.pika.node.engine.spi.Verdict;
 import io.pika.node.engine.task.SlotTask;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,6 +73,37 @@ class LockedSlotsTest {
         assertThat(client.read().number()).isEqualTo(i);
       }
     }
+  }
+
+  @Test
+  void anOverloadedNodeAdmitsAPipelineInPartsAndAnswersAllOfIt() throws IOException {
+    cluster.extensionMs = TimeoutClock.OVERLOAD_MS;
+    prepare(0);
+    RespConnection client = cluster.connect(2);
+    for (int i = 0; i < PIPELINE; i++) {
+      client.send("XADD", keyIn(0), (i + 1) + "-0", "field", "value");
+    }
+    client.flush();
+    awaitWaiting(1);
+    assertThat(cluster.forwardedInFlight(2)).isBetween(1L, 64L);
+
+    ask(0, new Message.Commit(ID));
+
+    for (int i = 1; i <= PIPELINE; i++) {
+      assertThat(client.read().text()).isEqualTo(i + "-0");
+    }
+  }
+
+  @Test
+  void aStarvedNodeWaitsForItsExtensionBeforeATransactionIsInDoubt() {
+    AtomicLong nanos = new AtomicLong();
+    var locks = cluster.executor(1).locks();
+    locks.configure(_ -> true, nanos::get, () -> 60_000);
+    prepare(0);
+
+    nanos.set(Duration.ofSeconds(60).toNanos());
+
+    assertThat(locks.inDoubt()).isEmpty();
   }
 
   @Test

@@ -26,6 +26,7 @@ import io.pika.proxy.peer.PeerOptions;
 import io.pika.proxy.peer.PeerPool;
 import io.pika.proxy.peer.PeerServer;
 import io.pika.proxy.peer.PeerStreams;
+import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.peer.PeerTransport;
 import io.pika.proxy.peer.SystemTimer;
 import io.pika.testkit.wire.RespConnection;
@@ -57,6 +58,24 @@ public final class ServedCluster implements AutoCloseable {
 
   private final PeerTransport transport = PeerTransport.start(3, "served-cluster");
   private final SystemTimer timer = new SystemTimer();
+  /** What the servers add to their timeouts. */
+  volatile long extensionMs;
+  private final PeerTimer serverTimer = new PeerTimer() {
+    @Override
+    public long nowMs() {
+      return timer.nowMs();
+    }
+
+    @Override
+    public void after(long delayMs, Runnable task) {
+      timer.after(delayMs, task);
+    }
+
+    @Override
+    public long extensionMs() {
+      return extensionMs;
+    }
+  };
   private final List<Node> nodes = new ArrayList<>();
   private final List<NodeInfo> places = new ArrayList<>();
   private final List<RespConnection> connections = new ArrayList<>();
@@ -94,7 +113,7 @@ public final class ServedCluster implements AutoCloseable {
       expirer = new Expirer(executor, Clock.systemUTC());
       server = new NodeServer(
           new ServerParts(id, settings, topology, leadership,
-              Engine.of(executor), transport, pool, timer, Clock.systemUTC(),
+              Engine.of(executor), transport, pool, serverTimer, Clock.systemUTC(),
               System::nanoTime, RANDOM, attachments));
       peers = new PeerServer(id, SECRET, PeerOptions.DEFAULTS, transport, timer, RANDOM,
           server.peerService(new PeerLeaseGrants(lease, System::nanoTime)), replication);
@@ -165,6 +184,10 @@ public final class ServedCluster implements AutoCloseable {
 
   int port(int node) {
     return nodes.get(node - 1).clients.getPort();
+  }
+
+  long forwardedInFlight(int node) {
+    return nodes.get(node - 1).pool.stats().inFlight().sum();
   }
 
   SlotExecutor executor(int node) {

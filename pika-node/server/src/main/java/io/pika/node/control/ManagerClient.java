@@ -35,6 +35,7 @@ import io.pika.core.rpc.WakeTableReply;
 import io.pika.core.rpc.WakeTableRequest;
 import io.pika.core.rpc.WatchTopologyRequest;
 import io.pika.core.settings.HostPort;
+import io.pika.core.time.TimeoutClock;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Path;
@@ -209,7 +210,7 @@ public final class ManagerClient implements AutoCloseable {
   <T> T callKeyService(Function<KeyServiceGrpc.KeyServiceBlockingStub, T> request)
       throws ManagerRefusal, ManagerUnreachable {
     return call(channel -> request.apply(KeyServiceGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)));
+        .withDeadlineAfter(deadlineMs(), TimeUnit.MILLISECONDS)));
   }
 
   /** The line for orders. Whoever opened it cancels it when it is no longer wanted. */
@@ -228,8 +229,14 @@ public final class ManagerClient implements AutoCloseable {
   }
 
   private NodeDirectoryGrpc.NodeDirectoryBlockingStub stub(Channel channel) {
-    return NodeDirectoryGrpc.newBlockingStub(channel).withDeadlineAfter(deadline.toMillis(),
+    return NodeDirectoryGrpc.newBlockingStub(channel).withDeadlineAfter(deadlineMs(),
         TimeUnit.MILLISECONDS);
+  }
+
+  /** Callers repeat a call that has timed out, which must not add to an overload. */
+  private long deadlineMs() {
+    long extensionMs = TimeoutClock.system().extensionMs();
+    return deadline.toMillis() + (extensionMs >= TimeoutClock.OVERLOAD_MS ? extensionMs / 2 : 0);
   }
 
   <T> T call(Function<Channel, T> call) throws ManagerRefusal, ManagerUnreachable {

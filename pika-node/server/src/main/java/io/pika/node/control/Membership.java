@@ -38,7 +38,7 @@ public final class Membership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
   private static final Backoff RETRY_MS = new Backoff(200, 5_000);
   private static final long SHORTEST_PATIENCE_MS = 500;
-  /** A later reply would bring a lease that has already ended. */
+  /** A longer wait would leave no time to renew the lease at another manager. */
   private static final long MAX_PATIENCE_EXTENSION_MS = 1_000;
   private static final long STOPPING_HEARTBEAT_MS = 250;
 
@@ -263,9 +263,7 @@ public final class Membership implements AutoCloseable {
     long sentAt = nanoTime.getAsLong();
     try {
       HeartbeatRequest sent = heartbeat();
-      long extensionMs = Math.min(TimeoutClock.system().extensionMs(), MAX_PATIENCE_EXTENSION_MS);
-      HeartbeatReply reply = manager.heartbeat(sent,
-          Duration.ofMillis(Math.max(SHORTEST_PATIENCE_MS, 2L * heartbeatMs) + extensionMs));
+      HeartbeatReply reply = manager.heartbeat(sent, heartbeatTimeout(sent.getTimeoutExtensionMs()));
       lease.extend(sentAt, reply.getLeaseMs(), reply.getBackedMs());
       announcedVersion = reply.getTopologyVersion();
       lifecycle.answered(sent, reply.getWaitFor());
@@ -290,6 +288,14 @@ public final class Membership implements AutoCloseable {
     }
   }
 
+  /** Under overload every reply may be late, and a new stream for each heartbeat would add to the load. */
+  private Duration heartbeatTimeout(long extensionMs) {
+    return Duration.ofMillis(Math.max(SHORTEST_PATIENCE_MS, 2L * heartbeatMs)
+        + (extensionMs >= TimeoutClock.OVERLOAD_MS
+            ? extensionMs / 2
+            : Math.min(extensionMs, MAX_PATIENCE_EXTENSION_MS)));
+  }
+
   /** Says the same thing once, not with every heartbeat, and nothing of what fails because this is closed. */
   private void report(@Nullable String message) {
     if (message != null && !message.equals(trouble) && stop.getCount() > 0) {
@@ -303,7 +309,8 @@ public final class Membership implements AutoCloseable {
     // First: what is said of replicas is by this version or a later one.
     long version = facts.durableTopologyVersion();
     NodeReport report = facts.report();
-    HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder().setMaxFeatureLevel(FeatureLevel.MAX);
+    HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder().setMaxFeatureLevel(FeatureLevel.MAX)
+        .setTimeoutExtensionMs((int) TimeoutClock.system().extensionMs());
     roleStatus.accept(heartbeat);
     lifecycle.report(heartbeat);
     String troubles = Stream.of(report.trouble(), heartbeat.getTrouble()).filter(text -> !text.isEmpty())

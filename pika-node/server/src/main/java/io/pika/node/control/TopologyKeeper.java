@@ -1,7 +1,9 @@
 package io.pika.node.control;
 
+import io.pika.core.disk.TimedWriter;
 import io.pika.core.model.Table;
 import io.pika.core.rpc.Seen;
+import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import java.io.IOException;
@@ -11,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the topology's changes and keeps them on disk. Applied first: a node whose disk is full must still learn
+ * Applies the topology's changes and keeps them on disk. Applied first: a node whose disk is full or stalled must still learn
  * who leads what; but it reports only what it would know again after a restart. Used by one thread.
  */
 final class TopologyKeeper {
@@ -23,6 +25,8 @@ final class TopologyKeeper {
   private volatile Seen seen = Seen.getDefaultInstance();
   /** The cache misses a change that could not be written: only a whole snapshot mends it. */
   private boolean behind;
+  private final TimedWriter writer = new TimedWriter("topology-writer", TimeoutClock.system());
+  private volatile boolean lastWriteFailed;
   private volatile @Nullable String trouble;
 
   TopologyKeeper(Topology topology, TopologyCache cache) {
@@ -81,23 +85,37 @@ final class TopologyKeeper {
 
   /** Writes what an earlier attempt could not. Cheap when nothing is owed. */
   void catchUp() {
-    if (behind) {
+    if (behind || lastWriteFailed) {
       write(snapshot());
     }
   }
 
   private void write(TopologyChange change) {
+    if (writer.isStalled()) {
+      behind = true;
+      return;
+    }
+    TopologyChange next = behind || lastWriteFailed || change.snapshot() || cache.wantsSnapshot()
+        ? snapshot()
+        : change;
+    long version = topology.version();
+    behind = false;
+    writer.run(() -> store(next, version));
+  }
+
+  /** On the writer's thread. */
+  private void store(TopologyChange change, long version) {
     try {
-      if (behind || change.snapshot() || cache.wantsSnapshot()) {
-        cache.replace(snapshot());
+      if (change.snapshot()) {
+        cache.replace(change);
       } else {
         cache.append(change);
       }
-      behind = false;
-      durableVersion = topology.version();
+      lastWriteFailed = false;
+      durableVersion = version;
       trouble = null;
-    } catch (IOException failure) {
-      behind = true;
+    } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+      lastWriteFailed = true;
       if (trouble == null) {
         LOG.warn("the topology could not be written to disk, will try again: {}", failure.getMessage());
       }

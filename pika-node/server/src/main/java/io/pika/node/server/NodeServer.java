@@ -117,6 +117,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -228,7 +229,7 @@ public final class NodeServer implements AutoCloseable {
         pubSub.subscriptions(),
         dispatcher(scripts), new EventLoopBatcher(parts.engine(), streaks::get),
         ServerLimits.limits(settings),
-        parts.clock(), parts.nanoTime());
+        parts.clock(), parts.nanoTime(), parts.timer());
     this.clients = new ClientServer(parts.transport().group(), context,
         settings.get(NodeSettings.TENANT_DOMAIN), admission.relays);
     this.load = new LoadMeter(statistics, parts.nanoTime());
@@ -270,7 +271,8 @@ public final class NodeServer implements AutoCloseable {
     jobs.handlers().aroundReads(CountedReads.in(executor.store()));
     executor.store().followFeatureLevel(() -> parts.topology().config().featureLevel());
     executor.listen(this::tell);
-    executor.locks().configure(this::mayBeSharded, parts.nanoTime());
+    executor.locks().configure(this::mayBeSharded, () -> TimeUnit.MILLISECONDS.toNanos(parts.timer().nowMs()),
+        parts.timer()::extensionMs);
   }
 
   private boolean mayBeSharded(int table) {

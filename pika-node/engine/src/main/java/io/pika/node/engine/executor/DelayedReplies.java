@@ -125,10 +125,7 @@ public final class DelayedReplies {
       then.settled(null);
       return;
     }
-    leadership.whenRenewed(() -> then.settled(Arrays.stream(slots)
-        .allMatch(slot -> !leadership.needsLease(table, slot) || leadership.hasLedSince(lease, table, slot))
-            ? null
-            : SlotExecutor.NO_LEASE));
+    leadership.confirm(lease, table, slots, hasLed -> then.settled(hasLed ? null : SlotExecutor.NO_LEASE));
   }
 
   /** What followers need not have is told at once, whoever shares a batch with it. */

@@ -119,7 +119,8 @@ final class LockWaits {
 
     @Override
     public final long deadlineMs() {
-      return deadlineMs;
+      // A transaction restarts after its wait, but a command fails.
+      return deadlineMs + (transaction() == null ? locks.extensionMs() : 0);
     }
 
     final void enqueue() {

@@ -53,6 +53,7 @@ public final class SlotLocks {
   private final AtomicBoolean ticking = new AtomicBoolean();
   private volatile IntPredicate sharded = _ -> false;
   private volatile LongSupplier nanoTime = System::nanoTime;
+  private volatile LongSupplier extensionMs = () -> 0;
   private volatile boolean stopped;
 
   private record Entry(long epoch, Participant participant) {}
@@ -68,12 +69,22 @@ public final class SlotLocks {
    * @param isSharded whether a table has several slots, and so may hold transaction rows whatever its current mode
    */
   public void configure(IntPredicate isSharded, LongSupplier clock) {
+    configure(isSharded, clock, () -> 0);
+  }
+
+  /** The extension gives a holder that is short of CPU time longer before its lock expires or its transaction is in doubt. */
+  public void configure(IntPredicate isSharded, LongSupplier clock, LongSupplier timeoutExtensionMs) {
+    extensionMs = timeoutExtensionMs;
     sharded = isSharded;
     nanoTime = clock;
   }
 
   public boolean isSharded(int table) {
     return sharded.test(table);
+  }
+
+  long extensionMs() {
+    return extensionMs.getAsLong();
   }
 
   long clockMs() {
@@ -200,7 +211,8 @@ public final class SlotLocks {
     Map<Slot, PreparedRow> found = new HashMap<>();
     long clockMs = clockMs();
     entries
-        .forEach((slot, entry) -> entry.participant.inDoubt(clockMs).ifPresent(row -> found.put(slot, row)));
+        .forEach((slot, entry) -> entry.participant.inDoubt(clockMs - extensionMs())
+            .ifPresent(row -> found.put(slot, row)));
     return found;
   }
 
@@ -265,7 +277,7 @@ public final class SlotLocks {
       if (holder.isEmpty() && participant.queue().size() == 0) {
         entries.remove(slot);
       }
-      return participant.expire(clockMs) ? holder : Optional.empty();
+      return participant.expire(clockMs - extensionMs()) ? holder : Optional.empty();
     } finally {
       store.locks().unlock(stripe);
     }

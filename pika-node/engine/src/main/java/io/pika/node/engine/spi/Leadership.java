@@ -1,5 +1,7 @@
 package io.pika.node.engine.spi;
 
+import java.util.function.Consumer;
+
 /** What this node leads, as its topology says. Called under slot locks, by many threads: must not block. */
 public interface Leadership {
   Verdict check(int table, int slot, long epoch);
@@ -10,14 +12,12 @@ public interface Leadership {
   /** Whether that lease has been held all the time since its number was read: what was done meanwhile, was done under it. */
   boolean holds(long lease);
 
-  /** Calls back on any thread, once the node holds a lease again or has waited for too long. Not under slot locks. */
-  default void whenRenewed(Runnable then) {
-    then.run();
-  }
-
-  /** Whether the node holds a lease now, and nobody else has led the slot since that lease's number was read. */
-  default boolean hasLedSince(long lease, int table, int slot) {
-    return holds(lease);
+  /**
+   * Waits for a renewal of the lease, and tells on any thread whether nobody else has led the slots between the reading of the lease's
+   * number and this call. False if no renewal comes in time. Not under slot locks.
+   */
+  default void confirm(long lease, int table, int[] slots, Consumer<Boolean> hasLed) {
+    hasLed.accept(holds(lease));
   }
 
   /** Whether what was done in the slot may be told only if it was done under a lease. */

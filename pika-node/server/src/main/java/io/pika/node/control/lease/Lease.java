@@ -35,6 +35,15 @@ public final class Lease {
 
   public boolean isHeld() { return endNanos - nanoTime.getAsLong() > 0; }
 
+  long nowNanos() {
+    return nanoTime.getAsLong();
+  }
+
+  /** Whether a lease ends, or has ended, after this reading of {@link #nowNanos}. */
+  boolean reaches(long nanos) {
+    return endNanos - nanos > 0;
+  }
+
   /** Of the lease that is held, or was held last; 0: there was none. */
   public long number() {
     return number;
@@ -125,7 +134,10 @@ public final class Lease {
 
   /** Lets go at once: the manager no longer knows this node. */
   public synchronized void drop() {
-    endNanos = nanoTime.getAsLong();
+    long now = nanoTime.getAsLong();
+    if (reaches(now)) {
+      endNanos = now;
+    }
     grantEndNanos = endNanos;
   }
 }

@@ -7,6 +7,8 @@ import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.engine.spi.Leadership;
 import io.pika.node.engine.spi.Verdict;
+import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,16 +78,14 @@ public final class TopologyLeadership implements Leadership {
   }
 
   @Override
-  public void whenRenewed(Runnable then) {
-    waiters.add(then);
+  public void confirm(long number, int table, int[] slots, Consumer<Boolean> hasLed) {
+    waiters.add(isRenewed -> hasLed.accept(isRenewed
+        && Arrays.stream(slots)
+            .allMatch(slot -> !needsLease(table, slot) || hasLedSince(number, table, slot))));
   }
 
   /** The manager renews the lease of a deposed leader only after that has learned of its successor, or has fenced itself. */
-  @Override
-  public boolean hasLedSince(long number, int table, int slot) {
-    if (!lease.isHeld()) {
-      return false;
-    }
+  private boolean hasLedSince(long number, int table, int slot) {
     SlotRange range = range(table, slot);
     return range != null && range.leader() == self && range.since() <= (number & VERSION_MASK)
         && isMine(table, slot, range);

@@ -36,8 +36,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
       ReplyQueue.Owner,
       Subscriber {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-  /** Requests under way at which reading stops. */
-  private static final int MAX_PENDING = 2_048;
   private static final long PAUSE_CHECK_MS = 20;
   /** What a client may send ahead while it waits, or before it has logged in. */
   private static final int WAITING_INPUT = 1 << 20;
@@ -270,7 +268,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
   private boolean mayGoOn() {
     boolean next = !paused && !streaks.isAway() && (!barrier || replies.isEmpty())
-        && replies.size() < MAX_PENDING;
+        && server.admitsMoreThan(replies.size());
     return hasOutputRoom() && (ending || next);
   }
 

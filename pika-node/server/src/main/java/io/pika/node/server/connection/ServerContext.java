@@ -1,10 +1,12 @@
 package io.pika.node.server.connection;
 
+import io.pika.core.time.TimeoutClock;
 import io.pika.node.notification.pubsub.Subscriptions;
 import io.pika.node.server.stats.SlowLog;
 import io.pika.node.server.stats.Statistics;
 import io.pika.node.server.stats.StatsBatch;
 import io.pika.node.settings.OutputLimit;
+import io.pika.proxy.peer.PeerTimer;
 import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Flag;
 import io.pika.proxy.protocol.Reply;
@@ -16,6 +18,11 @@ import java.util.function.LongSupplier;
 
 /** What all client connections share: registries, limits as the settings say now, clocks. Any thread. */
 public final class ServerContext {
+  /** Requests under way at which reading stops. */
+  private static final int MAX_PENDING = 2_048;
+  /** A request that waits in the socket has no deadline yet, so it cannot time out behind the others. */
+  private static final int MAX_PENDING_UNDER_OVERLOAD = 64;
+
   private final ClientConnections connections;
   private final Statistics statistics;
   private final SlowLog slowLog;
@@ -26,6 +33,7 @@ public final class ServerContext {
   private final EventLoopBatcher turns;
   private final LongSupplier nanoTime;
   private final Clock clock;
+  private final PeerTimer timer;
   private volatile Limits limits;
 
   /**
@@ -42,7 +50,8 @@ public final class ServerContext {
 
   public ServerContext(ClientConnections connections, Statistics statistics, SlowLog slowLog,
       InputBudget inputBudget, OutputBudget outputBudget, Subscriptions subscriptions,
-      Dispatcher dispatcher, EventLoopBatcher turns, Limits limits, Clock clock, LongSupplier nanoTime) {
+      Dispatcher dispatcher, EventLoopBatcher turns, Limits limits, Clock clock, LongSupplier nanoTime,
+      PeerTimer timer) {
     this.connections = connections;
     this.statistics = statistics;
     this.slowLog = slowLog;
@@ -54,7 +63,10 @@ public final class ServerContext {
     this.limits = limits;
     this.clock = clock;
     this.nanoTime = nanoTime;
+    this.timer = timer;
   }
+
+  boolean isOverloaded() { return timer.extensionMs() >= TimeoutClock.OVERLOAD_MS; }
 
   /** Counts a command that has been answered, and remembers it if it was slow. A hot path. */
   void observe(ClientConnection connection, PendingReply pending, Reply reply, StatsBatch tally) {

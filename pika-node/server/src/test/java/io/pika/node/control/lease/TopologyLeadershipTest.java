@@ -71,18 +71,46 @@ class TopologyLeadershipTest {
     long before = leadership.lease();
     assertThat(leadership.holds(before)).isTrue();
     nowNanos += TimeUnit.MINUTES.toNanos(1);
-    assertThat(leadership.hasLedSince(before, SHARED, 0)).isFalse();
+    CompletableFuture<Boolean> waiting = confirm(before, 0);
+    assertThat(waiting).isNotDone();
 
     lease(100);
     assertThat(leadership.holds(before)).isFalse();
-    assertThat(leadership.hasLedSince(before, SHARED, 0)).isTrue();
+    assertThat(waiting.join()).isTrue();
 
     assertThat(promises.promise(SHARED, 4, 0, 2)).isTrue();
-    assertThat(leadership.hasLedSince(before, SHARED, 0)).as("fenced").isFalse();
+    assertThat(confirm(before, 0).join()).as("fenced").isFalse();
     told(shared(2, 2, version + 1));
-    assertThat(leadership.hasLedSince(before, SHARED, 1)).as("led elsewhere").isFalse();
+    assertThat(confirm(before, 1).join()).as("led elsewhere").isFalse();
     told(shared(3, SELF, version + 1));
-    assertThat(leadership.hasLedSince(before, SHARED, 1)).as("led here again").isFalse();
+    assertThat(confirm(before, 1).join()).as("led here again").isFalse();
+  }
+
+  private CompletableFuture<Boolean> confirm(long number, int slot) {
+    CompletableFuture<Boolean> hasLed = new CompletableFuture<>();
+    leadership.confirm(number, SHARED, new int[]{slot}, hasLed::complete);
+    return hasLed;
+  }
+
+  @Test
+  void aRenewalThatArrivesTooLateToServeConfirmsOnlyWhatWaitedBeforeItsEnd() {
+    AtomicLong clock = new AtomicLong();
+    LeaseWaiters waiters = new LeaseWaiters(lease, TimeoutClock.of(clock::get));
+    CompletableFuture<Boolean> earlier = new CompletableFuture<>();
+    CompletableFuture<Boolean> later = new CompletableFuture<>();
+    waiters.add(earlier::complete);
+    long sentAt = nowNanos;
+    nowNanos += TimeUnit.SECONDS.toNanos(10);
+    waiters.add(later::complete);
+
+    lease.extend(sentAt, 6000, 2000);
+    assertThat(lease.isHeld()).isFalse();
+    assertThat(earlier).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(true);
+
+    nowNanos++;
+    lease.drop();
+    clock.set(LeaseWaiters.TIMEOUT.toNanos());
+    assertThat(later).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(false);
   }
 
   @Test
@@ -90,12 +118,12 @@ class TopologyLeadershipTest {
     AtomicLong clock = new AtomicLong();
     LeaseWaiters waiters = new LeaseWaiters(lease, TimeoutClock.of(clock::get));
     CompletableFuture<Long> timedOut = new CompletableFuture<>();
-    waiters.add(() -> timedOut.complete(clock.get()));
+    waiters.add(_ -> timedOut.complete(clock.get()));
     clock.set(LeaseWaiters.TIMEOUT.toNanos());
     assertThat(timedOut).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(clock.get());
 
     CompletableFuture<Boolean> held = new CompletableFuture<>();
-    waiters.add(() -> held.complete(lease.isHeld()));
+    waiters.add(held::complete);
     lease(100);
     assertThat(held).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(true);
   }

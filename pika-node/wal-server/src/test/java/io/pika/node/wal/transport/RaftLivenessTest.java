@@ -64,8 +64,8 @@ class RaftLivenessTest {
 
     runningMs = 10_000;
     liveness.heardLeader(LEADER, Long.MAX_VALUE);
-    assertThat(allowsPreVoteAt(40_399)).isFalse();
-    assertThat(allowsPreVoteAt(40_400)).isTrue();
+    assertThat(allowsPreVoteAt(70_399)).isFalse();
+    assertThat(allowsPreVoteAt(70_400)).isTrue();
   }
 
   @Test
@@ -79,6 +79,17 @@ class RaftLivenessTest {
     leaderIsGone = false;
     liveness.heardLeader(LEADER, 30_000);
     assertThat(allowsPreVoteAt(800)).as("it is back").isFalse();
+  }
+
+  @Test
+  void aLateReplyThatRatisHasNotNotedYetDoesNotCostTheQuorum() {
+    liveness.heardReply(CANDIDATE);
+    extensionMs = 10_000;
+    runningMs = 5_000;
+
+    liveness.heardReply(CANDIDATE);
+
+    assertThat(liveness.quorumTimeout(QUORUM_TIMEOUT)).hasMillis(5_000);
   }
 
   @Test
