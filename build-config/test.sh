@@ -72,11 +72,12 @@ delete_from_targets() {
 
 soak_usage() {
   cat <<'EOF'
-Usage: ./pika soak [SEEDS | scenarios | serverless | tiering | upgrade | full SUITE]
+Usage: ./pika soak [SEEDS | scenarios | serverless | operations | tiering | upgrade | full SUITE]
 
   ./pika soak [SEEDS]      the simulations, each with that many seeds (default 2000: an hour or two on two cores)
   ./pika soak scenarios    the long integration tests that ./pika test skips
   ./pika soak serverless   100 faults in an encrypted serverless cluster; takes -Dpika.faults=N and -Dpika.seed=N
+  ./pika soak operations   30 minutes of stalled, full and unmounted disks and pauses; needs root; takes -Dpika.minutes=N
   ./pika soak tiering      5 GB on MinIO through 500 MB of caches; needs 20 GB of disk; takes -Dpika.megabytes=N
   ./pika soak upgrade      rolling upgrades from both earlier releases under load, and a comparison of the public classes;
                            "upgrade classic", "upgrade serverless" or "upgrade api" runs one of them;
@@ -96,6 +97,7 @@ soak() {
     -h | --help) soak_usage; exit 0 ;;
     scenarios) shift; run_tests "${black_box[@]}" -Dgroups=soak "$@"; return ;;
     serverless) shift; run_tests "${black_box[@]}" -Dit.test=ServerlessHistoryIT,SeparateRolesIT,ServerlessUpIT "$@"; return ;;
+    operations) shift; soak full OperatingFaultsIT "$@"; return ;;
     tiering) shift; soak full LargeTableIT "$@"; return ;;
     full)
       [[ ${2-} == *IT* ]] || die "soak full takes the names of integration suites, such as CrashIT"
@@ -109,7 +111,7 @@ soak() {
       esac
       run_tests "${black_box[@]}" "-Dit.test=$upgrades" "$@"; return ;;
   esac
-  [[ ${1-2000} =~ ^[1-9][0-9]*$ ]] || die "soak takes scenarios, serverless, tiering, upgrade, full or a number of seeds, such as 100000"
+  [[ ${1-2000} =~ ^[1-9][0-9]*$ ]] || die "soak takes scenarios, serverless, operations, tiering, upgrade, full or a number of seeds, such as 100000"
   run_tests --quick -Dtest.compilers= "-Dtest=*SimTest,HandOverTest,RulesAgainstRedisTest,TableKeySpacePropertyTest" \
     -Dpika.rounds=100 -Dpika.acl.programs=3000 -Dpika.differential.programs=3000 -Dsurefire.failIfNoSpecifiedTests=false \
     "-Dpika.seeds=${1-2000}" "-Dpika.storage.seeds=${1-2000}"

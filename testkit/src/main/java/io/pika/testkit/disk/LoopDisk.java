@@ -39,22 +39,52 @@ public final class LoopDisk implements AutoCloseable {
         .isEmpty();
   }
 
-  /** Ends a stall. */
-  public interface Stall extends AutoCloseable {
+  /** Closing it ends the fault. */
+  public interface Fault extends AutoCloseable {
     @Override
     void close() throws IOException;
   }
 
   /** Blocks every write to this file system in the kernel. The stall also ends with this JVM, since a blocked process cannot be killed. */
-  public Stall stall() throws IOException {
+  public Fault stall() throws IOException {
     // Without the mount, fsfreeze would freeze the file system that the directory is on.
     Process shell = new ProcessBuilder("setsid", "sh", "-ec",
         "mountpoint -q disk; fsfreeze -f disk; echo frozen; read -r line || true; fsfreeze -u disk")
         .directory(directory.toFile()).redirectErrorStream(true).start();
     assertThat(shell.inputReader().readLine()).isEqualTo("frozen");
+    return endOfInput(shell);
+  }
+
+  /** Takes all free space, and keeps taking what is freed. */
+  public Fault fill() throws IOException {
+    assertThat(run("mountpoint -q disk")).isEmpty();
+    Process shell = new ProcessBuilder("bash", "-c", """
+        fallocate -l 4G disk/ballast
+        cat /dev/zero >> disk/ballast; echo full
+        while read -r -t 0.2; [ $? -gt 128 ]; do cat /dev/zero >> disk/ballast; done
+        rm disk/ballast; sync -f disk""").directory(directory.toFile())
+        .redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    assertThat(shell.inputReader().readLine()).isEqualTo("full");
+    return endOfInput(shell);
+  }
+
+  /** Leaves about this much free space. */
+  public Fault fillUpTo(long freeBytes) throws IOException {
+    assertThat(run("mountpoint -q disk; fallocate -l " + (root().toFile().getUsableSpace() - freeBytes)
+        + " disk/ballast")).isEmpty();
+    return () -> assertThat(run("rm disk/ballast")).isEmpty();
+  }
+
+  /** Leaves an empty mount point. No process may have a file open. */
+  public Fault unmount() throws IOException {
+    assertThat(run("umount disk; find disk -mindepth 1 -delete")).isEmpty();
+    return () -> assertThat(run("mount -o loop image disk")).isEmpty();
+  }
+
+  private static Fault endOfInput(Process shell) {
     return () -> {
       shell.getOutputStream().close();
-      assertThat(shell.onExit().join().exitValue()).as("exit code of fsfreeze").isZero();
+      assertThat(shell.onExit().join().exitValue()).as("exit code of the fault's script").isZero();
     };
   }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 
 /** A node's counters of replica reads and cache misses. */
-enum ReadCounter {
+public enum ReadCounter {
   ANSWERED("pika_replica_reads_total"), SERVED("pika_replica_reads_served_total"),
   HOT("pika_replica_hot_reads_total"),
   FALLBACKS("pika_replica_read_fallbacks_total"), BARRIERS("pika_read_barriers_total"),
@@ -19,7 +19,7 @@ enum ReadCounter {
     this.metric = metric;
   }
 
-  long of(Member node) {
+  public long of(Member node) {
     return Awaitility.await(metric).atMost(ServerlessCluster.TIMEOUT).pollDelay(Duration.ZERO)
         .until(() -> node.says("/metrics").lines().filter(line -> line.startsWith(metric)).findFirst(),
             Optional::isPresent)

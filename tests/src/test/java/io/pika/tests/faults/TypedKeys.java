@@ -16,29 +16,32 @@ import java.util.stream.Stream;
  * Keys of every type that lie together: random changes that are never refused and always answered alike, and what the
  * keys hold as one text. Each key has its type for good.
  */
-final class TypedKeys {
+public final class TypedKeys {
   /** What a node says that does not reach a slot's leader. */
-  private static final List<String> UNAVAILABLE = List.of("CLUSTERDOWN", "IOERR", "TRYAGAIN");
+  private static final List<String> UNAVAILABLE = List.of("CLUSTERDOWN", "IOERR", "TRYAGAIN", "MISCONF",
+      "NOREPLICAS",
+      "ERR the table's data cannot be read");
   private static final int NAMES = 40;
   /** Three long names make a packed collection too large for its entry. */
   private static final int LONG_NAME_EVERY = 8;
   private static final String PADDING = "x".repeat(1100);
-  private static final List<String> SUFFIXES = List.of("h1", "h2", "s1", "s2", "z1", "z2", "l1", "l2", "x1",
-      "b1");
+  private static final List<String> SUFFIXES = List.of("h1", "h2", "s1", "s2", "z1", "z2", "l1", "l2", "t1",
+      "t2",
+      "n1", "p1", "g1", "x1", "b1");
 
   private final String tag;
   private final Random random;
   private final boolean transactions;
   private long streamId;
 
-  TypedKeys(String tag, Random random) {
+  public TypedKeys(String tag, Random random) {
     this.tag = tag;
     this.random = random;
     this.transactions = isServed("MULTI");
   }
 
   /** One command, or a transaction; answered commands of a type that is not served are not made. */
-  List<String[]> change() {
+  public List<String[]> change() {
     if (transactions && random.nextInt(6) == 0) {
       List<String[]> commands = new ArrayList<>();
       commands.add(new String[]{"MULTI"});
@@ -68,12 +71,13 @@ final class TypedKeys {
   }
 
   private String anyCommand() {
-    return switch (random.nextInt(6)) {
+    return switch (random.nextInt(7)) {
       case 0 -> hashes();
       case 1 -> sets();
       case 2 -> sortedSets();
       case 3 -> lists();
       case 4 -> streamsAndStrings();
+      case 5 -> scalarsAndPlaces();
       default -> anyType();
     };
   }
@@ -137,6 +141,16 @@ final class TypedKeys {
     };
   }
 
+  private String scalarsAndPlaces() {
+    return switch (random.nextInt(6)) {
+      case 0 -> "APPEND " + key("t") + " " + name();
+      case 1 -> "INCRBY " + tag + "n1 " + random.nextInt(100);
+      case 2 -> "PFADD " + tag + "p1" + names(3);
+      case 3 -> "GEOADD " + tag + "g1 " + random.nextInt(170) + " " + random.nextInt(80) + " " + name();
+      default -> "SET " + key("t") + " " + name();
+    };
+  }
+
   private String anyType() {
     String type = List.of("h", "s", "z", "l").get(random.nextInt(4));
     return switch (random.nextInt(5)) {
@@ -186,20 +200,21 @@ final class TypedKeys {
    *
    * @throws IOException it cannot be read now: a node that was killed is not back yet
    */
-  String content(RespConnection client) throws IOException {
+  public String content(RespConnection client) throws IOException {
     StringBuilder text = new StringBuilder();
     for (String suffix : SUFFIXES) {
       String key = tag + suffix;
       text.append(suffix).append(switch (suffix.charAt(0)) {
         case 'h' -> pairsInOrder(read(client, "HGETALL", key)) + read(client, "HLEN", key);
         case 's' -> inOrder(read(client, "SMEMBERS", key)) + read(client, "SCARD", key);
-        case 'z' ->
+        case 'z', 'g' ->
           read(client, "ZRANGE", key, "0", "-1", "WITHSCORES").toString() + read(client, "ZCARD", key)
               + read(client, "ZRANK", key, "m1");
         case 'l' -> read(client, "LRANGE", key, "0", "-1").toString() + read(client, "LLEN", key);
         case 'x' -> read(client, "XRANGE", key, "-", "+").toString() + read(client, "XLEN", key);
-        default -> read(client, "GET", key).toString();
-      }).append('\n');
+        case 'p' -> read(client, "PFCOUNT", key).toString();
+        default -> withHash(read(client, "GET", key));
+      }).append(read(client, "TTL", key) instanceof RespValue.Int(long ttl) && ttl > 0 ? " expires\n" : "\n");
     }
     return text.toString();
   }
@@ -210,6 +225,11 @@ final class TypedKeys {
       throw new IOException(answer.text());
     }
     return answer;
+  }
+
+  /** The text of a long value shows only its start. */
+  private static String withHash(RespValue value) {
+    return value + " #" + value.hashCode();
   }
 
   private static String inOrder(RespValue items) {

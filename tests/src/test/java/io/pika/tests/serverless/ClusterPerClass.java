@@ -55,7 +55,7 @@ public final class ClusterPerClass implements AfterEachCallback, AfterAllCallbac
     copyLogs(processes, test);
   }
 
-  static void copyLogs(TestCluster processes, String test) throws IOException {
+  public static void copyLogs(TestCluster processes, String test) throws IOException {
     Path saved = Files.createDirectories(Path.of("target/serverless-logs", test));
     for (Member member : Stream.concat(processes.managers().stream(), processes.nodes().stream()).toList()) {
       Path log = member.dir().resolveSibling(member.name() + ".log");
