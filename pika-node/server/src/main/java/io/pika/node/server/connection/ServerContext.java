@@ -66,7 +66,11 @@ public final class ServerContext {
     this.timer = timer;
   }
 
-  boolean isOverloaded() { return timer.extensionMs() >= TimeoutClock.OVERLOAD_MS; }
+  /** Whether a connection with this many unanswered requests may dispatch another. A hot path. */
+  boolean admitsMoreThan(int pending) {
+    return pending < MAX_PENDING_UNDER_OVERLOAD
+        || (pending < MAX_PENDING && timer.extensionMs() < TimeoutClock.OVERLOAD_MS);
+  }
 
   /** Counts a command that has been answered, and remembers it if it was slow. A hot path. */
   void observe(ClientConnection connection, PendingReply pending, Reply reply, StatsBatch tally) {
