@@ -103,9 +103,12 @@ public final class Recorder implements AutoCloseable {
   public void look() {
     Term term = terms.get();
     if (term == null) {
-      lookedAt = null;
-      last = null;
-      serverless = null;
+      // After a pause, the same term continues as soon as its lease is renewed.
+      if (lookedAt != null && lookedAt.controller().isStopped()) {
+        lookedAt = null;
+        last = null;
+        serverless = null;
+      }
       alerts = List.of();
       return;
     }

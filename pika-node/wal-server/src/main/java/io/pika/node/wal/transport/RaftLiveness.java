@@ -23,6 +23,7 @@ final class RaftLiveness {
   static final Duration LEADER_TIMEOUT = Duration.ofMillis(400);
   /** A refused connection takes less. Below the time for which a candidate waits for votes. */
   private static final long PROBE_WAIT_MS = 200;
+  private static final long MAX_FOLLOWER_EXTENSION_NANOS = Duration.ofMillis(1500).toNanos();
 
   private final TimeoutClock clock;
   private final LongSupplier nanoTime;
@@ -110,6 +111,11 @@ final class RaftLiveness {
       }
     }
     return Duration.ofNanos(nanos);
+  }
+
+  /** A follower sleeps through its whole timeout, which must end before a commit's does, even if the starvation ends meanwhile. */
+  Duration maxFollowerTimeout(Duration timeout) {
+    return timeout.plusNanos(Math.min(clock.extensionNanos() / 4, MAX_FOLLOWER_EXTENSION_NANOS));
   }
 
   /** Spreads the campaigns of starved members, each of which starts several threads, and gives their votes time to arrive. */

@@ -51,10 +51,17 @@ final class RatisTimeouts implements DivisionProperties {
   @Override
   public TimeDuration maxRpcTimeout() {
     Duration timeout = Duration.ofMillis(configured.maxRpcTimeoutMs());
-    Duration extended = division.getInfo().isLeader()
-        ? liveness.quorumTimeout(timeout)
-        : liveness.maxElectionTimeout(timeout);
+    Duration extended = extend(timeout);
     return TimeDuration.valueOf(Math.min(extended.toMillis(), Integer.MAX_VALUE / 2), TimeUnit.MILLISECONDS);
+  }
+
+  private Duration extend(Duration timeout) {
+    if (division.getInfo().isLeader()) {
+      return liveness.quorumTimeout(timeout);
+    }
+    return division.getInfo().isCandidate()
+        ? liveness.maxElectionTimeout(timeout)
+        : liveness.maxFollowerTimeout(timeout);
   }
 
   @Override

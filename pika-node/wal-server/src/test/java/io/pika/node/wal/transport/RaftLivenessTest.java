@@ -82,6 +82,13 @@ class RaftLivenessTest {
   }
 
   @Test
+  void aStarvedFollowerStillLooksForItsLeaderWithinSeconds() {
+    extensionMs = 60_000;
+
+    assertThat(liveness.maxFollowerTimeout(QUORUM_TIMEOUT)).hasMillis(2_500);
+  }
+
+  @Test
   void aLateReplyThatRatisHasNotNotedYetDoesNotCostTheQuorum() {
     liveness.heardReply(CANDIDATE);
     extensionMs = 10_000;
