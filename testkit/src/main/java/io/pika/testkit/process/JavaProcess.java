@@ -119,6 +119,11 @@ public final class JavaProcess implements AutoCloseable {
     Signals.goOn(process);
   }
 
+  /** SIGQUIT: the JVM writes its threads' stacks to the log. */
+  public void dumpThreads() {
+    Signals.send("-QUIT", process);
+  }
+
   /** SIGTERM, and waits until it has ended by itself; the exit code. */
   public int terminate() {
     return terminate(END);

@@ -32,7 +32,7 @@ public final class Signals {
     send("-CONT", process);
   }
 
-  private static void send(String signal, Process process) {
+  static void send(String signal, Process process) {
     try {
       int exitCode = new ProcessBuilder("kill", signal, Long.toString(process.pid())).inheritIO().start()
           .waitFor();

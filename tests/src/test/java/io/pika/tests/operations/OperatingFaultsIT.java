@@ -72,12 +72,15 @@ class OperatingFaultsIT {
           clients.add(new ModelClient(disks, table, new Random(random.nextLong()), model.connect()));
         }
         soak();
+      } catch (ConditionTimeoutException stuck) {
+        disks.members().stream().filter(Member::isAlive).forEach(member -> member.process().dumpThreads());
+        Pause.millis(2000);
+        throw stuck;
       }
     } finally {
       for (ModelClient client : clients) {
         client.close();
       }
-      Files.write(Path.of("target/operating-faults.md"), report);
     }
     assertThat(unmet).as("what must hold during a fault").isEmpty();
   }
@@ -191,5 +194,10 @@ class OperatingFaultsIT {
   private void note(String line) {
     System.out.println(Instant.now() + " " + line);
     report.add(line);
+    try {
+      Files.write(Path.of("target/operating-faults.md"), report);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 }

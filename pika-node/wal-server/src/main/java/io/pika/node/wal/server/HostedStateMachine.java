@@ -56,7 +56,7 @@ public abstract class HostedStateMachine extends BaseStateMachine {
     try {
       Optional<WalSnapshot> found = snapshots.readLatest();
       WalSnapshot snapshot = found.orElse(WalSnapshot.getDefaultInstance());
-      restore(snapshot, snapshots.directory(snapshot.getIndex()));
+      restoreOrFail(snapshot);
       if (found.isPresent()) {
         latest = snapshots.describe(snapshot);
         setLastAppliedTermIndex(TermIndex.valueOf(snapshot.getTerm(), snapshot.getIndex()));
@@ -65,6 +65,18 @@ public abstract class HostedStateMachine extends BaseStateMachine {
     } catch (IOException error) {
       failure = error;
       throw error;
+    }
+  }
+
+  /** After an install, this runs on Ratis's apply thread, which an exception can leave spinning. */
+  private void restoreOrFail(WalSnapshot snapshot) throws IOException {
+    try {
+      restore(snapshot, snapshots.directory(snapshot.getIndex()));
+    } catch (IOException error) {
+      if (phase != LifeCycle.State.PAUSED) {
+        throw error;
+      }
+      fail(error);
     }
   }
 

@@ -96,6 +96,7 @@ final class WalStateMachine extends HostedStateMachine {
     return WalFormat.decodeEntry(entry.getStateMachineLogEntry().getLogData().toByteArray());
   }
 
+  /** Never throws: if that happens while the member closes, Ratis's apply thread spins, and the close never returns. */
   @Override
   public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
@@ -106,7 +107,7 @@ final class WalStateMachine extends HostedStateMachine {
       return CompletableFuture.completedFuture(new Replies(replies));
     } catch (IOException | RuntimeException error) {
       fail(error);
-      throw new IllegalStateException("cannot apply WAL entry " + entry.getIndex(), error);
+      return CompletableFuture.failedFuture(error);
     }
   }
 

@@ -11,11 +11,16 @@ import io.pika.core.model.WalGroup;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.wal.Wal;
 import io.pika.node.wal.disk.MemberDirectory;
+import io.pika.node.wal.state.MemberId;
+import io.pika.node.wal.transport.RaftTransport;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -104,6 +109,33 @@ class DiskFaultsTest {
       }
       cluster.awaitCaughtUp(stalled);
       table.verify();
+    }
+  }
+
+  @Test
+  void aMemberClosesAlthoughAnEntryFailsToApplyMeanwhile() throws Exception {
+    try (WalCluster cluster = new WalCluster(root, WalCluster.PLAIN);
+        RaftTransport transport = new RaftTransport(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), cluster.topology, WalCluster.PLAIN)) {
+      RaftMember member = new RaftMember(new MemberDirectory(root.resolve("wal"), 1, MemberId.founder(1)),
+          List.of(1), transport);
+      eventually(() -> assertThat(member.isLeader()).isTrue());
+      FutureTask<Boolean> closed = new FutureTask<>(() -> {
+        member.close();
+        return true;
+      });
+      // The monitor holds up the apply thread.
+      synchronized (member.machine()) {
+        long before = member.commitIndex();
+        var _ = member.propose(List.of());
+        eventually(() -> assertThat(member.commitIndex()).isGreaterThan(before));
+        member.machine().fail(new IOException("No space left on device"));
+        Thread.ofPlatform().daemon().start(closed);
+        eventually(() -> assertThat(Thread.getAllStackTraces().values().stream().flatMap(Arrays::stream))
+            .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin")));
+      }
+
+      assertThat(closed).succeedsWithin(Duration.ofMinutes(1));
     }
   }
 
