@@ -14,58 +14,58 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The links of a {@link TestCluster}: a {@link FaultProxy} between each two nodes, one for each that connects, and between each node
- * and each manager. Clients of the tests connect to the processes themselves and reach them whatever is cut.
+ * The links of a {@link TestCluster}: a {@link FaultProxy} between each two nodes, and between each node and each manager, one for
+ * each side that connects. Clients of the tests connect to the processes themselves and reach them whatever is cut.
  *
- * <p>Nodes tell each other their host's name, and each has a file of its own that says what address a name has:
- * 127.1.<i>who connects</i>.<i>to whom</i>, where the proxy listens.
+ * <p>Nodes tell the others their host's name, and each process has a file of its own that says what address a name has:
+ * 127.1.<i>who connects</i>.<i>to whom</i>, or 127.2 for a manager, where the proxy listens.
  */
 public final class ClusterNetwork implements AutoCloseable {
-  /** The number of the managers' hosts file. It names no node, and keeps their lookups from the system's resolver. */
-  static final int MANAGERS = 0;
-
   private final List<Link> links = new ArrayList<>();
 
   /** @param from who connects */
   private record Link(Member from, Member to, FaultProxy proxy) {}
 
-  /** What a node's JVM needs to know. Before the node is made. */
-  static String hostsArgument(Path dir, int node) {
-    return "-Djdk.net.hosts.file=" + hostsFile(dir, node);
+  /** What a member's JVM needs to know. Before the member is made. */
+  static String hostsArgument(Path dir, String member) {
+    return "-Djdk.net.hosts.file=" + hostsFile(dir, member);
   }
 
-  private static Path hostsFile(Path dir, int node) {
-    return dir.resolve("hosts-" + node);
+  private static Path hostsFile(Path dir, String member) {
+    return dir.resolve("hosts-" + member);
   }
 
   private static String host(int node) {
     return "node-" + node + ".test";
   }
 
-  private static String address(int from, int to) {
-    return "127.1." + from + "." + to;
-  }
-
   /** Puts itself between processes that do not run yet. */
   ClusterNetwork(Path dir, List<Member> managers, List<Member> nodes) {
-    write(hostsFile(dir, MANAGERS), List.of("127.0.0.1 localhost " + ownHost()));
+    for (int from = 1; from <= managers.size(); from++) {
+      linkToNodes(dir, managers.get(from - 1), "127.2." + from + ".", nodes);
+    }
     for (int from = 1; from <= nodes.size(); from++) {
       Member node = nodes.get(from - 1);
       node.set("advertise-host", host(from));
-      List<String> hosts = new ArrayList<>(List.of("127.0.0.1 localhost " + ownHost()));
-      for (int to = 1; to <= nodes.size(); to++) {
-        hosts.add((from == to ? "127.0.0.1" : address(from, to)) + " " + host(to));
-        if (from != to) {
-          for (int port : nodes.get(to - 1).internalPorts()) {
-            links.add(new Link(node, nodes.get(to - 1),
-                FaultProxy.between(new InetSocketAddress(address(from, to), port), port)));
-          }
-        }
-      }
-      write(hostsFile(dir, from), hosts);
+      linkToNodes(dir, node, "127.1." + from + ".", nodes);
       node.set("manager", managers.stream().map(manager -> "127.0.0.1:" + link(node, manager))
           .collect(Collectors.joining(",")));
     }
+  }
+
+  private void linkToNodes(Path dir, Member from, String subnet, List<Member> nodes) {
+    List<String> hosts = new ArrayList<>(List.of("127.0.0.1 localhost " + ownHost()));
+    for (int number = 1; number <= nodes.size(); number++) {
+      Member to = nodes.get(number - 1);
+      hosts.add((from == to ? "127.0.0.1" : subnet + number) + " " + host(number));
+      if (from != to) {
+        for (int port : to.internalPorts()) {
+          links.add(
+              new Link(from, to, FaultProxy.between(new InetSocketAddress(subnet + number, port), port)));
+        }
+      }
+    }
+    write(hostsFile(dir, from.name()), hosts);
   }
 
   private int link(Member node, Member manager) {

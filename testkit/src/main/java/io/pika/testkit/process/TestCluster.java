@@ -196,7 +196,7 @@ public final class TestCluster implements AutoCloseable {
       jvm.add("-Xmx" + managerHeapMb + "m");
       jvm.addAll(startCaches().arguments(MANAGER));
       if (breakable) {
-        jvm.add(ClusterNetwork.hostsArgument(dir, ClusterNetwork.MANAGERS));
+        jvm.add(ClusterNetwork.hostsArgument(dir, name));
       }
       return new Member(name, MANAGER, dir.resolve(name), jvm, settings,
           URI.create("http://127.0.0.1:" + rest + "/ready"));
@@ -216,7 +216,7 @@ public final class TestCluster implements AutoCloseable {
       settings.putAll(nodeSettings);
       List<String> jvm = nodeJvmArguments(number);
       if (breakable) {
-        jvm.add(ClusterNetwork.hostsArgument(dir, number));
+        jvm.add(ClusterNetwork.hostsArgument(dir, name));
       }
       return new Member(name, NODE, dir.resolve(name), jvm, settings,
           URI.create("http://127.0.0.1:" + admin + "/ready"));
