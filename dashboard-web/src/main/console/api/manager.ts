@@ -79,8 +79,8 @@ export const tables = {
 
 export const serverless = {
   status: () => get<ServerlessStatus>('/serverless'),
-  walRecovery: (group: number) => get<WalRecovery>(`/wal-groups/${group}/recovery`),
-  recoverWal: (group: number) => post<WalRecovery>(`/wal-groups/${group}/recovery`),
+  walRecovery: (group: number) => get<WalRecovery>(`/wal-groups${path(group)}/recovery`),
+  recoverWal: (group: number) => post<WalRecovery>(`/wal-groups${path(group)}/recovery`),
   acceptObjectStore: () => post<{ changed: boolean }>('/object-store/accept'),
   suspend: (table: string) => post<Activation>(`/tables${path(table)}/suspend`, undefined, WAIT),
   wake: (table: string) => post<Activation>(`/tables${path(table)}/wake`, undefined, WAIT),
