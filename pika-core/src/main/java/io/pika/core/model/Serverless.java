@@ -9,11 +9,18 @@ import io.pika.core.bytes.Bytes;
  * @param walGroup id of the {@link WalGroup} that holds its log; never changes
  * @param suspendAfterMs idle time before it is suspended; 0: never
  * @param retentionMs how far back a branch can start; 0: only at the present
+ * @param historyFromMs no branch starts before this time, so a storage server may delete older history while the object store is too full
+ *     to record that; 0 until then. Never decreases
  */
 public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Activation activation,
-    long retentionMs, ComputeLayout layout, Scaling scaling) {
+    long retentionMs, ComputeLayout layout, Scaling scaling, long historyFromMs) {
   public static final int MAX_SLOTS = 1024;
   public static final long DEFAULT_RETENTION_MS = 24 * 3_600_000L;
+
+  public Serverless(int walGroup, Storage storage, long suspendAfterMs, Activation activation,
+      long retentionMs, ComputeLayout layout, Scaling scaling) {
+    this(walGroup, storage, suspendAfterMs, activation, retentionMs, layout, scaling, 0);
+  }
 
   /** With one writer and no readers. */
   public Serverless(int walGroup, Storage storage, long suspendAfterMs, Activation activation,
@@ -66,26 +73,36 @@ public record Serverless(int walGroup, Storage storage, long suspendAfterMs, Act
   }
 
   public Serverless with(Activation changed) {
-    return new Serverless(walGroup, storage, suspendAfterMs, changed, retentionMs, layout, scaling);
+    return new Serverless(walGroup, storage, suspendAfterMs, changed, retentionMs, layout, scaling,
+        historyFromMs);
   }
 
   public Serverless with(Storage changed) {
-    return new Serverless(walGroup, changed, suspendAfterMs, activation, retentionMs, layout, scaling);
+    return new Serverless(walGroup, changed, suspendAfterMs, activation, retentionMs, layout, scaling,
+        historyFromMs);
   }
 
   public Serverless with(ComputeLayout changed) {
-    return new Serverless(walGroup, storage, suspendAfterMs, activation, retentionMs, changed, scaling);
+    return new Serverless(walGroup, storage, suspendAfterMs, activation, retentionMs, changed, scaling,
+        historyFromMs);
   }
 
   public Serverless with(Scaling changed) {
-    return new Serverless(walGroup, storage, suspendAfterMs, activation, retentionMs, layout, changed);
+    return new Serverless(walGroup, storage, suspendAfterMs, activation, retentionMs, layout, changed,
+        historyFromMs);
   }
 
   public Serverless withSuspendAfter(long ms) {
-    return new Serverless(walGroup, storage, ms, activation, retentionMs, layout, scaling);
+    return new Serverless(walGroup, storage, ms, activation, retentionMs, layout, scaling, historyFromMs);
   }
 
   public Serverless withRetention(long ms) {
-    return new Serverless(walGroup, storage, suspendAfterMs, activation, ms, layout, scaling);
+    return new Serverless(walGroup, storage, suspendAfterMs, activation, ms, layout, scaling, historyFromMs);
+  }
+
+  /** Ignores a time before the present one. */
+  public Serverless withHistoryFrom(long ms) {
+    return new Serverless(walGroup, storage, suspendAfterMs, activation, retentionMs, layout, scaling,
+        Math.max(historyFromMs, ms));
   }
 }

@@ -91,6 +91,7 @@ public final class ServerlessCodec {
         .setStorageGeneration(table.storage().generation()).setObjectPrefix(table.storage().prefix())
         .setSuspendAfterMs(table.suspendAfterMs()).setPhase(encode(activation.phase()))
         .setError(activation.error()).setKeys(activation.keys()).setRetentionMs(table.retentionMs())
+        .setHistoryFromMs(table.historyFromMs())
         .setIdleWaits(ByteString.copyFrom(activation.idleWaits().array())).build();
   }
 
@@ -101,7 +102,8 @@ public final class ServerlessCodec {
             entry.getKeys(), Bytes.of(entry.getIdleWaits().toByteArray())),
         entry.hasRetentionMs() ? entry.getRetentionMs() : Serverless.DEFAULT_RETENTION_MS,
         entry.hasLayout() ? LayoutCodec.decode(entry.getLayout()) : ComputeLayout.EMPTY,
-        entry.hasScaling() ? LayoutCodec.decode(entry.getScaling()) : Scaling.DEFAULT);
+        entry.hasScaling() ? LayoutCodec.decode(entry.getScaling()) : Scaling.DEFAULT,
+        entry.getHistoryFromMs());
   }
 
   private static TablePhase encode(Serverless.Phase phase) {

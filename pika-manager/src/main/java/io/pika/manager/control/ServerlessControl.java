@@ -167,6 +167,7 @@ public final class ServerlessControl {
     computeReports.forgetEndedAssignments();
     wal.plan(options.walGroups(), options.walMode()).ifPresent(steps::add);
     steps.addAll(storage.plan());
+    steps.addAll(storage.expiries());
     steps.addAll(sizer.surplus(compute.idle()));
     return steps;
   }

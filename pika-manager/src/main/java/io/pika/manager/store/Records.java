@@ -196,6 +196,9 @@ final class Records {
     if (table.retentionMs() != Serverless.DEFAULT_RETENTION_MS) {
       json.put("retention", table.retentionMs());
     }
+    if (table.historyFromMs() != 0) {
+      json.put("historyFrom", table.historyFromMs());
+    }
   }
 
   private static void write(TableDetails details, ObjectNode json) {
@@ -242,7 +245,7 @@ final class Records {
         new Activation(Phase.valueOf(text(json, "phase")), text(json, "error"), json.path("keys").asLong(),
             Bytes.of(Base64.getDecoder().decode(text(json, "waits")))),
         json.path("retention").asLong(Serverless.DEFAULT_RETENTION_MS), LayoutRecords.layout(json),
-        LayoutRecords.scaling(json));
+        LayoutRecords.scaling(json), json.path("historyFrom").asLong());
   }
 
   private static void write(SlotRange range, ArrayNode json) {

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pika.core.disk.DiskProbe;
 import io.pika.core.model.NodeRole;
+import io.pika.core.model.Serverless;
 import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.core.rpc.StorageStatus;
 import io.pika.core.rpc.TableReplicas;
+import io.pika.core.rpc.TableUpload;
 import java.time.Duration;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +62,36 @@ class FailedDisksTest {
       sim.run(1000);
       assertThat(sim.table(table).asServerless().storage().node()).isEqualTo(other);
     }
+  }
+
+  @Test
+  void historyThatExpiresInAFullStoreStaysExpiredForTheNextServer() throws Exception {
+    try (ServerlessSim sim = new ServerlessSim()) {
+      sim.startServers();
+      int table = sim.create("shop");
+      int owner = sim.table(table).asServerless().storage().node();
+      sim.node(owner).storage = asking(table, 20);
+      sim.node(owner % 3 + 1).storage = asking(table, 30);
+      sim.run(1000);
+      sim.node(owner).storage = asking(table, 10);
+      sim.node(owner % 3 + 1).storage = StorageStatus.getDefaultInstance();
+      sim.run(1000);
+
+      sim.restartManager();
+      sim.kill(owner);
+      sim.run(40_000);
+
+      Serverless published = Objects
+          .requireNonNull(Objects.requireNonNull(sim.topology.table(table)).serverless());
+      assertThat(published.storage().node()).isNotEqualTo(owner);
+      assertThat(published.historyFromMs()).isEqualTo(20);
+    }
+  }
+
+  private static StorageStatus asking(int table, long historyFromMs) {
+    return StorageStatus.newBuilder()
+        .addTables(TableUpload.newBuilder().setTable(table).setHistoryFromMs(historyFromMs))
+        .build();
   }
 
   @Test

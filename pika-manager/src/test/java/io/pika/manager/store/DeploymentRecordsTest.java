@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.Regions;
+import io.pika.core.model.Serverless;
 import io.pika.core.model.WalGroup;
 import io.pika.core.settings.HostPort;
 import io.pika.core.topology.ServerlessCodec;
@@ -46,6 +47,18 @@ class DeploymentRecordsTest {
         .containsExactly(new WalGroup(1, List.of(1, 2, 3), List.of(1), new WalGroup.Recovery(2, 1, 9)));
     assertThat(Records.config(Records.write(config))).isEqualTo(config);
     assertThat(ServerlessCodec.decode(ServerlessCodec.encode(config))).isEqualTo(config);
+  }
+
+  @Test
+  void startOfTheHistoryStaysReadable() {
+    Bytes stored = json(
+        "{'id':1,'n':'shop','s':1,'st':'READY','b':false,'p':'','at':1,'v':11,'sl':{'wal':1,'storage':1,"
+            + "'generation':1,'prefix':'p/','suspendAfter':0,'phase':'SUSPENDED','error':'','keys':0,'waits':'',"
+            + "'historyFrom':20},'r':[[0,0,3,0]],'a':{}}");
+    Serverless table = Records.table(stored).asServerless();
+    assertThat(table.historyFromMs()).isEqualTo(20);
+    assertThat(Records.write(Records.table(stored))).isEqualTo(stored);
+    assertThat(ServerlessCodec.decode(ServerlessCodec.encode(table))).isEqualTo(table);
   }
 
   @Test

@@ -85,6 +85,22 @@ public final class StoragePlanner {
     return steps;
   }
 
+  /** Grants the requests of servers that have to expire history in a full object store. */
+  public List<Request.ExpireHistory> expiries() {
+    List<Request.ExpireHistory> steps = new ArrayList<>();
+    for (int node : state.serverless().storageNodes()) {
+      for (TableUpload reported : storage(node).getTablesList()) {
+        TableRecord table = state.table(reported.getTable());
+        if (table != null && table.state() == TableState.READY && table.isServerless()
+            && table.asServerless().storage().node() == node
+            && reported.getHistoryFromMs() > table.asServerless().historyFromMs()) {
+          steps.add(new Request.ExpireHistory(table.id(), reported.getHistoryFromMs()));
+        }
+      }
+    }
+    return steps;
+  }
+
   private boolean mustHandOver(int id) {
     return isGone(id) || (statuses.apply(id).hasFailedDisk()
         && state.nodes().stream().map(NodeRecord::id).anyMatch(this::isHealthy));

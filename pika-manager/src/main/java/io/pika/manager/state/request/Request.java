@@ -142,6 +142,9 @@ public sealed interface Request {
 
   record SetRetention(int table, long retentionMs) implements OfServerless {}
 
+  /** Ends all branching from before a time, for a storage server that cannot record that in a full object store. */
+  record ExpireHistory(int table, long beforeMs) implements OfServerless {}
+
   /** Sets the bounds of a table's size, and clamps its desired size to them. */
   record SetScaling(int table, ComputeSize min, ComputeSize max) implements OfServerless {}
 

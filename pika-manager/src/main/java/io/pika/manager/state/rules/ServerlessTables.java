@@ -134,6 +134,8 @@ public final class ServerlessTables {
       case Request.SuspendTable suspend -> Activations.suspend(state, table);
       case Request.SetSuspendAfter set -> setSuspendAfter(state, table, set.suspendAfterMs());
       case Request.SetRetention set -> setRetention(state, table, set.retentionMs());
+      case Request.ExpireHistory expire ->
+        put(state, table, table.asServerless().withHistoryFrom(expire.beforeMs()));
       case Request.SetReadConsistency set -> ElasticSettings.setReadConsistency(state, table, set);
       case Request.SetScaling set -> ElasticSettings.setBounds(state, table, set);
       case Request.Resize resize -> ElasticSettings.resize(state, table, resize);

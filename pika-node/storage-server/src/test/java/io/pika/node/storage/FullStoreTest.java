@@ -3,15 +3,20 @@ package io.pika.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.stub.StreamObserver;
 import io.pika.core.model.ClusterConfig;
 import io.pika.core.model.FeatureLevel;
+import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.core.rpc.HistoryProto.BranchReply;
+import io.pika.core.rpc.HistoryProto.BranchRequest;
 import io.pika.core.rpc.HistoryProto.TableDescriptor;
 import io.pika.core.rpc.StorageStatus;
 import io.pika.core.rpc.StorageProto.Manifest;
+import io.pika.core.rpc.TableUpload;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.encryption.KeySource;
@@ -29,8 +34,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,7 +84,7 @@ class FullStoreTest {
   private void expireWithoutWrites(ManualServer server, long windowStartMs) throws StorageException {
     server.table.markSuspended(model.epoch);
     for (boolean more = true; more;) {
-      more = server.uploader.collectWithoutWrites(windowStartMs);
+      more = server.uploader.collectWithoutWrites(windowStartMs, Long.MAX_VALUE);
     }
   }
 
@@ -116,7 +123,10 @@ class FullStoreTest {
       assertThat(bystander.extent().retainedBytes()).isPositive();
 
       publish(model, remedy.equals("drop") ? TableState.DROPPING : TableState.READY, 0);
-      await(() -> status(running).getTablesCount() == 0 && bystander.extent().retainedBytes() == 0);
+      await(() -> {
+        grantExpiries(running);
+        return status(running).getTablesCount() == 0 && bystander.extent().retainedBytes() == 0;
+      });
     } finally {
       server.close();
     }
@@ -135,11 +145,25 @@ class FullStoreTest {
 
   private void publish(ModelTable of, TableState state, long retentionMs) {
     Table table = of.table(state, Phase.SUSPENDED, 1, 1);
-    Table changed = new Table(table.id(), table.name(), table.slots(), state, false, "", table.crossSlot(),
-        table.acks(), table.ranges(), 0,
-        Objects.requireNonNull(table.serverless()).withRetention(retentionMs));
+    publish(table, serverless -> serverless.withRetention(retentionMs));
+  }
+
+  private void publish(Table table, UnaryOperator<Serverless> change) {
+    Table changed = new Table(table.id(), table.name(), table.slots(), table.state(), false, "",
+        table.crossSlot(),
+        table.acks(), table.ranges(), 0, change.apply(Objects.requireNonNull(table.serverless())));
     topology.apply(
         new TopologyChange(topology.version() + 1, false, List.of(), List.of(changed), List.of(), List.of()));
+  }
+
+  /** Does the manager's part. */
+  private void grantExpiries(StorageServer server) {
+    for (TableUpload reported : status(server).getTablesList()) {
+      if (reported.getHistoryFromMs() > 0) {
+        publish(Objects.requireNonNull(topology.table(reported.getTable())),
+            serverless -> serverless.withHistoryFrom(reported.getHistoryFromMs()));
+      }
+    }
   }
 
   private static StorageStatus status(StorageServer server) {
@@ -170,19 +194,68 @@ class FullStoreTest {
   }
 
   @Test
-  void manifestThatADelayedPutRecreatesIsNotOfferedToBranches() throws Exception {
+  void nothingIsDeletedBeyondWhatTheManagerHasRecorded() throws Exception {
     writeAt(10, 20, 30);
+    fillUntil(0);
     ManualServer server = server(model);
-    Manifests manifests = new Manifests(server.blocks, "t1/");
-    Manifest expiring = manifests.atTime(server.table.fetchManifest(), 15);
-    expireWithoutWrites(server, 25);
+    server.table.markSuspended(model.epoch);
+    List<String> objects = store.keysEndingIn("");
 
+    assertThat(server.uploader.collectWithoutWrites(35, 0)).isFalse();
+    assertThat(store.keysEndingIn("")).isEqualTo(objects);
+    assertThat(server.uploader.requestedHistoryFromMs()).isEqualTo(30);
+
+    assertThat(server.uploader.collectWithoutWrites(35, 20)).isTrue();
+    assertThat(store.keysEndingIn(".delta")).hasSize(1);
+    assertThat(server.uploader.requestedHistoryFromMs()).isEqualTo(30);
+
+    assertThat(server.uploader.collectWithoutWrites(35, 30)).isTrue();
+    assertThat(server.uploader.requestedHistoryFromMs()).isZero();
+    assertOnlyTheHeadIsLeft();
+  }
+
+  @Test
+  void successorRefusesABranchFromAManifestThatADelayedPutHasRecreated() throws Exception {
+    writeAt(10, 20, 30);
+    ManualServer replaced = server(model);
+    Manifests manifests = new Manifests(replaced.blocks, "t1/");
+    Manifest expiring = manifests.atTime(replaced.table.fetchManifest(), 15);
+    replaced.table.markSuspended(model.epoch);
+    replaced.uploader.collectWithoutWrites(25, 20);
     manifests.archive(expiring);
 
-    try (var source = server.table.snapshot()) {
-      assertThat(source.manifest().getHistoryFromMs()).isEqualTo(20);
-      assertThatThrownBy(() -> manifests.atTime(source.manifest(), 15)).isInstanceOf(StorageException.class);
+    publish(model.table(TableState.READY, Phase.SUSPENDED, 1, 2),
+        serverless -> serverless.withRetention(KEEP_ALL_MS).withHistoryFrom(20));
+    publish(model.branch(2, 15), TableState.CREATING, KEEP_ALL_MS);
+    try (StorageServer successor = start()) {
+      BranchReply reply = branch(successor,
+          BranchRequest.newBuilder().setSourceTable(1).setTargetTable(2).setTargetPrefix("t2/").setAtMs(15)
+              .build());
+      assertThat(reply.hasCreated()).isFalse();
+      assertThat(reply.getOutsideWindow().getFromMs()).isEqualTo(20);
     }
+    assertThat(store.list("t2/")).isEmpty();
+  }
+
+  private static BranchReply branch(StorageServer server, BranchRequest request) {
+    CompletableFuture<BranchReply> reply = new CompletableFuture<>();
+    server.history().branch(request, new StreamObserver<>() {
+      @Override
+      public void onNext(BranchReply value) {
+        reply.complete(value);
+      }
+
+      @Override
+      public void onError(Throwable failure) {
+        reply.completeExceptionally(failure);
+      }
+
+      @Override
+      public void onCompleted() {
+        reply.cancel(false);
+      }
+    });
+    return reply.join();
   }
 
   @Test

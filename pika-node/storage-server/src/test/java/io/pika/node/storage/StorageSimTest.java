@@ -151,7 +151,7 @@ class StorageSimTest {
         case 10 -> store.completeDelayedPuts();
         case 11 -> branch(model, server);
         case 12, 13 -> useBranch();
-        case 14 -> server.uploader.collectWithoutWrites(server.windowStartMs);
+        case 14 -> server.uploader.collectWithoutWrites(server.windowStartMs, Long.MAX_VALUE);
         default -> load(new ManualServer(directory, store, model, generation));
       }
     } catch (StorageException e) {

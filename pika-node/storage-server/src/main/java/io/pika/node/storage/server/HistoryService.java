@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.StreamObserver;
+import io.pika.core.model.Serverless;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.core.rpc.HistoryProto.BranchReply;
@@ -108,8 +109,9 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
           Window.newBuilder().setFromMs(head.getHistoryFromMs())
               .setToMs(Math.max(head.getTimeMs(), head.getOriginTimeMs())).build());
     }
-    Table source = table(request.getSourceTable());
     try (BranchSources.Source opened = sources.open(request)) {
+      // Read after the snapshot is open: an expiry in a full store either sees the snapshot, or is in this topology.
+      Table source = table(request.getSourceTable());
       Manifest head = opened.snapshot().manifest();
       return seed(target, request, prefix(source), head,
           window(source, head, request.getSourceCreatedMs(), opened.requestedAtMs()));
@@ -145,7 +147,8 @@ public final class HistoryService extends TableHistoryGrpc.TableHistoryImplBase 
   }
 
   private static Window window(Table table, Manifest head, long createdMs, long nowMs) {
-    long fromMs = Math.max(nowMs - requireNonNull(table.serverless()).retentionMs(),
+    Serverless serverless = requireNonNull(table.serverless());
+    long fromMs = Math.max(Math.max(nowMs - serverless.retentionMs(), serverless.historyFromMs()),
         Math.max(createdMs, head.getHistoryFromMs()));
     return Window.newBuilder().setFromMs(fromMs).setToMs(Math.max(fromMs, Math.max(nowMs, head.getTimeMs())))
         .setUploaded(ManifestContents.summarize(head)).build();

@@ -293,11 +293,14 @@ final class TableScheduler implements AutoCloseable {
     return pending;
   }
 
-  /** Tables with an error, then those with records to upload, the largest lag first. */
+  /** Tables that wait for the manager, then those with an error, then those with records to upload, the largest lag first. */
   List<TableUpload> lagging() {
     return workersOf(polled()).filter(worker -> !worker.isDropped()).map(TableWorker::status)
-        .filter(status -> status.getLagBytes() > 0 || !status.getError().isEmpty()).map(this::withProbeError)
-        .sorted(Comparator.comparing((TableUpload status) -> status.getError().isEmpty())
+        .filter(status -> status.getLagBytes() > 0 || !status.getError().isEmpty()
+            || status.getHistoryFromMs() > 0)
+        .map(this::withProbeError)
+        .sorted(Comparator.comparing((TableUpload status) -> status.getHistoryFromMs() == 0)
+            .thenComparing(status -> status.getError().isEmpty())
             .thenComparingLong(status -> -status.getLagBytes()))
         .toList();
   }

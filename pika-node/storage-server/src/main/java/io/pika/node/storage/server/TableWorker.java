@@ -166,7 +166,8 @@ final class TableWorker {
 
   synchronized TableUpload status() {
     return TableUpload.newBuilder().setTable(id).setLagBytes(lagBytes()).setLagMs(lag().toMillis())
-        .setError(error.isEmpty() ? readError : error).build();
+        .setError(error.isEmpty() ? readError : error).setHistoryFromMs(uploader.requestedHistoryFromMs())
+        .build();
   }
 
   /** Whether a job has run, which picks up what a previous server or process left unfinished. */
@@ -177,7 +178,7 @@ final class TableWorker {
   /** Submits the job that is due, if any. At most one is queued or running. */
   synchronized void schedule(Table table, Executor uploads) {
     submit(table, uploads, this::nextJob,
-        () -> table.state() == TableState.READY && freeSpace(windowStartMs(table)));
+        () -> table.state() == TableState.READY && freeSpace(table));
   }
 
   /** Like {@link #schedule}, but only for jobs that free space and publish no manifest. */
@@ -261,8 +262,12 @@ final class TableWorker {
     }
     return () -> {
       maintenanceOwed = true;
-      return uploader.collectWithoutWrites(windowStartMs);
+      return collectWithoutWrites(table, windowStartMs);
     };
+  }
+
+  private boolean collectWithoutWrites(Table table, long windowStartMs) throws StorageException {
+    return uploader.collectWithoutWrites(windowStartMs, requireNonNull(table.serverless()).historyFromMs());
   }
 
   /** Passes on what the topology says about the table's history. */
@@ -352,10 +357,11 @@ final class TableWorker {
   }
 
   /** The job may have failed because the store is full, so history must still expire. Returns whether more can be deleted at once. */
-  private boolean freeSpace(long windowStartMs) {
+  private boolean freeSpace(Table table) {
+    long windowStartMs = windowStartMs(table);
     return attempt(() -> uploader.collect(windowStartMs))
         .or(() -> attempt(() -> rules.mayExpireWithoutWrites() && uploader.hasExpiredHistory(windowStartMs)
-            && uploader.collectWithoutWrites(windowStartMs)))
+            && collectWithoutWrites(table, windowStartMs)))
         .orElse(false);
   }
 

@@ -40,6 +40,7 @@ final class Retention {
   private boolean collecting;
   /** Whether archived manifests were deleted that the head still counts as retained. */
   private boolean unpublished;
+  private volatile long requestedFromMs;
 
   Retention(StoredTable table, ManifestPublisher publisher, ImageJobs jobs) {
     this.table = table;
@@ -97,39 +98,39 @@ final class Retention {
     if (collecting) {
       collecting = !collect();
     }
+    requestedFromMs = 0;
+  }
+
+  /** The start of the history that {@link #advanceWithoutWrites} waits for the manager to record; 0 if it does not wait. Thread-safe. */
+  long requestedFromMs() {
+    return requestedFromMs;
   }
 
   /**
-   * Like {@link #advance}, for a store that refuses writes: deleting the archived manifests takes the place of publishing the decision.
-   * Returns whether another call can delete more.
+   * Like {@link #advance}, for a store that refuses writes. The manager records the decision instead, because a delayed PUT could recreate
+   * a deleted manifest and offer it to a branch. Returns whether another call can delete more.
+   *
+   * @param grantedFromMs the start of the history in a topology that assigns the table to this server
    */
-  boolean advanceWithoutWrites(long windowStartMs) throws StorageException {
+  boolean advanceWithoutWrites(long windowStartMs, long grantedFromMs) throws StorageException {
     if (collecting) {
       advance(windowStartMs);
       return true;
     }
     Expiry expiry = isDue(windowStartMs) ? plan(windowStartMs).orElse(null) : null;
     if (expiry == null) {
+      requestedFromMs = 0;
       return false;
     }
-    if (!expiry.manifests().isEmpty() && !hideFromBranches(expiry.manifests().getLast())) {
-      return false;
-    }
+    List<ArchivedManifest> granted = expiry.manifests().stream()
+        .takeWhile(archived -> archived.timeMs() <= grantedFromMs).toList();
+    requestedFromMs = granted.equals(expiry.manifests()) ? 0 : expiry.manifests().getLast().timeMs();
     unpublished = true;
-    for (ArchivedManifest archived : expiry.manifests()) {
+    for (ArchivedManifest archived : granted) {
       table.checkNotRetired();
       table.history.delete(archived);
     }
-    return !collect() || !expiry.manifests().isEmpty();
-  }
-
-  /** A branch opens its snapshot and then reads the mark, so either it sees the mark or this returns false. */
-  private boolean hideFromBranches(ArchivedManifest newest) {
-    ArchivedManifest before = table.expiredWithoutWrites;
-    if (before == null || before.number() < newest.number()) {
-      table.expiredWithoutWrites = newest;
-    }
-    return table.snapshots.get() == 0;
+    return !collect() || !granted.isEmpty();
   }
 
   private boolean collect() throws StorageException {

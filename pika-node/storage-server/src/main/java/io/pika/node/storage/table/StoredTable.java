@@ -11,7 +11,6 @@ import io.pika.node.storage.cache.BlockStore;
 import io.pika.node.storage.format.Block;
 import io.pika.node.storage.format.ObjectName;
 import io.pika.node.storage.format.Spool;
-import io.pika.node.storage.history.ArchivedManifest;
 import io.pika.node.storage.history.Deltas;
 import io.pika.node.storage.history.ManifestContents;
 import io.pika.node.storage.history.Manifests;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /** A table's manifests and log, as any storage server reads them during one storage generation. Thread-safe. */
 public final class StoredTable {
@@ -57,8 +55,6 @@ public final class StoredTable {
   final Manifests history;
   /** Open snapshots. History expires only while there are none. */
   final AtomicInteger snapshots = new AtomicInteger();
-  /** The newest manifest that this server has expired without publishing that. A delayed PUT may have recreated it. */
-  volatile @Nullable ArchivedManifest expiredWithoutWrites;
   private final AtomicLong pin = new AtomicLong(-1);
   private volatile long suspendedEpoch = -1;
   private final String clusterId;
@@ -114,19 +110,11 @@ public final class StoredTable {
   public Snapshot snapshot() throws StorageException {
     snapshots.incrementAndGet();
     try {
-      return new Snapshot(withUnpublishedExpiry(fetchManifest()));
+      return new Snapshot(fetchManifest());
     } catch (StorageException | RuntimeException e) {
       snapshots.decrementAndGet();
       throw e;
     }
-  }
-
-  private Manifest withUnpublishedExpiry(Manifest head) {
-    ArchivedManifest expired = expiredWithoutWrites;
-    return expired == null || expired.number() < head.getHistoryFrom()
-        ? head
-        : head.toBuilder().setHistoryFrom(expired.number() + 1)
-            .setHistoryFromMs(Math.max(head.getHistoryFromMs(), expired.timeMs())).build();
   }
 
   public Wal.Extent extent() throws StorageException {

@@ -186,12 +186,20 @@ public final class TableUploader {
     return retention.isDue(windowStartMs);
   }
 
-  /** Like {@link #collect}, but only reads and deletes. Every server must be at feature level 3. */
-  public boolean collectWithoutWrites(long windowStartMs) throws StorageException {
+  /**
+   * Like {@link #collect}, but only reads and deletes, and only before the table's {@code historyFromMs} in the topology. Every server
+   * must be at feature level 3.
+   */
+  public boolean collectWithoutWrites(long windowStartMs, long historyFromMs) throws StorageException {
     // Reading the head again stops a stale generation, as publishing would.
     publisher.reset();
     retention.observe(publisher.current());
-    return retention.advanceWithoutWrites(windowStartMs);
+    return retention.advanceWithoutWrites(windowStartMs, historyFromMs);
+  }
+
+  /** The {@code historyFromMs} with which {@link #collectWithoutWrites} could delete more; 0 if there is none. Thread-safe. */
+  public long requestedHistoryFromMs() {
+    return retention.requestedFromMs();
   }
 
   /** Deletes some objects of a dropped table, and returns true when only shared ones are left. No fold or merge may be running. */
