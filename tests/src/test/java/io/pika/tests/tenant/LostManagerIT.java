@@ -4,7 +4,6 @@ import static io.pika.testkit.process.ServerlessCluster.await;
 import static io.pika.tests.tenant.TenantCluster.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pika.testkit.process.JavaProcess;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
@@ -12,7 +11,6 @@ import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -50,7 +48,8 @@ class LostManagerIT {
     refuseOldCopy(journal, oldCopy);
     TestCluster.delete(manager.dir());
     server.launch();
-    assertThat(restore()).contains("read the backup of", "restored cluster");
+    assertThat(new MetaCommand(manager).run(0, "restore", "-", "120", "REFUSE"))
+        .contains("read the backup of", "restored cluster");
     cluster.startAll();
 
     RespConnection client = CLUSTER.connect("acme");
@@ -82,17 +81,5 @@ class LostManagerIT {
   private boolean hasBackup() {
     String id = cluster.api().get("/cluster").good().get("clusterId").asString();
     return Files.exists(cluster.objectDirectory().resolve(id + "/manager/metadata"));
-  }
-
-  private String restore() {
-    List<String> arguments = new ArrayList<>(List.of("restore", "-", "120", "REFUSE"));
-    for (String setting : List.of("dir", "rpc-port", "cluster-secret-file", "master-key-file")) {
-      arguments.addAll(List.of("--set", setting + "=" + manager.setting(setting)));
-    }
-    try (JavaProcess tool = JavaProcess.start("restore", manager.dir().resolveSibling("restore.log"),
-        "io.pika.manager.MetadataMain", List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), arguments)) {
-      assertThat(tool.awaitExit(ServerlessCluster.TIMEOUT.multipliedBy(3))).as("%s", tool.log()).isZero();
-      return tool.log();
-    }
   }
 }
