@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pika.core.rpc.StorageProto.Manifest;
 import io.pika.node.log.LogRecord;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,13 @@ class ObjectFormatTest {
     new ManualServer(directory, store, model, 2).settle();
     assertThat(store.keysEndingIn(".delta")).isEmpty();
     new ManualServer(directory, store, model, 3).assertLoadsTheModel();
+  }
+
+  @Test
+  void historyHintsKeepTheirFieldNumbers() throws Exception {
+    assertThat(Manifest.parseFrom(HexFormat.of().parseHex("d00109d80107e00101")))
+        .isEqualTo(
+            Manifest.newBuilder().setRetiredBytes(9).setExpiredBytes(7).setHistoryLimited(true).build());
   }
 
   @Test
