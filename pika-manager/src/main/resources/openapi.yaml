@@ -830,7 +830,7 @@ paths:
     post:
       summary: Create a tenant
       x-role: operator
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [name], properties: {name: {type: string, description: A lowercase DNS label}, password: {type: string}, limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [name], properties: {name: {type: string, description: A lowercase DNS label}, password: {type: string}, generatePassword: {type: boolean, default: false, description: Instead of password; the reply has it as generatedPassword}, limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}}}}}}
       responses: {"201": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tenants/{tenant}:
     parameters: [{$ref: "#/components/parameters/tenant"}]
@@ -854,9 +854,9 @@ paths:
   /api/v1/tenants/{tenant}/password:
     parameters: [{$ref: "#/components/parameters/tenant"}, {$ref: "#/components/parameters/match"}]
     put:
-      summary: Set the password with which Redis clients log in as the tenant
+      summary: Set or generate the password with which Redis clients log in as the tenant
       x-role: operator
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [password], properties: {password: {type: string}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {password: {type: string}, generatePassword: {type: boolean, default: false, description: Instead of password; the reply has it as generatedPassword}}}}}}
       responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
     delete:
       summary: Remove the password, which disables logins as the tenant
@@ -1036,6 +1036,7 @@ components:
         state: {type: string, enum: [active, deleting]}
         url: {type: string, description: For Redis clients; replace PASSWORD}
         password: {type: boolean}
+        generatedPassword: {type: string, description: Only in the reply to the request that generated it}
         tables: {type: integer}
         limits: {$ref: "#/components/schemas/TenantLimits"}
         allowList: {$ref: "#/components/schemas/AllowList"}

@@ -134,8 +134,10 @@ export const tenants = {
   page: (query: { after?: string; prefix?: string; limit?: number }) => get<{ tenants: Tenant[]; next?: string }>('/tenants', query),
   one: (tenant: string) => get<Tenant>(`/tenants${path(tenant)}`),
   create: (name: string, password?: string) => post<Tenant>('/tenants', { name, password }),
+  createWithGeneratedPassword: (name: string) => post<Tenant>('/tenants', { name, generatePassword: true }),
   change: (tenant: string, changes: { limits?: Limits; allowList?: string[] }, seen?: Seen) => put<Tenant>(`/tenants${path(tenant)}`, changes, seen),
   setPassword: (tenant: string, password: string) => put<Tenant>(`/tenants${path(tenant)}/password`, { password }),
+  generatePassword: (tenant: string) => put<Tenant>(`/tenants${path(tenant)}/password`, { generatePassword: true }),
   removePassword: (tenant: string) => remove<Tenant>(`/tenants${path(tenant)}/password`),
   remove: (tenant: string) => remove(`/tenants${path(tenant)}`, undefined, { force: true, wait: 3 }),
 };

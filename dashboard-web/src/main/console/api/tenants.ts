@@ -11,6 +11,8 @@ export interface Tenant {
   name: string;
   state: 'active' | 'deleting';
   password: boolean;
+  /** Only in the reply to the request that generated it. */
+  generatedPassword?: string;
   limits: Limits;
   allowList: string[];
   tables: number;

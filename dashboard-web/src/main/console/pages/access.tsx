@@ -9,6 +9,7 @@ import { useOrder } from '../ui/orders';
 import { Answer, Badge, Button, Card, may, Page, Quiet, Select, Text, Trouble } from '../ui/parts';
 import { Rows } from '../ui/rows';
 import { ClusterWide, useOwnTenant } from '../ui/scope';
+import { NewSecret } from '../ui/secret';
 import { who } from '../ui/who';
 import { say, t } from '../words/words';
 
@@ -101,11 +102,7 @@ function MakeToken({ onClose }: { onClose: () => void }) {
   return (
     <Dialog title={t('token.new')} onClose={onClose}>
       {made !== null ? (
-        <>
-          <p class="prose">{t('token.once')}</p>
-          <code class="secret" tabIndex={0}>{made}</code>
-          <footer><Button onClick={() => void navigator.clipboard?.writeText(made)}>{t('copy')}</Button><Button kind="main" onClick={onClose}>{t('close')}</Button></footer>
-        </>
+        <NewSecret text={t('token.once')} secret={made} onClose={onClose} />
       ) : (
         <form onSubmit={(event) => { event.preventDefault(); void make(); }}>
           <Text label={t('name')} value={name} onInput={setName} required autofocus hint={<>{t('token.nameHint')} <ClusterWide>{t('access.scopeHint')}</ClusterWide></>} />

@@ -2,13 +2,14 @@
 import { useState } from 'preact/hooks';
 import { tenants as api } from '../api/manager';
 import type { Limits, Tenant } from '../api/tenants';
-import { Confirm } from '../ui/dialog';
+import { Confirm, Dialog } from '../ui/dialog';
 import { KeyringCard } from '../ui/encryption';
 import { LimitsCard, TABLE_LIMITS } from '../ui/limits';
 import { note, useOrder } from '../ui/orders';
 import { Button, Card, Field, For, Text, Trouble } from '../ui/parts';
 import { go } from '../ui/route';
 import { ClusterWide } from '../ui/scope';
+import { NewSecret } from '../ui/secret';
 import { t } from '../words/words';
 
 interface Props {
@@ -38,6 +39,7 @@ export function TenantSettings({ tenant, onChanged }: Props) {
 function Password({ tenant, onChanged }: Props) {
   const [password, setPassword] = useState('');
   const [removing, setRemoving] = useState(false);
+  const [generating, setGenerating] = useState(false);
   const [save, order] = useOrder(() => api.setPassword(tenant.name, password), () => {
     setPassword('');
     note(t('password.changed'));
@@ -50,12 +52,30 @@ function Password({ tenant, onChanged }: Props) {
         <Trouble error={order.error} />
         <footer>
           {tenant.password && <Button onClick={() => setRemoving(true)}>{t('password.remove')}</Button>}
+          <Button onClick={() => setGenerating(true)}>{t('password.generate')}</Button>
           <Button kind="main" type="submit" busy={order.busy} disabled={!password}>{t('password.set')}</Button>
         </footer>
       </form>
       {removing && <Confirm title={t('password.remove')} text={t('tenant.noPassword')} action={t('password.remove')} order={() => api.removePassword(tenant.name)}
         onClose={() => { setRemoving(false); onChanged(); }} />}
+      {generating && <GeneratePassword name={tenant.name} onClose={() => { setGenerating(false); onChanged(); }} />}
     </Card>
+  );
+}
+
+function GeneratePassword({ name, onClose }: { name: string; onClose: () => void }) {
+  const [generated, setGenerated] = useState<string | undefined>();
+  const [generate, order] = useOrder(() => api.generatePassword(name), ({ generatedPassword }) => setGenerated(generatedPassword));
+  return (
+    <Dialog title={t('password.generate')} onClose={onClose}>
+      {generated ? <NewSecret text={t('password.once')} secret={generated} onClose={onClose} /> : (
+        <>
+          <p class="prose">{t('tenant.passwordHint')}</p>
+          <Trouble error={order.error} />
+          <footer><Button onClick={onClose}>{t('cancel')}</Button><Button kind="danger" busy={order.busy} onClick={() => void generate()}>{t('password.replace')}</Button></footer>
+        </>
+      )}
+    </Dialog>
   );
 }
 

@@ -6,9 +6,10 @@ import { DEFAULT_TENANT, limitText } from '../derive/tenants';
 import { useAsked } from '../live/asked';
 import { Dialog } from '../ui/dialog';
 import { useOrder } from '../ui/orders';
-import { Answer, Badge, Button, For, Page, Text, Trouble } from '../ui/parts';
+import { Answer, Badge, Button, For, Page, Switch, Text, Trouble } from '../ui/parts';
 import { go, Link, to } from '../ui/route';
 import { Rows } from '../ui/rows';
+import { NewSecret } from '../ui/secret';
 import { say, t } from '../words/words';
 
 const PAGE_SIZE = 50;
@@ -55,12 +56,21 @@ export function TenantBadge({ tenant }: { tenant: Tenant }) {
 function NewTenant({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
-  const [create, order] = useOrder(() => api.create(name, password || undefined), (tenant) => go(to.tenant(tenant.name)));
+  const [source, setSource] = useState<'generated' | 'chosen'>('generated');
+  const [generated, setGenerated] = useState<string | undefined>();
+  const open = () => go(to.tenant(name));
+  const [create, order] = useOrder(() => (source === 'generated' ? api.createWithGeneratedPassword(name) : api.create(name, password || undefined)),
+    ({ generatedPassword }) => (generatedPassword ? setGenerated(generatedPassword) : open()));
+  if (generated) {
+    return <Dialog title={t('tenant.new')} onClose={open}><NewSecret text={t('password.once')} secret={generated} onClose={open} /></Dialog>;
+  }
   return (
     <Dialog title={t('tenant.new')} onClose={onClose}>
       <form onSubmit={(event) => { event.preventDefault(); void create(); }}>
         <Text label={t('name')} value={name} onInput={setName} required autofocus maxLength={63} hint={t('tenant.nameRule')} />
-        <Text label={t('password')} value={password} onInput={setPassword} type="password" autocomplete="new-password" maxLength={512} hint={t('tenant.passwordHint')} />
+        <Switch label={t('login.way')} value={source} onChange={setSource}
+          choices={[{ value: 'generated', text: t('password.generate') }, { value: 'chosen', text: t('password.choose') }]} />
+        {source === 'chosen' && <Text label={t('password')} value={password} onInput={setPassword} type="password" autocomplete="new-password" maxLength={512} hint={t('tenant.passwordHint')} />}
         <Trouble error={order.error} />
         <footer><Button onClick={onClose}>{t('cancel')}</Button><Button kind="main" type="submit" busy={order.busy} disabled={!name}>{t('tenant.create')}</Button></footer>
       </form>

@@ -38,6 +38,13 @@ public final class PasswordOptions {
     return password == null ? Optional.empty() : Optional.of(cleaned(password));
   }
 
+  /** For an option that takes the place of a password. */
+  public void refuseBeside(String option) {
+    if (password != null || fromInput || ask) {
+      throw usage("give either a password or " + option);
+    }
+  }
+
   /** Asks whatever the options say; for commands that are about nothing else. */
   public String prompt(Surroundings surroundings) throws IOException {
     String first = surroundings.prompt().ask("Password: ");

@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Slow salted hashes of passwords, written {@code pbkdf2-sha512$iterations$salt$hash} (base64). Cost per
  * check: about a tenth of a second of one core, on purpose (OWASP Password Storage Cheat Sheet: PBKDF2 with
- * HMAC-SHA512, 210,000 iterations). Never called on an event loop.
+ * HMAC-SHA512, 210,000 iterations). Never called on an event loop, except for a {@link GeneratedPassword}.
  */
 public final class PasswordHash {
   private static final String SCHEME = "pbkdf2-sha512";
   public static final int ITERATIONS = 210_000;
+  static final String ONE_ITERATION = SCHEME + "$1$";
   /** Marks a hash that was withheld. It is not empty, which would mean an open table, and no password matches it. */
   public static final String REDACTED = SCHEME + "$1$redacted$";
   private static final int SALT_BYTES = 16;

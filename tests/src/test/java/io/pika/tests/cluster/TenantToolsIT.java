@@ -12,11 +12,14 @@ import io.pika.cli.PikaCommand;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.show.Screen;
 import io.pika.testkit.process.ServerlessCluster;
+import io.pika.testkit.wire.RespConnection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,10 +94,51 @@ final class TenantToolsIT {
     }
   }
 
+  @Test
+  void generatedPasswordsLogInUntilTheyAreReplaced() throws IOException {
+    try (Chromium chromium = Chromium.start()) {
+      Page page = logIn(chromium, Map.of("token", cluster.processes().adminToken()), new ArrayList<>());
+      page.navigate("/tenants");
+      button(page, "New tenant").click();
+      page.getByLabel("Name").fill("gamma");
+      button(page, "Create tenant").click();
+      String first = takeSecret(page);
+      assertThat(logsIn("gamma", first)).isTrue();
+
+      page.locator(".tabs").getByText("Settings").click();
+      button(page, "Generate password").click();
+      button(page, "Replace password").click();
+      assertThat(logsIn("gamma", takeSecret(page))).isTrue();
+      ServerlessCluster.await("the first password is refused", () -> !logsIn("gamma", first));
+      chromium.assertNoComplaints();
+    }
+    for (String command : List.of("tenant password gamma", "tenant create delta")) {
+      String url = pika(command + " --generate-password").lines().toList().getLast();
+      assertThat(url).matches("redis://[a-z]+:pika_[0-9a-f]{48}@.*");
+      String[] login = URI.create(url).getUserInfo().split(":", -1);
+      assertThat(logsIn(login[0], login[1])).isTrue();
+    }
+  }
+
+  private static String takeSecret(Page page) {
+    String secret = page.locator("dialog .secret").innerText();
+    page.locator("dialog footer").getByText("Close").click();
+    return secret;
+  }
+
+  private boolean logsIn(String tenant, String password) {
+    try (RespConnection client = cluster.gateway().connect()) {
+      return !client.call("AUTH", tenant, password).isError();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
   private void createTenant(Page page) {
     page.navigate("/tenants");
     button(page, "New tenant").click();
     page.getByLabel("Name").fill("acme");
+    button(page, "Choose password").click();
     page.getByLabel("Password").fill(PASSWORD);
     button(page, "Create tenant").click();
     assertThat(page.locator(".connection")).containsText("redis://acme:PASSWORD@");

@@ -31,6 +31,7 @@ import tools.jackson.databind.JsonNode;
     "A tenant owns tables, tokens and accounts, all named TENANT/NAME. It has its own limits, usage and encryption keys."})
 public final class TenantCommands implements Runnable {
   private static final String NAME_HELP = "Name of the tenant.";
+  private static final String GENERATE_HELP = "Generate a strong password and print it once. Logins with it need no slow hash.";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final Surroundings surroundings;
@@ -51,25 +52,44 @@ public final class TenantCommands implements Runnable {
   @Command(name = "create", mixinStandardHelpOptions = true, description = {"Create a tenant.",
       "Clients log in with its name and password. Its databases 0 to 15 are serverless tables, created on first use."}, footer = {
           "", "Examples:",
-          "  ./pika tenant create acme --password-prompt",
+          "  ./pika tenant create acme --generate-password",
           "  ./pika tenant create acme --password-prompt --rate 1000 --storage 10gb"})
   int create(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin PasswordOptions password,
+      @Option(names = "--generate-password", description = GENERATE_HELP) boolean generate,
       @Mixin TenantLimitOptions limits,
       @Parameters(paramLabel = "NAME", description = "Name of the tenant: lower-case letters, digits and hyphens.") String name)
       throws Exception {
     Screen screen = output.screen(surroundings);
     Map<String, Object> body = limits.body();
     body.put("name", name);
+    if (generate) {
+      password.refuseBeside("--generate-password");
+      body.put("generatePassword", true);
+    }
     password.read(surroundings).ifPresent(given -> body.put("password", given));
     JsonNode tenant = manager.api(surroundings).post("/tenants", body);
     screen.done(tenant, "tenant " + name + " is ready");
-    if (!body.containsKey("password")) {
+    if (generate) {
+      showGenerated(screen, tenant);
+    } else if (!body.containsKey("password")) {
       screen.hint(
           "clients cannot log in as " + name + " until it has a password: ./pika tenant password " + name);
     } else if (screen.form() != OutputForm.JSON && tenant.has("url")) {
       screen.say(tenant.path("url").asString());
     }
     return ExitCode.OK;
+  }
+
+  /** The last line of standard output is the URL, if the cluster has one. */
+  private static void showGenerated(Screen screen, JsonNode tenant) {
+    if (screen.form() != OutputForm.JSON) {
+      String generated = tenant.path("generatedPassword").asString("");
+      screen.say("password: " + generated);
+      if (tenant.has("url")) {
+        screen.say(tenant.path("url").asString().replace(":PASSWORD@", ":" + generated + "@"));
+      }
+      screen.hint("save the password now; it is not shown again");
+    }
   }
 
   @Command(name = "list", aliases = "ls", mixinStandardHelpOptions = true, description = "List tenants.")
@@ -113,22 +133,31 @@ public final class TenantCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "password", mixinStandardHelpOptions = true, description = "Set or remove a tenant's password. Prompts for it by default.")
+  @Command(name = "password", mixinStandardHelpOptions = true, description = "Set, generate or remove a tenant's password. Prompts for it by default.")
   int password(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin PasswordOptions password,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+      @Option(names = "--generate-password", description = GENERATE_HELP) boolean generate,
       @Option(names = "--none", description = "Remove the password. Clients then need a table's password or an ACL user.") boolean none)
       throws Exception {
     Screen screen = output.screen(surroundings);
     ManagerApi api = manager.api(surroundings);
+    if (generate) {
+      password.refuseBeside("--generate-password");
+    }
     Optional<String> given = password.read(surroundings);
-    if (none && given.isPresent()) {
+    if (none && (generate || given.isPresent())) {
       throw new ParameterException(output.command.commandLine(), "--none takes no password");
     }
     JsonNode tenant = none
         ? api.order("DELETE", path(name) + "/password", null)
         : api.order("PUT", path(name) + "/password",
-            Map.of("password", given.isPresent() ? given.get() : password.prompt(surroundings)));
+            generate
+                ? Map.of("generatePassword", true)
+                : Map.of("password", given.isPresent() ? given.get() : password.prompt(surroundings)));
     screen.done(tenant, "tenant " + name + (none ? " has no password" : " has a new password"));
+    if (generate) {
+      showGenerated(screen, tenant);
+    }
     return ExitCode.OK;
   }
 

@@ -49,7 +49,9 @@ final class TenantCommandsTest {
     for (String line : List.of("tenant set acme", "tenant set acme --rate -1",
         "tenant set acme --spend-limit 0.001", "table limits t --storage much",
         "tenant set acme --allow 10.0.0.0/8 --allow-any", "usage acme/shop --month", "usage --csv -o json",
-        "encryption --token t rotate")) {
+        "tenant create acme --generate-password --password pw",
+        "tenant password acme --generate-password --none",
+        "tenant password acme --generate-password --password-stdin", "encryption --token t rotate")) {
       assertThat(run(line)).as(line).isEqualTo(ExitCode.USAGE);
     }
     assertThat(manager.asked).isEmpty();

@@ -1,5 +1,6 @@
 package io.pika.manager.rest.input;
 
+import io.pika.core.model.GeneratedPassword;
 import io.pika.core.model.PasswordHash;
 import io.pika.manager.rest.http.ApiError;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,15 @@ public final class Passwords {
     } finally {
       running.release();
     }
+  }
+
+  /** A new random password, which only the reply to this request may contain. */
+  public record Generated(String password, String hash) {}
+
+  /** Needs no slow hash, and so never waits. */
+  public Generated generate() {
+    String password = GeneratedPassword.generate(random);
+    return new Generated(password, GeneratedPassword.hash(password, random));
   }
 
   /** One that no password fits, as slow as all others. */

@@ -84,16 +84,28 @@ public final class TenantsApi {
     JsonFields body = call.body();
     String name = body.text("name");
     String password = body.optionalText("password");
+    Passwords.Generated generated = generated(body);
     Limits limits = DEFAULT_LIMITS.with(limits(body.object("limits"), Limits.NONE.byName().keySet()));
     List<Cidr> allowList = Objects.requireNonNullElse(allowList(body), List.of());
     body.end();
-    String hash = password == null ? "" : passwords.hash(password);
+    String hash = generated != null ? generated.hash() : password == null ? "" : passwords.hash(password);
     StateChanges.decide(call, new Request.CreateTenant(new Tenant(0, name, hash, limits, allowList), 0));
     // Without a password no client can log in yet, and bulk creation need not wait for the nodes.
-    if (password != null) {
+    if (!hash.isEmpty()) {
       awaitNodes(call);
     }
-    answer(call, 201, Lookup.tenant(call, name));
+    answer(call, 201, Lookup.tenant(call, name), generated);
+  }
+
+  /** Null unless the request asks for a generated password. */
+  private Passwords.@Nullable Generated generated(JsonFields body) {
+    if (!body.flag("generatePassword", false)) {
+      return null;
+    }
+    if (body.has("password")) {
+      throw ApiError.badRequest("invalid_field", "give either password or generatePassword", "");
+    }
+    return passwords.generate();
   }
 
   private static void update(Call call) throws InterruptedException {
@@ -111,10 +123,13 @@ public final class TenantsApi {
   private void setPassword(Call call) throws InterruptedException {
     call.allowQuery();
     JsonFields body = call.body();
-    String password = body.text("password");
+    Passwords.Generated generated = generated(body);
+    String password = generated == null ? body.text("password") : generated.password();
     body.end();
-    change(call,
-        new Request.SetTenantPassword(Lookup.tenant(call).id(), passwords.hash(password), call.expected()));
+    StateChanges.decide(call, new Request.SetTenantPassword(Lookup.tenant(call).id(),
+        generated == null ? passwords.hash(password) : generated.hash(), call.expected()));
+    awaitNodes(call);
+    answer(call, 200, Lookup.tenant(call), generated);
   }
 
   private static void removePassword(Call call) throws InterruptedException {
@@ -190,8 +205,14 @@ public final class TenantsApi {
   }
 
   private static void answer(Call call, int status, TenantRecord tenant) {
+    answer(call, status, tenant, null);
+  }
+
+  private static void answer(Call call, int status, TenantRecord tenant,
+      Passwords.@Nullable Generated generated) {
+    ObjectNode json = view(call, tenant);
     call.answerVersion(tenant.settingsVersion());
-    call.answer(status, view(call, tenant));
+    call.answer(status, generated == null ? json : json.put("generatedPassword", generated.password()));
   }
 
   private static ObjectNode view(Call call, TenantRecord tenant) {

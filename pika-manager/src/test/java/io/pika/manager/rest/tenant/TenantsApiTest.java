@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.PasswordHash;
 import io.pika.core.rpc.BackupProto.Commit;
 import io.pika.manager.control.Term;
 import io.pika.manager.rest.RestTestServer.Answer;
@@ -15,6 +16,7 @@ import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Request;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -67,6 +69,34 @@ final class TenantsApiTest {
     cluster.state().evolve(new Change.ConfigPut(ClusterConfig.CLASSIC));
     operator.refused("POST", "/tenants", "{'name':'d'}", "upgrade_not_finalized");
     operator.refused("PUT", "/tables/shop/limits", "{'connections':1}", "upgrade_not_finalized");
+  }
+
+  @Test
+  void aGeneratedPasswordIsReturnedOnceAndHasAFastHash() throws Exception {
+    String first = operator.ok("POST", "/tenants", "{'name':'beta','generatePassword':true}")
+        .get("generatedPassword").asString();
+    assertThat(first).matches("pika_[0-9a-f]{48}");
+    assertThat(passwordHash("beta")).startsWith("pbkdf2-sha512$1$");
+    assertThat(PasswordHash.matches(first, passwordHash("beta"))).isTrue();
+    assertThat(operator.get("/tenants/beta").get("password").asBoolean()).isTrue();
+    assertThat(operator.get("/tenants/beta").toString() + operator.get("/tenants") + operator.get("/audit"))
+        .doesNotContain(first);
+
+    String second = acme.ok("PUT", "/tenants/acme/password", "{'generatePassword':true}")
+        .get("generatedPassword").asString();
+    assertThat(second).isNotEqualTo(first);
+    assertThat(PasswordHash.matches(second, passwordHash("acme"))).isTrue();
+
+    operator.refused("POST", "/tenants", "{'name':'c','generatePassword':true,'password':'pw'}",
+        "invalid_field");
+    operator.refused("PUT", "/tenants/acme/password", "{'generatePassword':true,'password':'pw'}",
+        "invalid_field");
+    operator.refused("PUT", "/tenants/acme/password", "{'generatePassword':false}", "missing_field");
+    assertThat(PasswordHash.matches(second, passwordHash("acme"))).isTrue();
+  }
+
+  private String passwordHash(String tenant) {
+    return Objects.requireNonNull(cluster.state().tenants().get(tenant)).tenant().passwordHash();
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.pika.core.bytes.Bytes;
+import io.pika.core.model.GeneratedPassword;
 import io.pika.core.model.PasswordHash;
 import io.pika.core.model.Table;
 import io.pika.core.model.Tenant;
@@ -104,6 +105,10 @@ public final class PasswordChecks {
       return new Secret(table.id() + "/" + name, user.takesAnyPassword(), Form.SHA_256,
           user.passwordHashes());
     }
+
+    private boolean isFast() {
+      return form == Form.ITSELF && hashes.size() == 1 && GeneratedPassword.isFastHash(hashes.getFirst());
+    }
   }
 
   public interface Answer {
@@ -119,6 +124,7 @@ public final class PasswordChecks {
   private final SecretKeySpec key;
   /** Stands for the hash of a table that does not exist. */
   private final String hashOfNobody;
+  private final String fastHashOfNobody;
   private final HashQueue queue;
   private final Ticker nanoTime;
   /** Which candidate a password was found right for, by a fast hash of them all and the password. */
@@ -142,6 +148,7 @@ public final class PasswordChecks {
     random.nextBytes(keyBytes);
     this.key = new SecretKeySpec(keyBytes, ALGORITHM);
     this.hashOfNobody = PasswordHash.ofNobody(random, PasswordHash.iterations());
+    this.fastHashOfNobody = PasswordHash.ofNobody(random, 1);
     this.queue = new HashQueue(pool, nanoTime);
     this.nanoTime = nanoTime;
     this.failures = new LeakyBuckets<>(nanoTime);
@@ -153,6 +160,11 @@ public final class PasswordChecks {
    * @param answer told on the pool's thread, or at once for what needs no slow hash
    */
   public void check(List<Candidate> candidates, byte[] password, String address, Answer answer) {
+    int generated = matchGenerated(candidates, password);
+    if (generated >= 0) {
+      answer.checked(Verdict.FITS, generated);
+      return;
+    }
     Login login = new Login(Bytes.of(fastHash(candidates, password)), address);
     // This and the check for room come before the fast hash answers: else it would tell who guesses which one is right.
     if (proven.getIfPresent(login) == null
@@ -161,6 +173,26 @@ public final class PasswordChecks {
     } else {
       check(login, candidates, password, answer);
     }
+  }
+
+  /**
+   * The candidate whose generated password this is, or -1. It cannot be guessed, so it passes ahead of the queue and the rationing. Every
+   * candidate costs one fast hash, whether it exists or not.
+   */
+  private int matchGenerated(List<Candidate> candidates, byte[] password) {
+    String text = password.length == GeneratedPassword.LENGTH
+        ? new String(password, StandardCharsets.UTF_8)
+        : "";
+    if (GeneratedPassword.hasForm(text)) {
+      for (int i = 0; i < candidates.size(); i++) {
+        Secret secret = candidates.get(i).secret;
+        if (PasswordHash.matches(text,
+            secret != null && secret.isFast() ? secret.hashes.getFirst() : fastHashOfNobody)) {
+          return i;
+        }
+      }
+    }
+    return -1;
   }
 
   /** For a login whose candidates changed while it waited. It is not rationed, because the failures may have been this node's lag. */
@@ -267,11 +299,11 @@ public final class PasswordChecks {
     }
     boolean plain = secret == null || secret.form == Secret.Form.ITSELF;
     String text = plain ? new String(password, StandardCharsets.UTF_8) : UserDraft.sha256Of(password);
-    if (secret == null || secret.hashes.isEmpty()) {
+    boolean fits = secret != null && PasswordHash.match(text, secret.hashes) != null;
+    if (!fits && (secret == null || secret.hashes.isEmpty() || secret.isFast())) {
       PasswordHash.match(text, List.of(hashOfNobody));
-      return false;
     }
-    return PasswordHash.match(text, secret.hashes) != null;
+    return fits;
   }
 
   private boolean mayTry(Asker asker) {

@@ -3,7 +3,11 @@ package io.pika.node.server.auth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.model.GeneratedPassword;
+import io.pika.core.model.Limits;
+import io.pika.core.model.PasswordHash;
 import io.pika.core.model.Table;
+import io.pika.core.model.Tenant;
 import io.pika.node.acl.UserDraft;
 import io.pika.node.server.ServedNode;
 import io.pika.node.server.auth.PasswordChecks.Candidate;
@@ -34,6 +38,37 @@ class PasswordChecksTest {
       assertThat(check(RIGHT)).isEqualTo(Verdict.FITS);
     }
     assertThat(slowHashes).isEqualTo(1);
+  }
+
+  @Test
+  void aGeneratedPasswordNeedsNoSlowHashAndIsNeverRationed() {
+    SecureRandom random = new SecureRandom();
+    String password = GeneratedPassword.generate(random);
+    Candidate acme = new Candidate("acme",
+        Secret.of(new Tenant(1, "acme", GeneratedPassword.hash(password, random), Limits.NONE, List.of())));
+    List<Integer> found = new ArrayList<>();
+    checks.check(List.of(of(SHOP), acme), password.getBytes(UTF_8), "10.0.0.1",
+        (verdict, which) -> found.add(which));
+    assertThat(found).containsExactly(1);
+    assertThat(slowHashes).isZero();
+
+    for (int i = 0; i < PasswordChecks.FREE_FAILURES; i++) {
+      assertThat(check(acme, GeneratedPassword.generate(random).getBytes(UTF_8), "10.0.0.1"))
+          .isEqualTo(Verdict.REFUSED);
+    }
+    assertThat(slowHashes).as("wrong ones take the slow path").isEqualTo(PasswordChecks.FREE_FAILURES);
+    assertThat(check(acme, WRONG, "10.0.0.1")).isEqualTo(Verdict.RATIONED);
+    assertThat(check(acme, password.getBytes(UTF_8), "10.0.0.1")).isEqualTo(Verdict.FITS);
+    assertThat(check(new Candidate("nobody", null), password.getBytes(UTF_8), "10.0.0.2"))
+        .isEqualTo(Verdict.REFUSED);
+  }
+
+  @Test
+  void aChosenPasswordMayLookLikeAGeneratedOne() {
+    String password = "pika_" + "0".repeat(48);
+    Table table = ServedNode.table(5, "shop", 1, PasswordHash.hash(password, new SecureRandom(), 2));
+    assertThat(check(of(table), password.getBytes(UTF_8), "10.0.0.1")).isEqualTo(Verdict.FITS);
+    assertThat(slowHashes).isOne();
   }
 
   @Test
