@@ -41,6 +41,8 @@ final class PoolSizer {
   private final WakeQueue waiting;
   private final PoolDemand recent;
   private final ArrayDeque<Removed> toKill = new ArrayDeque<>();
+  /** Without a provisioner: when the nodes were removed whose processes have not registered again, oldest first. */
+  private final ArrayDeque<Long> restartingSinceMs = new ArrayDeque<>();
   private long lastRemovalMs;
   /** Processes by revision. */
   private Map<String, Integer> target = Map.of();
@@ -86,6 +88,24 @@ final class PoolSizer {
   synchronized void removed(NodeRecord node) {
     lastRemovalMs = nowMs.getAsLong();
     toKill.add(new Removed(node, lastRemovalMs));
+    restartingSinceMs.add(lastRemovalMs);
+  }
+
+  synchronized void registered() {
+    restartingSinceMs.poll();
+  }
+
+  /** How many waiting wakes get no node unless an assigned one is freed. */
+  synchronized int shortfall(int unassignedNodes) {
+    int obtainable = hasProvisioner()
+        ? Math.max(unassignedNodes, options.maxComputeNodes() - assigned())
+        : unassignedNodes + restartingSinceMs.size();
+    return canReplaceNodes() ? waiting.nodesNeeded() - obtainable : 0;
+  }
+
+  /** Freeing a node gains nothing while no process can start in its place. */
+  boolean canReplaceNodes() {
+    return options.provisioner().error().isEmpty();
   }
 
   /** When more tables wait than pool-size, their processes start together. None starts before there is a WAL to serve from. */
@@ -95,6 +115,7 @@ final class PoolSizer {
       NodeRecord node = toKill.remove().node();
       options.provisioner().replace(node.info().profile().name(), node.startedAtMs());
     }
+    restartingSinceMs.removeIf(removedMs -> now - removedMs >= RESTART_MS);
     waiting.expire(now);
     recent.observe(assigned(), now);
     Map<String, Integer> demand = state.config().walGroups().isEmpty() ? Map.of() : demand(awaited);

@@ -12,6 +12,7 @@ import io.pika.manager.plan.TwinsSaid;
 import io.pika.manager.plan.TwinsWanted;
 import io.pika.manager.plan.scaling.PoolDemand;
 import io.pika.manager.plan.serverless.ComputePlanner;
+import io.pika.manager.plan.serverless.IdleTenants;
 import io.pika.manager.plan.serverless.LayoutPlanner;
 import io.pika.manager.plan.serverless.NodeStatus;
 import io.pika.manager.plan.serverless.StoragePlanner;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +50,8 @@ public final class ServerlessControl {
   private final WalPlanner wal;
   private final StoragePlanner storage;
   private final PoolSizer sizer;
+  private final IdleTenants idleTenants;
+  private final LongAdder evictions = new LongAdder();
   private final ComputeReports computeReports;
   private final LayoutControl layouts;
   /** By table: when it entered its phase or first failed to wake. A new term starts the times again. */
@@ -74,8 +78,9 @@ public final class ServerlessControl {
    *
    * @param idle ids of the nodes that can take a table now
    * @param error why the provisioner cannot start processes; empty if it can
+   * @param evictions idle tenants that were suspended for a waiting wake in this term
    */
-  public record Pool(int target, int max, List<Integer> idle, String error) {}
+  public record Pool(int target, int max, List<Integer> idle, String error, long evictions) {}
 
   ServerlessControl(ClusterState state, NodeReports reports, NodeOrders orders, Options options) {
     this.state = state;
@@ -86,12 +91,13 @@ public final class ServerlessControl {
     this.storage = new StoragePlanner(state, this::status);
     this.computeReports = new ComputeReports(state, compute::healthyPool, detector::nowMs);
     this.layouts = new LayoutControl(state, this::status);
+    this.idleTenants = new IdleTenants(state, this::status);
     this.sizer = new PoolSizer(state, options, detector::nowMs);
   }
 
   public Pool pool() {
     return new Pool(sizer.poolSize(), options.maxComputeNodes(), compute.idle(),
-        options.provisioner().error());
+        options.provisioner().error(), evictions.sum());
   }
 
   /** For a new table. */
@@ -111,7 +117,8 @@ public final class ServerlessControl {
 
   /** Whether a wake that found the pool empty is worth repeating. */
   public boolean expectsRefill() {
-    return sizer.expectsRefill() || !compute.unassigned().isEmpty();
+    return sizer.expectsRefill() || !compute.unassigned().isEmpty()
+        || (sizer.canReplaceNodes() && idleTenants.anyMaySuspend());
   }
 
   /** Empty if the report is stale or changes nothing durable. */
@@ -169,6 +176,18 @@ public final class ServerlessControl {
     steps.addAll(storage.plan());
     steps.addAll(storage.expiries());
     steps.addAll(sizer.surplus(compute.idle()));
+    steps.addAll(evictIdleTenants());
+    return steps;
+  }
+
+  private List<Request> evictIdleTenants() {
+    List<Request> steps = new ArrayList<>();
+    for (IdleTenants.Holder holder : idleTenants.choose(sizer.shortfall(compute.unassigned().size()))) {
+      LOG.info("the compute pool is full; suspending {}, idle for {} s",
+          holder.tables().stream().map(TableRecord::name).toList(), holder.idleMs() / 1000);
+      evictions.increment();
+      holder.tables().forEach(table -> steps.add(new Request.SuspendTable(table.id())));
+    }
     return steps;
   }
 
@@ -220,6 +239,10 @@ public final class ServerlessControl {
       }
     } else if (change instanceof Change.TableGone gone) {
       suspendedVersions.remove(gone.id());
+    } else if (change instanceof Change.NodePut put) {
+      if (put.node().has(NodeRole.COMPUTE) && state.node(put.node().id()) == null) {
+        sizer.registered();
+      }
     } else if (change instanceof Change.NodeGone gone) {
       NodeRecord node = state.node(gone.id());
       if (node != null && node.has(NodeRole.COMPUTE)) {

@@ -15,6 +15,7 @@ import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.table.Replication;
+import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -91,6 +92,10 @@ final class ActivationTest {
     sim.start(NodeRole.COMPUTE);
     sim.activate(sim.create("c"));
     assertThat(sim.refused(control.wakeRequest(shop)).message()).contains("max-compute-nodes (3)");
+    assertThat(control.expectsRefill()).as("a table may become idle").isTrue();
+    for (TableRecord active : List.copyOf(sim.state().serverless().assigned())) {
+      sim.accepted(new Request.SetSuspendAfter(active.id(), 0));
+    }
     assertThat(control.expectsRefill()).isFalse();
     assertThat(sim.provisioner.target).isEqualTo(3);
   }

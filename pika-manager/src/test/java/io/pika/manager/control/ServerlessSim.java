@@ -68,6 +68,7 @@ final class ServerlessSim implements AutoCloseable {
   boolean reportsVoters = true;
   /** Takes effect when the manager restarts. */
   int maxComputeNodes = 3;
+  boolean hasProvisioner = true;
   PoolDemand.Bounds poolSize = PoolDemand.Bounds.fixed(2);
   private long nowMs = 1;
   private int processes;
@@ -83,6 +84,7 @@ final class ServerlessSim implements AutoCloseable {
     boolean toldToEnd;
     int diskStalledMs;
     boolean diskFull;
+    long idleMs;
     StorageStatus storage = StorageStatus.getDefaultInstance();
 
     Node(NodeInfo info) {
@@ -152,7 +154,7 @@ final class ServerlessSim implements AutoCloseable {
         new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
         new ServerlessControl.Options(poolSize, maxComputeNodes, 1, WalMode.RAFT, Duration.ofMillis(1500),
             Duration.ofMillis(500),
-            provisioner),
+            hasProvisioner ? provisioner : new Provisioner.None()),
         () -> nowMs);
     CompletableFuture<?> founded = controller.submit(new Request.FoundCluster("sim"));
     controller.pass();
@@ -381,6 +383,7 @@ final class ServerlessSim implements AutoCloseable {
   private void heartbeat(int id, Node node) {
     HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder().setNodeId(id).setServes(true)
         .setStopping(node.stopping).setDiskStalledMs(node.diskStalledMs).setDiskFull(node.diskFull)
+        .setIdleMs(node.idleMs)
         .setStartedAtMs(node.process).setMaxFeatureLevel(node.level).setAppliedVersion(topology.version());
     if (node.info.has(NodeRole.STORAGE)) {
       heartbeat.setStorage(node.storage);

@@ -288,6 +288,7 @@ final class Roles implements AutoCloseable {
     compute.start();
     closers.add(compute::close);
     metrics.add(compute);
+    node.control().reporting(heartbeat -> heartbeat.setIdleMs(compute.idleMs()));
     closers.add(RehearsalNode.start(settings, parts, () -> {
       EncryptingWal.warmUp(keys);
       WarmUp.callServers(parts, storage);

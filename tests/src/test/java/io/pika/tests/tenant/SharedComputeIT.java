@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Several databases of one tenant on one compute process. */
+/** Several databases of one tenant on one compute process, and more tenants than processes. */
 class SharedComputeIT {
   @RegisterExtension static final TenantCluster CLUSTER = new TenantCluster();
 
@@ -63,6 +63,24 @@ class SharedComputeIT {
     cluster.suspend(table(0));
     await("the process exits after its last table", () -> !process.isAlive());
     assertThat(call(client, "INCR counter").number()).isEqualTo(count + 1);
+    cluster.suspend(table(0));
+  }
+
+  @Test
+  void aFullPoolSuspendsTheLongestIdleTenantAndFailsNoCommand() throws Exception {
+    ServerlessCluster cluster = CLUSTER.get();
+    List<RespConnection> clients = new ArrayList<>();
+    for (String tenant : List.of("first", "second", "third")) {
+      CLUSTER.createTenant(tenant);
+      clients.add(CLUSTER.connect(tenant));
+      call(clients.getLast(), "SET name " + tenant);
+    }
+    assertThat(cluster.state("first%2Fdb0")).isEqualTo("suspended");
+    assertThat(cluster.state("third%2Fdb0")).isEqualTo("active");
+    assertThat(call(clients.getFirst(), "GET name").text()).isEqualTo("first");
+    assertThat(cluster.state("second%2Fdb0")).isEqualTo("suspended");
+    cluster.suspend("first%2Fdb0");
+    cluster.suspend("third%2Fdb0");
   }
 
   private void suspendAndKillUnderLoad() throws Exception {

@@ -85,7 +85,7 @@ final class NodeAllocator {
   }
 
   /** Equal for tables that may share a node. */
-  private static int owner(TableRecord table) {
+  static int owner(TableRecord table) {
     return table.tenant() == Tenant.DEFAULT_ID ? -table.id() : table.tenant();
   }
 }

@@ -36,6 +36,9 @@ final class LayoutMetrics {
         control.waiting().size());
     metrics.handovers("completed", control.completedHandovers());
     metrics.handovers("abandoned", control.abandonedHandovers());
+    Counter.builder("pika_serverless_pool_evictions")
+        .description("Idle tenants that a full pool has suspended since this manager was elected")
+        .register(metrics.registry).increment((double) term.serverless().pool().evictions());
     return metrics.registry.scrape();
   }
 

@@ -79,6 +79,7 @@ final class Assignment implements TableRole {
   private final int walGroup;
   private final Wal wal;
   private final Reports reports;
+  private final IdleTimer idle = new IdleTimer();
   /** Null once the topology has taken the table away. */
   private volatile @Nullable Serverless current;
   private volatile boolean failed;
@@ -113,6 +114,11 @@ final class Assignment implements TableRole {
   @Override
   public boolean hasFailed() {
     return failed;
+  }
+
+  @Override
+  public long idleMs() {
+    return idle.idleMs();
   }
 
   @Override
@@ -307,9 +313,7 @@ final class Assignment implements TableRole {
   }
 
   private void serve(Attached open) throws EndedException, InterruptedException {
-    long activity = -1;
-    long activeAt = System.nanoTime();
-    long refreshedAt = activeAt;
+    long refreshedAt = System.nanoTime();
     while (!isLeaving()) {
       Serverless state = state();
       open.table.advancePin();
@@ -318,16 +322,15 @@ final class Assignment implements TableRole {
         refreshedAt = System.nanoTime();
         open.commits.renewLease();
       }
-      long count = parts.activity().applyAsLong(writer.table());
+      idle.observe(parts.activity().applyAsLong(writer.table()));
       if (state.phase() == Serverless.Phase.WAKING || state.layout().pending().contains(parts.self())) {
+        idle.reset();
         reports.send(Reports.of(ComputeEvent.COMPUTE_SERVING));
       } else if (state.layout().handover() != null) {
         prepare(open, state.layout().handover());
-      } else if (count != activity || hasOpenRequests()) {
-        activity = count;
-        activeAt = System.nanoTime();
-      } else if (state.suspendAfterMs() > 0
-          && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - activeAt) >= state.suspendAfterMs()) {
+      } else if (hasOpenRequests()) {
+        idle.reset();
+      } else if (state.suspendAfterMs() > 0 && idle.idleMs() >= state.suspendAfterMs()) {
         reports.send(Reports.of(ComputeEvent.COMPUTE_IDLE));
       }
       pause(TICK);

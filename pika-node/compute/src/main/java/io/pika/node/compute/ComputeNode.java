@@ -135,6 +135,11 @@ public final class ComputeNode implements MeterBinder, AutoCloseable {
     notifyAll();
   }
 
+  /** How long none of its tables has had a command; 0 in the pool. */
+  public synchronized long idleMs() {
+    return running.values().stream().mapToLong(each -> each.role.idleMs()).min().orElse(0);
+  }
+
   /** Stays true once it is. A table that is assigned afterwards wakes elsewhere, as after a crash. */
   private synchronized boolean isRetired() {
     retired = retired || !parts.manager().isMember()

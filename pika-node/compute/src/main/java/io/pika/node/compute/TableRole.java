@@ -28,6 +28,11 @@ public interface TableRole {
     return false;
   }
 
+  /** How long the table has had no command here; 0 for a role that serves none. Any thread. */
+  default long idleMs() {
+    return 0;
+  }
+
   /** Runs on its own thread, after the table's previous role has returned. Returns soon after the role ends or the process retires. */
   void run() throws InterruptedException;
 }

@@ -5,6 +5,7 @@ import io.pika.core.model.TableState;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.node.compute.ComputeParts;
+import io.pika.node.compute.IdleTimer;
 import io.pika.node.compute.TableRole;
 import io.pika.node.compute.standby.Standby;
 import java.time.Duration;
@@ -28,6 +29,7 @@ public final class ReaderRole implements TableRole {
   private final BooleanSupplier isRetired;
   private final CountDownLatch ended = new CountDownLatch(1);
   private final long readsBefore;
+  private final IdleTimer idle = new IdleTimer();
 
   /** What the manager has published. */
   private volatile boolean listedReady;
@@ -66,9 +68,15 @@ public final class ReaderRole implements TableRole {
   }
 
   @Override
+  public long idleMs() {
+    return idle.idleMs();
+  }
+
+  @Override
   public void run() throws InterruptedException {
     Standby standby = parts.standbys().open(table, 0, table.slots() - 1);
     while (!ended.await(TICK.toNanos(), TimeUnit.NANOSECONDS) && !isRetired.getAsBoolean()) {
+      idle.observe(parts.activity().applyAsLong(table.id()));
       if (call.isDone() && (standby.isReady() != listedReady
           || System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos())) {
         ComputeReport report = report(standby).setTable(table.id()).build();
