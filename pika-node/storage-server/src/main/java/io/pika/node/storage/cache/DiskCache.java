@@ -17,9 +17,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Temporary files count against the same capacity and evict cached data.
  *
  * <p>It is best effort: a file that is missing or cannot be written is a miss, and readers verify what they get. It starts empty, so it
- * never hides a changed object-store setting. Thread-safe.
+ * never hides a changed object-store setting. Thread-safe; no file is touched under the monitor, which heartbeats need on a stalled disk too.
  */
 public final class DiskCache {
   private static final int MAX_EXTENT_BYTES = 256 << 10;
@@ -55,6 +58,9 @@ public final class DiskCache {
   private final Map<String, NavigableMap<Long, Extent>> objects = new HashMap<>();
   private final SequencedSet<Extent> probation = new LinkedHashSet<>();
   private final SequencedSet<Extent> hot = new LinkedHashSet<>();
+  /** Files of evicted extents. The thread that evicts deletes them once it has left the monitor. */
+  private final Queue<Path> obsolete = new ConcurrentLinkedQueue<>();
+  private final Consumer<Path> deleter;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   /** Of extents, including those being written, and of temporary files. */
@@ -63,6 +69,11 @@ public final class DiskCache {
   private long lastId;
 
   public DiskCache(Path directory, long capacityBytes) {
+    this(directory, capacityBytes, DiskCache::delete);
+  }
+
+  DiskCache(Path directory, long capacityBytes, Consumer<Path> deleter) {
+    this.deleter = deleter;
     this.directory = directory;
     this.capacityBytes = capacityBytes;
     this.buffers = new BufferPool(Math.min(capacityBytes, Runtime.getRuntime().maxMemory()) / 8);
@@ -100,6 +111,7 @@ public final class DiskCache {
       } catch (IOException e) {
         LOG.debug("Cannot read cache file {}", path(extent), e);
         remove(extent);
+        deleteObsolete();
       }
     }
     misses.increment();
@@ -161,7 +173,9 @@ public final class DiskCache {
   }
 
   private void write(Extent extent, ByteBuffer content, Access access) {
-    if (!reserve(extent, access)) {
+    boolean reserved = reserve(extent, access);
+    deleteObsolete();
+    if (!reserved) {
       return;
     }
     try {
@@ -179,6 +193,7 @@ public final class DiskCache {
       LOG.debug("Cannot write cache file {}", path(extent), e);
       release(extent);
     }
+    deleteObsolete();
   }
 
   private synchronized long nextId() {
@@ -198,10 +213,13 @@ public final class DiskCache {
     return true;
   }
 
-  private synchronized void charge(long bytes) {
-    usedBytes += bytes;
-    shrink(probation);
-    shrink(hot);
+  private void charge(long bytes) {
+    synchronized (this) {
+      usedBytes += bytes;
+      shrink(probation);
+      shrink(hot);
+    }
+    deleteObsolete();
   }
 
   private void shrink(SequencedSet<Extent> segment) {
@@ -224,8 +242,12 @@ public final class DiskCache {
     }
   }
 
-  synchronized void evict(String object) {
-    List.copyOf(objects.getOrDefault(object, Collections.emptyNavigableMap()).values()).forEach(this::remove);
+  void evict(String object) {
+    synchronized (this) {
+      List.copyOf(objects.getOrDefault(object, Collections.emptyNavigableMap()).values())
+          .forEach(this::remove);
+    }
+    deleteObsolete();
   }
 
   private synchronized void remove(Extent extent) {
@@ -245,8 +267,14 @@ public final class DiskCache {
   }
 
   private synchronized void release(Extent extent) {
-    delete(path(extent));
+    obsolete.add(path(extent));
     usedBytes -= extent.charge();
+  }
+
+  private void deleteObsolete() {
+    for (Path file = obsolete.poll(); file != null; file = obsolete.poll()) {
+      deleter.accept(file);
+    }
   }
 
   private Path path(Extent extent) {
