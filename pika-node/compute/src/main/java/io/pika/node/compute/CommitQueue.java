@@ -149,6 +149,10 @@ final class CommitQueue {
   }
 
   private static Reply.Err walFull(Wal.Extent extent) {
+    if (extent.limitBytes() == 0) {
+      return Reply.error("WALFULL the WAL's disk is almost full; free space on the WAL servers,"
+          + " and check that the object store takes their data. Nothing was changed");
+    }
     return Reply.error("WALFULL " + extent.retainedBytes()
         + " bytes of this table's WAL are waiting for upload to the object store (limit "
         + extent.limitBytes() + "); check the object store and the storage servers. Nothing was changed");

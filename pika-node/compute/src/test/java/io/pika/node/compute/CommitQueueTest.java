@@ -131,6 +131,9 @@ class CommitQueueTest {
     assertThat(queue.writeRefusal()).asString().contains("WALFULL", "object store", "limit 1000");
     assertThat(queue.mustWait(0)).isFalse();
 
+    queue.commit(0, now, new Wal.Extent(1, 501, 1500, 0));
+    assertThat(queue.writeRefusal()).asString().contains("WALFULL", "disk is almost full");
+
     queue.commit(0, now, new Wal.Extent(1, 501, 1500, 1000));
     assertThat(queue.writeRefusal()).isNull();
   }
