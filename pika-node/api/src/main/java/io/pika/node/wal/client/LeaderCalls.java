@@ -43,6 +43,8 @@ final class LeaderCalls {
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   /** The hedging intervals grow by this fraction of the timeout extension. */
   private static final int EXTENSION_DIVISOR = 8;
+  /** The longest wait without another look at the extension, which can end at any time while the replies' deadlines run on. */
+  private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private final int group;
   private final Topology topology;
@@ -91,9 +93,9 @@ final class LeaderCalls {
     if (open == null) {
       return call(overGrpc(request), null, deadline);
     }
-    long hedgeAt = System.nanoTime() + stretch(HEDGE_NANOS);
-    try (AppendStream.Call call = open.send(request, hedgeAt)) {
-      WalReply reply = call.await(hedgeAt);
+    long sentAt = System.nanoTime();
+    try (AppendStream.Call call = open.send(request, sentAt + stretch(HEDGE_NANOS))) {
+      WalReply reply = awaitUntilHedge(call, sentAt);
       return reply != null && reply.getStatus() != WalReply.Status.UNAVAILABLE
           ? reply
           : call(overGrpc(request), new Streamed(known, call), deadline);
@@ -102,6 +104,20 @@ final class LeaderCalls {
     } catch (InterruptedException stopping) {
       throw interrupted();
     }
+  }
+
+  private @Nullable WalReply awaitUntilHedge(AppendStream.Call call, long sentAt)
+      throws IOException, InterruptedException {
+    WalReply reply = call.await(sentAt + HEDGE_NANOS);
+    while (reply == null) {
+      long now = System.nanoTime();
+      long left = stretch(HEDGE_NANOS) - (now - sentAt);
+      if (left <= 0) {
+        return null;
+      }
+      reply = call.await(now + Math.min(left, RECHECK_NANOS));
+    }
+    return reply;
   }
 
   /** Sends a copy, because gRPC may still read a cancelled request after the caller has reused its buffer. */
@@ -153,6 +169,9 @@ final class LeaderCalls {
     /** Includes leaders that were hinted at: during a membership change, the leader may not be in the topology's list. */
     private final Set<Integer> candidates = new HashSet<>();
     private final SortedMap<Integer, Outcome> failures = new TreeMap<>();
+    private long lastSentNanos = System.nanoTime();
+    /** Until the next round, on an idle machine; 0: it is due. */
+    private long intervalNanos;
 
     Attempts(Request request, Context context) {
       this.request = request;
@@ -160,21 +179,18 @@ final class LeaderCalls {
     }
 
     WalReply run(@Nullable Streamed first, Deadline deadline) throws WalException, InterruptedException {
-      long nextRound = System.nanoTime();
       int known = leader;
       if (first != null) {
         adopt(first, System.nanoTime() + remainingNanos(deadline));
       } else if (known != 0) {
         send(known);
-        nextRound += stretch(HEDGE_NANOS);
+        intervalNanos = HEDGE_NANOS;
       }
       for (long left = remainingNanos(deadline); left > 0; left = remainingNanos(deadline)) {
-        long now = System.nanoTime();
-        Outcome outcome = outcomes.poll(Math.min(nextRound - now, left), TimeUnit.NANOSECONDS);
+        Outcome outcome = outcomes.poll(Math.min(Math.min(nanosUntilRound(), left), RECHECK_NANOS),
+            TimeUnit.NANOSECONDS);
         if (outcome == null) {
-          candidates.addAll(members());
-          candidates.forEach(this::send);
-          nextRound = System.nanoTime() + stretch(ROUND_NANOS);
+          sendRoundIfDue();
           continue;
         }
         WalReply reply = outcome.reply();
@@ -186,7 +202,7 @@ final class LeaderCalls {
           return reply;
         }
         if (candidates.isEmpty()) {
-          nextRound = now;
+          intervalNanos = 0;
         }
         if (reply != null && reply.getLeader() != 0) {
           candidates.add(reply.getLeader());
@@ -200,6 +216,22 @@ final class LeaderCalls {
         stream.disconnect();
       }
       throw new WalException(WalException.Kind.UNAVAILABLE, "WAL group " + group + " " + diagnosis());
+    }
+
+    /** Once every member has failed or refused, no slow one is left to spare, and the next leader should be found soon. */
+    private long nanosUntilRound() {
+      long interval = intervalNanos == 0 ? 0 : stretch(intervalNanos);
+      return (open.isEmpty() ? Math.min(interval, RECHECK_NANOS) : interval)
+          - (System.nanoTime() - lastSentNanos);
+    }
+
+    private void sendRoundIfDue() {
+      if (nanosUntilRound() <= 0) {
+        candidates.addAll(members());
+        candidates.forEach(this::send);
+        lastSentNanos = System.nanoTime();
+        intervalNanos = ROUND_NANOS;
+      }
     }
 
     /** Keeps waiting for that attempt, so that a leader that is merely slow does not get the request twice. */

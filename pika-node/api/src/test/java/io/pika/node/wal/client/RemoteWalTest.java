@@ -17,6 +17,7 @@ import io.pika.core.rpc.WalExtent;
 import io.pika.core.rpc.WalFragment;
 import io.pika.core.rpc.WalReply;
 import io.pika.core.rpc.WalServiceGrpc;
+import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.core.topology.TopologyChange;
 import io.pika.node.service.Credentials;
@@ -49,6 +50,8 @@ class RemoteWalTest {
   private final AtomicInteger grpcCalls = new AtomicInteger();
   private final AtomicInteger streamCalls = new AtomicInteger();
   private final List<WalFragment> staged = new CopyOnWriteArrayList<>();
+  private final AtomicInteger refusalsLeft = new AtomicInteger();
+  private final Topology topology = new Topology();
   private final AppendStreamServer streams;
   private final ServiceServer server;
   private final ServiceChannels channels;
@@ -58,7 +61,6 @@ class RemoteWalTest {
   private volatile int maxStaged = Integer.MAX_VALUE;
 
   RemoteWalTest() throws IOException {
-    Topology topology = new Topology();
     ServiceRules rules = new ServiceRules(CREDENTIALS.secret(), "test", topology, new RefusalCounters());
     streams = new AppendStreamServer(rules, null, _ -> true, request -> {
       streamCalls.incrementAndGet();
@@ -83,6 +85,9 @@ class RemoteWalTest {
   }
 
   private WalReply.Builder answer(WalExecuteRequest request) {
+    if (refusalsLeft.getAndDecrement() > 0) {
+      return WalReply.newBuilder().setStatus(WalReply.Status.UNAVAILABLE);
+    }
     if (request.getCommand().hasFragment()) {
       if (staged.size() >= maxStaged) {
         return WalReply.newBuilder().setStatus(WalReply.Status.UNAVAILABLE);
@@ -115,6 +120,27 @@ class RemoteWalTest {
     streams.close();
     wal.append(WRITER, ByteBuffer.allocate(100));
     assertThat(grpcCalls).hasValue(before + 1);
+  }
+
+  @Test
+  void aStarvedClientKeepsAskingDuringAnElection() throws Exception {
+    // With this extension, a round that was stretched by it would never come.
+    TimeoutClock starved = new TimeoutClock() {
+      @Override
+      public long nanos() {
+        return System.nanoTime();
+      }
+
+      @Override
+      public long extensionNanos() {
+        return Duration.ofDays(1).toNanos();
+      }
+    };
+    refusalsLeft.set(3);
+    try (WalClient other = new WalClient(topology, channels, starved)) {
+      other.group(1).append(WRITER, ByteBuffer.allocate(100));
+    }
+    assertThat(grpcCalls).hasValue(4);
   }
 
   @Test
