@@ -19,6 +19,7 @@ public final class ChannelCache<K> implements AutoCloseable {
 
   private record Entry(NodeInfo node, ManagedChannel channel) {}
 
+  private final RpcTransport transport;
   private final @Nullable SslContext tls;
   private final UnaryOperator<NettyChannelBuilder> options;
   /** The least recently used first. */
@@ -26,6 +27,12 @@ public final class ChannelCache<K> implements AutoCloseable {
 
   /** The TLS context is null if the cluster has no certificates. */
   public ChannelCache(@Nullable SslContext tls, UnaryOperator<NettyChannelBuilder> options) {
+    this(RpcTransport.TCP, tls, options);
+  }
+
+  public ChannelCache(RpcTransport transport, @Nullable SslContext tls,
+      UnaryOperator<NettyChannelBuilder> options) {
+    this.transport = transport;
     this.tls = tls;
     this.options = options;
   }
@@ -45,7 +52,7 @@ public final class ChannelCache<K> implements AutoCloseable {
 
   private ManagedChannel open(NodeInfo node) {
     NettyChannelBuilder builder = options
-        .apply(NettyChannelBuilder.forAddress(node.host(), node.profile().servicePort()))
+        .apply(transport.channel(node.host(), node.profile().servicePort()))
         .keepAliveTime(10, TimeUnit.SECONDS).keepAliveTimeout(5, TimeUnit.SECONDS).disableRetry();
     return (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
   }

@@ -13,9 +13,10 @@ import java.util.Set;
  * @param raftPort for traffic between WAL servers; 0 without that role
  * @param revision the software revision that it runs; may be empty
  * @param host the machine that it runs on, if its address does not tell; may be empty
+ * @param shared a compute node that serves many tenants. The manager sets it on a node of the pool, and never clears it
  */
 public record NodeProfile(String name, Set<NodeRole> roles, int servicePort, int raftPort, String revision,
-    String host) {
+    String host, boolean shared) {
   /** Every node at {@link FeatureLevel#CLASSIC}. */
   public static final NodeProfile CLASSIC = new NodeProfile("", Set.of(NodeRole.DATA), 0, 0);
   public static final String LABEL_RULE = "at most 253 letters, digits, dots, hyphens and underscores";
@@ -25,11 +26,20 @@ public record NodeProfile(String name, Set<NodeRole> roles, int servicePort, int
     this(name, roles, servicePort, raftPort, "", "");
   }
 
+  public NodeProfile(String name, Set<NodeRole> roles, int servicePort, int raftPort, String revision,
+      String host) {
+    this(name, roles, servicePort, raftPort, revision, host, false);
+  }
+
   public NodeProfile {
     if (roles.isEmpty()) {
       throw new IllegalArgumentException("a node needs at least one role");
     }
     roles = Collections.unmodifiableSet(EnumSet.copyOf(roles));
+  }
+
+  public NodeProfile withShared(boolean now) {
+    return new NodeProfile(name, roles, servicePort, raftPort, revision, host, now);
   }
 
   /** Whether the text may be a revision or host label. */

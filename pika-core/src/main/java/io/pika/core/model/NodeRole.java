@@ -10,7 +10,7 @@ public enum NodeRole {
   DATA,
   /** Holds client connections and no data. */
   GATEWAY,
-  /** Runs the commands of one serverless table, or waits in the pool. Keeps nothing across a restart. */
+  /** Runs the commands of serverless tables, or waits in the pool. Keeps nothing across a restart. */
   COMPUTE,
   /** Member of the raft groups that hold the write-ahead log of serverless tables. */
   WAL,

@@ -29,7 +29,7 @@ public final class ServerlessCodec {
     return NodeProfileEntry.newBuilder().setName(profile.name())
         .addAllRoles(profile.roles().stream().map(NodeRole::word).toList())
         .setServicePort(profile.servicePort()).setRaftPort(profile.raftPort()).setRevision(profile.revision())
-        .setHost(profile.host()).build();
+        .setHost(profile.host()).setShared(profile.shared()).build();
   }
 
   public static NodeProfile decode(NodeProfileEntry entry) {
@@ -40,7 +40,7 @@ public final class ServerlessCodec {
         .map(word -> NodeRole.of(word).orElseThrow(() -> unknown("node role " + word)))
         .collect(Collectors.toSet());
     return new NodeProfile(entry.getName(), roles, entry.getServicePort(), entry.getRaftPort(),
-        entry.getRevision(), entry.getHost());
+        entry.getRevision(), entry.getHost(), entry.getShared());
   }
 
   public static ClusterConfigEntry encode(ClusterConfig config) {

@@ -240,4 +240,10 @@ public final class Topology {
       tablesByName.remove(table.name(), table);
     }
   }
+
+  /** Whether a node is a compute node that serves many tenants. */
+  public boolean isShared(int node) {
+    NodeInfo info = nodes.get(node);
+    return info != null && info.profile().shared();
+  }
 }
