@@ -44,6 +44,8 @@ final class Logging {
     root.setLevel(Level.WARN);
     // Ratis warns at every retry; the WAL server logs leader changes and failures once.
     context.getLogger("org.apache.ratis").setLevel(Level.OFF);
+    // Of the manager in a standalone server.
+    context.getLogger("audit").setLevel(Level.INFO);
     ch.qos.logback.classic.Logger own = context.getLogger("io.pika");
     own.setLevel(level(settings.get(NodeSettings.LOGLEVEL)));
     settings.onChange(NodeSettings.LOGLEVEL, chosen -> own.setLevel(level(chosen)));

@@ -50,7 +50,6 @@ import io.pika.node.server.stats.NodeVersion;
 import io.pika.node.server.stats.ProcessMemory;
 import io.pika.node.service.Credentials;
 import io.pika.node.settings.NodeSettings;
-import io.pika.node.settings.RoleList;
 import io.pika.node.store.MemoryLoan;
 import io.pika.node.store.Store;
 import io.pika.node.store.api.StoreException;
@@ -74,10 +73,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -110,6 +106,11 @@ public final class NodeMain implements AutoCloseable {
   private static final int MAX_WORKERS = 8;
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final Colocation colocation;
+
+  NodeMain(Colocation colocation) {
+    this.colocation = colocation;
+  }
 
   public static void main(String[] arguments) throws InterruptedException {
     switch (ProcessArguments.parse(arguments, NodeSettings.SPEC, NodeVersion.TEXT, ACCEPT_LOG_DAMAGE,
@@ -118,79 +119,20 @@ public final class NodeMain implements AutoCloseable {
         (exitCode == ExitCode.OK ? System.out : System.err).println(text);
         System.exit(exitCode);
       }
-      case ProcessArguments.Outcome.Run(Settings settings, List<Switch> switches) ->
-        System.exit(run(settings, switches));
-    }
-  }
-
-  /** Serves until the process is told to stop. */
-  private static int run(Settings settings, List<Switch> switches) throws InterruptedException {
-    if (Roles.needStore(settings)
-        && !RoleList.parse(settings.get(NodeSettings.ROLES)).contains(NodeRole.COMPUTE)) {
-      EarlyClasses.loadLibrary();
-    }
-    System.setOut(LogOutput.wrap(System.out));
-    Logging.configure(settings);
-    CountDownLatch stop = new CountDownLatch(1);
-    CountDownLatch stopped = new CountDownLatch(1);
-    AtomicInteger exitCode = new AtomicInteger(ExitCode.OK);
-    AtomicBoolean serving = new AtomicBoolean();
-    Thread main = Thread.currentThread();
-    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {
-      if (stopped.getCount() > 0) {
-        LOG.info("shutdown requested");
-        synchronized (stop) {
-          stop.countDown();
-          // A start may wait for long. What closes things must not be interrupted.
-          if (!serving.get()) {
-            main.interrupt();
-          }
-        }
-        awaitQuietly(stopped);
+      case ProcessArguments.Outcome.Run(Settings settings, List<Switch> switches) -> {
+        System.setOut(LogOutput.wrap(System.out));
+        System.exit(NodeProcess.run(settings, switches));
       }
-    }));
-    try (NodeMain node = new NodeMain()) {
-      GracefulShutdown shutdown = node.start(settings, switches, code -> {
-        exitCode.set(code);
-        stop.countDown();
-      });
-      synchronized (stop) {
-        serving.set(true);
-      }
-      EarlyClasses.load();
-      stop.await();
-      if (exitCode.get() == ExitCode.OK) {
-        shutdown.run();
-      }
-    } catch (StartException refused) {
-      LOG.error("{}", refused.getMessage());
-      return refused.exitCode();
-    } catch (InterruptedException told) {
-      return ExitCode.OK;
-    } catch (RuntimeException | IOException bug) {
-      LOG.error("the node failed", bug);
-      return ExitCode.FAILED;
-    } finally {
-      stopped.countDown();
-    }
-    return exitCode.get();
-  }
-
-  private static void awaitQuietly(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException cut) {
-      Thread.currentThread().interrupt();
     }
   }
 
   /** @param end told with the exit code when the process has to end */
-  private GracefulShutdown start(Settings settings, List<Switch> switches, IntConsumer end)
+  GracefulShutdown start(Settings settings, List<Switch> switches, IntConsumer end)
       throws StartException, IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     long startedAtMs = clock.millis();
     Listeners listeners = Listeners.of(settings);
-    Roles roles = new Roles(settings, listeners);
+    Roles roles = new Roles(settings, listeners, colocation);
     Secrets secrets = Secrets.read(settings);
     Certificates certificates = Certificates.read(settings, !listeners.encrypted().isEmpty());
     CompletableFuture<ManagerClient> manager = reachManager(settings, secrets, certificates.manager());
@@ -297,7 +239,9 @@ public final class NodeMain implements AutoCloseable {
     node.facts.serving(server);
 
     listen(NodeSettings.PEER_PORT.name(), node.listeners.peers(), peerServer::start);
-    listenForClients(node.listeners, server, node.certificates.clients());
+    if (!(node.roles.isCompute() && colocation.rpc().isInProcess())) {
+      listenForClients(node.listeners, server, node.certificates.clients());
+    }
     closing(new BackgroundThreads()).start();
     server.start();
     if (data != null) {
@@ -346,7 +290,7 @@ public final class NodeMain implements AutoCloseable {
         node.roles.followers(raft.followers(replication.acknowledgements(), timer)),
         closing(workers(settings)),
         closing(new DiskReaders()));
-    WorkerShares shares = new WorkerShares(node.topology);
+    WorkerShares shares = new WorkerShares(node.topology, store.identity().nodeId());
     executor.workers().shareBy(shares::shareOf);
     executor.limitTime(table -> shares.isConfined(table) ? settings.get(NodeSettings.LUA_TIME_LIMIT) : 0);
     return new DataPlane(executor, replication, raft);
@@ -434,10 +378,11 @@ public final class NodeMain implements AutoCloseable {
   }
 
   /** On a thread of its own: connecting takes as long as opening the store does, and waits mostly. */
-  private static CompletableFuture<ManagerClient> reachManager(Settings settings, Secrets secrets,
+  private CompletableFuture<ManagerClient> reachManager(Settings settings, Secrets secrets,
       @Nullable SslContext trust) {
     return CompletableFuture.supplyAsync(() -> {
-      ManagerClient manager = new ManagerClient(settings.get(NodeSettings.MANAGER), secrets.cluster(),
+      ManagerClient manager = new ManagerClient(colocation.rpc(), settings.get(NodeSettings.MANAGER),
+          secrets.cluster(),
           MANAGER_DEADLINE, trust);
       manager.connect();
       return manager;
@@ -560,9 +505,9 @@ public final class NodeMain implements AutoCloseable {
 
   private PeerTransport transport(Settings settings, Certificates certificates, IntConsumer end) {
     int asked = settings.get(NodeSettings.IO_THREADS);
-    int loops = asked > 0 ? asked : Math.clamp(Runtime.getRuntime().availableProcessors() - 1L, 1, MAX_LOOPS);
+    int loops = asked > 0 ? asked : defaultLoops();
     PeerTransport transport = PeerTransport.start(loops, "loop", settings.get(NodeSettings.IO_URING))
-        .with(certificates.peers());
+        .with(certificates.peers()).withinProcess(colocation.peerLoops());
     // Heartbeats would go on, and the node would keep slots that it cannot serve.
     transport.onLoopFailure(cause -> {
       LOG.error("stopping the node because an event loop failed", cause);
@@ -570,6 +515,10 @@ public final class NodeMain implements AutoCloseable {
     });
     opened.push(() -> transport.group().shutdownGracefully(0, STOP_MS, TimeUnit.MILLISECONDS).await(STOP_MS));
     return transport;
+  }
+
+  static int defaultLoops() {
+    return Math.clamp(Runtime.getRuntime().availableProcessors() - 1L, 1, MAX_LOOPS);
   }
 
   private static Workers workers(Settings settings) {

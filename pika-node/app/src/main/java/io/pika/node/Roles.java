@@ -11,6 +11,7 @@ import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.backup.BackupService;
 import io.pika.node.compute.Admission;
+import io.pika.node.compute.BatchedReports;
 import io.pika.node.compute.CommitQueues;
 import io.pika.node.compute.ComputeNode;
 import io.pika.node.compute.ComputeParts;
@@ -78,6 +79,7 @@ import org.jspecify.annotations.Nullable;
 /** Wires the serverless roles of the node process, and its backup service. */
 final class Roles implements AutoCloseable {
   private final Settings settings;
+  private final Colocation colocation;
   private final NodeProfile profile;
   private final InetAddress host;
   private final List<Role> services = new CopyOnWriteArrayList<>();
@@ -100,7 +102,8 @@ final class Roles implements AutoCloseable {
       Credentials credentials, Clock clock, IntConsumer end) {}
 
   /** Checks the settings and the ports, before the node registers. */
-  Roles(Settings settings, Listeners listeners) throws StartException {
+  Roles(Settings settings, Listeners listeners, Colocation colocation) throws StartException {
+    this.colocation = colocation;
     Set<NodeRole> roles = RoleList.parse(settings.get(NodeSettings.ROLES));
     boolean wal = roles.contains(NodeRole.WAL);
     boolean storage = roles.contains(NodeRole.STORAGE);
@@ -202,7 +205,8 @@ final class Roles implements AutoCloseable {
             settings.get(NodeSettings.HOST_UNITS)),
         executor.store().pageCaches(), new ThreadCpu(), System::nanoTime);
     capacity.follow(topology);
-    executor.workers().reportTimings(capacity::countLongCommand);
+    capacity.announceSuspectsBy(control::heartbeatNow);
+    executor.workers().observe(capacity::longCommandStarted);
     control.reporting(heartbeat -> heartbeat.setCapacity(capacity.report()));
     metrics.add(capacity);
     return new Throttle(service, capacity, timer);
@@ -241,14 +245,14 @@ final class Roles implements AutoCloseable {
   }
 
   private void startServerless(Node node) throws IOException, StartException, InterruptedException {
-    ServiceChannels channels = new ServiceChannels(node.topology(),
+    ServiceChannels channels = new ServiceChannels(colocation.rpc(), node.topology(),
         isCompute() ? node.control()::computeCredential : node.credentials()::secret,
         node.credentials().tls());
     closers.add(channels::close);
     WalClient wal = new WalClient(node.topology(), channels, TimeoutClock.system());
     closers.add(wal::close);
     if (isCompute()) {
-      startCompute(node, wal, channels);
+      startCompute(node, wal.readingFrom(colocation.wal()), channels);
     } else {
       startServices(node, wal);
     }
@@ -271,12 +275,13 @@ final class Roles implements AutoCloseable {
     ReadClient storage = new ReadClient(node.topology(), channels,
         settings.get(NodeSettings.REQUEST_TIMEOUT).multipliedBy(3).dividedBy(5), TimeoutClock.system());
     ManagerKeys keys = new ManagerKeys(node.topology(), node.control().keys());
+    keys.forgetLeavingTenants();
     EncryptingWal.warmUp(keys);
     Standbys standbys = standbys(node, wal, storage, keys);
     ComputeParts parts = new ComputeParts(node.server().self(), node.topology(), executor.store(),
         executor, path.admission(), path.commits(),
         group -> new EncryptingWal(wal.group(group), keys, settings.get(NodeSettings.DIR)), storage, standbys,
-        manager,
+        new BatchedReports(manager, node.topology()),
         node.server()::activity, node.server()::idleWaits, node.server().pubSub()::isPublishing,
         node.peers().connections()::sum, node.clock());
     try (PeerPool peers = node.newPeerPool().get()) {
@@ -298,7 +303,8 @@ final class Roles implements AutoCloseable {
   /** With their own connections, so that long polls do not use up the calls that appends need. */
   private Standbys standbys(Node node, WalClient wal, ReadClient storage, ManagerKeys keys)
       throws IOException {
-    ServiceChannels channels = new ServiceChannels(node.topology(), node.control()::computeCredential,
+    ServiceChannels channels = new ServiceChannels(colocation.rpc(), node.topology(),
+        node.control()::computeCredential,
         node.credentials().tls());
     closers.add(channels::close);
     Standbys standbys = new Standbys(node.engine().store().orElseThrow(), storage, RemoteLog.opener(
@@ -321,7 +327,7 @@ final class Roles implements AutoCloseable {
           settings.get(NodeSettings.WAL_TABLE_LIMIT)));
       add(server);
       streams = server.appendStreams(rules);
-      members = server.localMembers();
+      members = colocation.publish(server);
     }
     if (objects != null && profile.roles().contains(NodeRole.STORAGE)) {
       ObjectStore store = guard(node, objects, new UploadWitness(node.topology(), wal::group));
@@ -336,7 +342,7 @@ final class Roles implements AutoCloseable {
     }
     InetSocketAddress address = new InetSocketAddress(host, profile.servicePort());
     try {
-      closers.add(new ServiceServer(address, node.credentials().tls(),
+      closers.add(new ServiceServer(colocation.rpc(), address, node.credentials().tls(),
           rules, services.stream().flatMap(role -> role.services().stream()).toList(), streams)::close);
     } catch (IOException taken) {
       throw NodeMain.cannotListen(NodeSettings.SERVICE_PORT.name(), address, taken);

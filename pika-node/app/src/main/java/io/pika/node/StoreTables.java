@@ -7,9 +7,13 @@ import io.pika.node.store.api.StoreException;
 import io.pika.node.store.transfer.SlotErasure;
 import java.io.IOException;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The store's tables as the control plane deletes them. A compute node deletes its tables itself, when their assignments end. */
 record StoreTables(Store store) implements TableData {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreTables.class);
+
   @Override
   public Set<Integer> tables() {
     return isRemote() ? Set.of() : store.tables();
@@ -24,6 +28,7 @@ record StoreTables(Store store) implements TableData {
     }
     try {
       store.dropTable(table);
+      LOG.info("deleted the data of dropped table {}", table);
     } catch (StoreException failure) {
       throw new IOException(failure.getMessage(), failure);
     }

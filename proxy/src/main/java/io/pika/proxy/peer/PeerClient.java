@@ -61,6 +61,7 @@ final class PeerClient {
 
   private final PeerPool.Shared shared;
   private final EventLoop loop;
+  private final TableShares shares;
 
   private final ConcurrentLinkedQueue<Pending> arriving = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean awake = new AtomicBoolean();
@@ -101,6 +102,7 @@ final class PeerClient {
     long deadlineMs;
     long order;
     long sentMs;
+    boolean hasShare;
 
     Pending(PeerRequest request, Upstream.Callback callback) {
       this.request = request;
@@ -112,19 +114,25 @@ final class PeerClient {
   PeerClient(NodeInfo node, PeerPool.Shared shared) {
     this.node = node;
     this.shared = shared;
-    this.loop = shared.transport().group().next();
+    this.loop = shared.transport().peerLoops().next();
+    this.shares = new TableShares(shared.options());
     this.backOffMs = shared.options().firstBackOff().toMillis();
     this.connectNotBeforeMs = shared.timer().nowMs();
   }
 
-  void send(PeerRequest request, Upstream.Callback callback) {
+  void send(PeerRequest request, Upstream.Callback callback, NodeInfo to) {
+    boolean toSharedNode = to.profile().shared();
     Pending pending = new Pending(request, callback);
     int requests = inFlight.incrementAndGet();
     long bytes = inFlightBytes.addAndGet(pending.bytes);
     shared.stats().inFlight().increment();
     shared.stats().inFlightBytes().add(pending.bytes);
-    boolean alone = requests == 1;
-    if (requests > shared.options().maxInFlight() || bytes > shared.options().maxInFlightBytes() && !alone) {
+    pending.hasShare = toSharedNode && shares.tryAdd(request.table(), pending.bytes);
+    boolean fits = toSharedNode
+        ? pending.hasShare
+        : requests <= shared.options().maxInFlight()
+            && (bytes <= shared.options().maxInFlightBytes() || requests == 1);
+    if (!fits) {
       shared.stats().overloaded().increment();
       loop.execute(() -> failUnsent(pending, PeerOutcome.NotSent.Cause.OVERLOADED));
       return;
@@ -280,10 +288,9 @@ final class PeerClient {
     }
     int timeoutMs = Math.toIntExact(shared.options().connectTimeout().toMillis());
     Connection connection = new Connection();
-    Bootstrap bootstrap = new Bootstrap().group(loop).channel(shared.transport().socket())
+    Bootstrap bootstrap = shared.transport().client(loop)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS,
             Math.toIntExact(timeoutMs + shared.timer().extensionMs()))
-        .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.ALLOCATOR, shared.transport().allocator())
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(256 << 10, 1 << 20))
         .handler(new ChannelInitializer<Channel>() {
@@ -296,7 +303,7 @@ final class PeerClient {
                     connection::failed));
           }
         });
-    ChannelFuture connecting = bootstrap.connect(address);
+    ChannelFuture connecting = bootstrap.connect(shared.transport().locate(address));
     channel = connecting.channel();
     connecting.addListener((ChannelFutureListener) connected -> {
       if (!connected.isSuccess()) {
@@ -393,6 +400,9 @@ final class PeerClient {
   }
 
   private void complete(Pending pending, PeerOutcome outcome) {
+    if (pending.hasShare) {
+      shares.remove(pending.request.table(), pending.bytes);
+    }
     inFlight.decrementAndGet();
     inFlightBytes.addAndGet(-pending.bytes);
     shared.stats().inFlight().decrement();

@@ -78,7 +78,7 @@ public final class PeerPool implements Upstream, AutoCloseable {
           () -> callback.done(new PeerOutcome.NotSent(PeerOutcome.NotSent.Cause.UNREACHABLE)));
       return;
     }
-    peer.clients().get(connection).send(request, callback);
+    peer.clients().get(connection).send(request, callback, peer.node());
   }
 
   @Override
@@ -98,7 +98,7 @@ public final class PeerPool implements Upstream, AutoCloseable {
   private @Nullable Peer peer(int id) {
     Peer known = peers.get(id);
     NodeInfo node = topology.node(id);
-    if (known != null && node != null && known.isAt(node)) {
+    if (known != null && known.node().equals(node)) {
       return known;
     }
     return closed || node == null ? null : peers.compute(id, (_, current) -> {

@@ -67,11 +67,8 @@ public final class PeerServer implements AutoCloseable {
 
   /** Listens; port 0 takes a free one. Returns the address; an {@link IOException} names it. */
   public InetSocketAddress start(InetSocketAddress address) throws IOException, InterruptedException {
-    ServerBootstrap bootstrap = new ServerBootstrap().group(transport.group())
-        .channel(transport.serverSocket())
-        .option(ChannelOption.SO_REUSEADDR, true).option(ChannelOption.SO_BACKLOG, 1024)
+    ServerBootstrap bootstrap = transport.server()
         .childOption(ChannelOption.ALLOCATOR, transport.allocator())
-        .childOption(ChannelOption.TCP_NODELAY, true)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(256 << 10, 1 << 20))
         .childHandler(new ChannelInitializer<Channel>() {
           @Override
@@ -81,13 +78,13 @@ public final class PeerServer implements AutoCloseable {
             admit(channel);
           }
         });
-    var bound = bootstrap.bind(address).await();
+    var bound = bootstrap.bind(transport.locate(address)).await();
     if (!bound.isSuccess()) {
       throw new IOException("cannot listen for peers at " + address + ": " + bound.cause().getMessage(),
           bound.cause());
     }
     channels.add(bound.channel());
-    return (InetSocketAddress) bound.channel().localAddress();
+    return bound.channel().localAddress() instanceof InetSocketAddress socket ? socket : address;
   }
 
   /** Admits compute nodes, to this service only. */

@@ -1,11 +1,19 @@
 package io.pika.proxy.peer;
 
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.local.LocalChannel;
+import io.netty.channel.local.LocalIoHandler;
+import io.netty.channel.local.LocalServerChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
@@ -15,7 +23,10 @@ import io.netty.channel.uring.IoUring;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.pika.core.grpc.RpcTransport;
 import io.pika.core.model.NodeInfo;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -25,9 +36,16 @@ import org.slf4j.LoggerFactory;
  * one group between its clients and its peers.
  *
  * @param tls between peers; null: none
+ * @param inProcess the loops of peers that are all in this process, and use no sockets; null: they use TCP
  */
 public record PeerTransport(EventLoopGroup group, Class<? extends SocketChannel> socket,
-    Class<? extends ServerSocketChannel> serverSocket, ByteBufAllocator allocator, @Nullable PeerTls tls) {
+    Class<? extends ServerSocketChannel> serverSocket, ByteBufAllocator allocator, @Nullable PeerTls tls,
+    @Nullable EventLoopGroup inProcess) {
+  public PeerTransport(EventLoopGroup group, Class<? extends SocketChannel> socket,
+      Class<? extends ServerSocketChannel> serverSocket, ByteBufAllocator allocator, @Nullable PeerTls tls) {
+    this(group, socket, serverSocket, allocator, tls, null);
+  }
+
   /** Without TLS. */
   public PeerTransport(EventLoopGroup group, Class<? extends SocketChannel> socket,
       Class<? extends ServerSocketChannel> serverSocket, ByteBufAllocator allocator) {
@@ -35,7 +53,42 @@ public record PeerTransport(EventLoopGroup group, Class<? extends SocketChannel>
   }
 
   public PeerTransport with(@Nullable PeerTls chosen) {
-    return new PeerTransport(group, socket, serverSocket, allocator, chosen);
+    return new PeerTransport(group, socket, serverSocket, allocator, chosen, inProcess);
+  }
+
+  public PeerTransport withinProcess(@Nullable EventLoopGroup loops) {
+    return new PeerTransport(group, socket, serverSocket, allocator, tls, loops);
+  }
+
+  /** Loops for {@link #withinProcess}. Their threads are daemons. */
+  public static EventLoopGroup startInProcess(int threads, String threadName) {
+    return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(threadName, true),
+        LocalIoHandler.newFactory());
+  }
+
+  /** Where the connections of requests run. */
+  EventLoopGroup peerLoops() {
+    return inProcess == null ? group : inProcess;
+  }
+
+  Bootstrap client(EventLoop loop) {
+    Bootstrap bootstrap = new Bootstrap().group(loop);
+    return inProcess == null
+        ? bootstrap.channel(socket).option(ChannelOption.TCP_NODELAY, true)
+        : bootstrap.channel(LocalChannel.class);
+  }
+
+  ServerBootstrap server() {
+    ServerBootstrap bootstrap = new ServerBootstrap().group(peerLoops());
+    return inProcess == null
+        ? bootstrap.channel(serverSocket).option(ChannelOption.SO_REUSEADDR, true)
+            .option(ChannelOption.SO_BACKLOG, 1024)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+        : bootstrap.channel(LocalServerChannel.class);
+  }
+
+  SocketAddress locate(InetSocketAddress address) {
+    return inProcess == null ? address : RpcTransport.inProcessAddress(address.getPort());
   }
 
   /** @param told on any thread, when an error has ended one of the loops: its connections are not served any more */

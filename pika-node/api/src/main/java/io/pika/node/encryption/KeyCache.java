@@ -5,6 +5,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,5 +75,13 @@ final class KeyCache {
       entries.pollFirstEntry();
     }
     return fetch.usable;
+  }
+
+  /** The predicate gets null for a keyring that has not arrived. */
+  synchronized void removeIf(BiPredicate<String, @Nullable UnwrappedKeyring> unwanted) {
+    entries.entrySet().removeIf(entry -> {
+      CompletableFuture<UnwrappedKeyring> known = entry.getValue().best();
+      return unwanted.test(entry.getKey(), known.state() == Future.State.SUCCESS ? known.resultNow() : null);
+    });
   }
 }

@@ -9,9 +9,11 @@ import io.pika.core.topology.Topology;
 import io.pika.node.storage.StorageException;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The keys that this node has fetched from the manager. They are kept in memory only. Thread-safe. */
 public final class ManagerKeys {
@@ -32,6 +34,19 @@ public final class ManagerKeys {
 
   private static String tenantEntry(int tenant) {
     return "tenant " + tenant;
+  }
+
+  /** From now on, forgets a tenant's keys when its last table leaves the topology. For compute nodes, which see only their own tables. */
+  public void forgetLeavingTenants() {
+    topology.listen(change -> {
+      if (change.snapshot() || !change.removedTables().isEmpty()) {
+        Set<String> present = topology.tables().stream().map(table -> tenantEntry(table.tenant()))
+            .collect(Collectors.toSet());
+        cache.removeIf((key, keyring) -> !present.contains(key) && (keyring == null || keyring.isEmpty()
+            || keyring.wrapped().getHoldersList().stream().map(ManagerKeys::tenantEntry)
+                .noneMatch(present::contains)));
+      }
+    });
   }
 
   public boolean isEnabled() { return epoch() > 0; }

@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.pika.core.grpc.ChannelCache;
 import io.pika.core.grpc.CredentialHeader;
+import io.pika.core.grpc.RpcTransport;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.tls.ClusterTls;
 import io.pika.core.topology.Topology;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One authenticated gRPC channel per node, opened on first use. Callers set their own deadlines. Thread-safe. */
 public final class ServiceChannels implements AutoCloseable {
+  private final RpcTransport transport;
   private final Topology topology;
   private final Supplier<String> credential;
   private final @Nullable ClusterTls clusterTls;
@@ -24,8 +26,15 @@ public final class ServiceChannels implements AutoCloseable {
 
   public ServiceChannels(Topology topology, Supplier<String> credential, @Nullable ClusterTls tls)
       throws IOException {
+    this(RpcTransport.TCP, topology, credential, tls);
+  }
+
+  public ServiceChannels(RpcTransport transport, Topology topology, Supplier<String> credential,
+      @Nullable ClusterTls tls)
+      throws IOException {
+    this.transport = transport;
     this.topology = topology;
-    this.channels = new ChannelCache<>(tls == null ? null : tls.rpcClient(null),
+    this.channels = new ChannelCache<>(transport, tls == null ? null : tls.rpcClient(null),
         builder -> builder.flowControlWindow(ServiceServer.WINDOW_BYTES)
             .maxInboundMessageSize(ServiceServer.MAX_MESSAGE_BYTES)
             .intercept(new CredentialHeader(credential)));
@@ -33,6 +42,8 @@ public final class ServiceChannels implements AutoCloseable {
     this.clusterTls = tls;
     topology.listen(change -> closeOutdated());
   }
+
+  public boolean isInProcess() { return transport.isInProcess(); }
 
   /** For connections that do not use gRPC. */
   public Supplier<String> credential() {

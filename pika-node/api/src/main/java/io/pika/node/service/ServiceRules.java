@@ -60,11 +60,11 @@ public final class ServiceRules {
         .orElseGet(() -> new WalCaller(0, () -> false, UnaryOperator.identity()));
   }
 
-  /** A node can move only its own pin. */
+  /** A node can move only its own pins. */
   private static Optional<PinRequest> ownPin(ServiceCaller caller, PinRequest request) {
-    return mayRead(caller, request.getTable())
-        ? Optional.of(request.toBuilder().setNode(caller.credential().node()).build())
-        : Optional.empty();
+    PinRequest.Builder own = request.toBuilder().setNode(caller.credential().node());
+    request.getOthersMap().keySet().stream().filter(table -> !caller.runs(table)).forEach(own::removeOthers);
+    return mayRead(caller, request.getTable()) ? Optional.of(own.build()) : Optional.empty();
   }
 
   private static boolean maySaveHotSet(ServiceCaller caller, int id) {

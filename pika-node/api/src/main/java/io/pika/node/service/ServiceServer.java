@@ -9,6 +9,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.pika.core.grpc.CertificateCheck;
+import io.pika.core.grpc.RpcTransport;
 import io.pika.core.grpc.SecretCheck;
 import io.pika.core.tls.ClusterTls;
 import java.io.IOException;
@@ -41,21 +42,32 @@ public final class ServiceServer implements AutoCloseable {
   /** Admits only holders of the cluster secret. */
   public ServiceServer(InetSocketAddress address, Credentials credentials, List<BindableService> services)
       throws IOException {
-    this(address, credentials.tls(), new SecretCheck(credentials.secret()), services,
+    this(RpcTransport.TCP, address, credentials.tls(), new SecretCheck(credentials.secret()), services,
         StreamService.NONE);
   }
 
   /** Also admits compute nodes. Closing this server closes the streams. */
   public ServiceServer(InetSocketAddress address, @Nullable ClusterTls tls, ServiceRules rules,
       List<BindableService> services, StreamService streams) throws IOException {
-    this(address, tls, rules.interceptor(), services, streams);
+    this(RpcTransport.TCP, address, tls, rules, services, streams);
   }
 
-  private ServiceServer(InetSocketAddress address, @Nullable ClusterTls tls, ServerInterceptor callers,
+  /** In one process there are no streams. */
+  public ServiceServer(RpcTransport transport, InetSocketAddress address, @Nullable ClusterTls tls,
+      ServiceRules rules,
+      List<BindableService> services, StreamService streams) throws IOException {
+    this(transport, address, tls, rules.interceptor(), services, streams);
+  }
+
+  private ServiceServer(RpcTransport transport, InetSocketAddress address, @Nullable ClusterTls tls,
+      ServerInterceptor callers,
       List<BindableService> services, StreamService streams) throws IOException {
     this.streams = streams;
-    NettyServerBuilder builder = NettyServerBuilder.forAddress(address).bossEventLoopGroup(loops)
-        .workerEventLoopGroup(loops).channelFactory(() -> new SharedListener(streams, HANDSHAKE_TIMEOUT));
+    NettyServerBuilder builder = transport.server(address);
+    if (!transport.isInProcess()) {
+      builder.bossEventLoopGroup(loops).workerEventLoopGroup(loops)
+          .channelFactory(() -> new SharedListener(streams, HANDSHAKE_TIMEOUT));
+    }
     if (tls != null) {
       builder.sslContext(tls.rpcServer()).intercept(new CertificateCheck(tls));
     }

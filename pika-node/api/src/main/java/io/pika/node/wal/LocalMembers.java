@@ -1,6 +1,10 @@
 package io.pika.node.wal;
 
+import io.pika.core.rpc.WalExecuteRequest;
+import io.pika.core.rpc.WalReply;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The WAL members in this process. Committed bytes never change, so a follower's copy is as good as the leader's. */
 public interface LocalMembers {
@@ -8,4 +12,9 @@ public interface LocalMembers {
 
   /** Like {@link Wal#read}, but empty whenever no local member has these bytes. Only the leader can tell why. */
   ByteBuffer read(int group, int table, long offset);
+
+  /** Hands a command to the local member. Null unless that is the group's only one, as in a standalone server. */
+  default @Nullable CompletableFuture<WalReply> execute(WalExecuteRequest request) {
+    return null;
+  }
 }

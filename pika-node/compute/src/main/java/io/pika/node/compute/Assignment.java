@@ -2,6 +2,7 @@ package io.pika.node.compute;
 
 import com.google.protobuf.ByteString;
 import io.pika.core.grpc.ComputeCaller;
+import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.Handover;
 import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
@@ -21,16 +22,18 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** The writer of one slot range at one epoch: fence, attach, serve, drain, release, detach. */
+/** The writer of one slot range at one epoch: fence, attach, serve, drain, release, detach. While it only serves, it has no thread. */
 final class Assignment implements TableRole {
   private static final Logger LOG = LoggerFactory.getLogger(Assignment.class);
-  private static final Duration TICK = Duration.ofMillis(200);
+  static final Duration TICK = Duration.ofMillis(200);
   /** Clients hear of an outage only if it outlasts a raft election or a storage takeover. */
   private static final Duration OUTAGE_GRACE = Duration.ofSeconds(10);
   private static final Duration BROKEN_RETRY = Duration.ofSeconds(1);
@@ -66,9 +69,11 @@ final class Assignment implements TableRole {
    *
    * @param writerId see {@link Wal.Writer#id}
    * @param isRetired whether the process is about to exit, as of the last {@link #follow}
+   * @param shippers by WAL group
+   * @param onFailure told when a table cannot wake or is given up. It may block
    */
   record Host(ComputeParts parts, long writerId, ComputeMetrics metrics, BackgroundWork background,
-      BooleanSupplier isRetired) {}
+      BooleanSupplier isRetired, IntFunction<Shippers> shippers, Runnable onFailure) {}
 
   private final Host host;
   private final ComputeParts parts;
@@ -88,8 +93,10 @@ final class Assignment implements TableRole {
 
   /** The id of the last handover for which the hot set was saved. */
   private long preparedHandover = -1;
+  private long pinRefreshedNanos = System.nanoTime();
 
-  private record Attached(AttachedTable table, CommitQueue commits, WalShipper shipper) {}
+  private record Attached(AttachedTable table, CommitQueue commits, WalShipper shipper,
+      BackgroundWork.Loader loader) {}
 
   Assignment(Host host, Table table, SlotRange range, Start start) {
     this.host = host;
@@ -135,18 +142,19 @@ final class Assignment implements TableRole {
   }
 
   /**
-   * Returns when the assignment is over. Replies that still wait then get an error. If the process exits they are never sent, so that
+   * When the assignment is over, replies that still wait get an error. If the process exits they are never sent, so that
    * gateways retry the reads at the successor.
    */
   @Override
-  public void run() throws InterruptedException {
+  public Outcome run() throws InterruptedException {
     try {
-      long keys = sharesTable ? 0 : state().activation().keys();
-      attached = attach();
+      boolean isFirst = attached == null;
+      long keys = isFirst && !sharesTable ? state().activation().keys() : 0;
+      attached = isFirst ? attach() : attached;
       if (attached == null) {
         reportUntilEnded(Reports.of(ComputeEvent.COMPUTE_RELEASED).setKeys(keys));
-      } else {
-        run(attached);
+      } else if (run(attached, isFirst ? this::open : _ -> {}) == Outcome.PARKED) {
+        return Outcome.PARKED;
       }
     } catch (EndedException ended) {
       LOG.atLevel(logLevel()).log("table {} is no longer served here: {}", writer.table(),
@@ -158,6 +166,7 @@ final class Assignment implements TableRole {
       host.metrics.detached(attached.table);
       parts.store().dropTable(writer.table());
     }
+    return Outcome.ENDED;
   }
 
   /** A rehearsal wakes its sample table many times. */
@@ -165,29 +174,43 @@ final class Assignment implements TableRole {
     return writer.table() == ComputeCaller.WARM_UP_TABLE ? Level.DEBUG : Level.INFO;
   }
 
-  private void run(Attached open) throws EndedException, InterruptedException {
-    AttachedTable table = open.table;
-    // The table is closed before the loader, which ends the reads that the loader waits for.
-    try (BackgroundWork.Loader loader = host.background.loader(writer.table(), table);
-        table;
-        WalShipper shipper = open.shipper) {
-      shipper.start();
-      if (start == Start.HANDOVER) {
-        WatchHandover.load(parts.store(), writer.table(), writer.fromSlot(), writer.toSlot(), writer.epoch());
-      }
-      parts.admission().open(writer);
+  private Outcome run(Attached open, Consumer<Attached> first) throws EndedException, InterruptedException {
+    boolean parked = false;
+    try {
       try {
-        if (start == Start.WAKE) {
-          host.background.expireIfSmall(writer, table);
-        }
-        reports.send(Reports.of(ComputeEvent.COMPUTE_SERVING));
-        loader.start();
-        serve(open);
+        first.accept(open);
+        parked = serve(open);
       } finally {
-        stopAdmitting();
+        if (!parked) {
+          stopAdmitting();
+        }
       }
-      reportUntilEnded(isDeparting() ? handOver(open) : suspend(open));
+      if (!parked) {
+        reportUntilEnded(isDeparting() ? handOver(open) : suspend(open));
+      }
+      return parked ? Outcome.PARKED : Outcome.ENDED;
+    } finally {
+      if (!parked) {
+        open.shipper.close();
+        // Before the loader, because it ends the reads that the loader waits for.
+        open.table.close();
+        open.loader.close();
+      }
     }
+  }
+
+  private void open(Attached open) {
+    open.shipper.start();
+    if (start == Start.HANDOVER) {
+      WatchHandover.load(parts.store(), writer.table(), writer.fromSlot(), writer.toSlot(), writer.epoch());
+    }
+    parts.admission().open(writer);
+    if (start == Start.WAKE) {
+      host.background.expireIfSmall(writer, open.table);
+    }
+    reports.send(Reports.of(ComputeEvent.COMPUTE_SERVING));
+    open.loader.start();
+    idle.reset();
   }
 
   /** Clients wait until the release. Long replies continue after it, from their snapshots. */
@@ -292,10 +315,14 @@ final class Assignment implements TableRole {
     }
     parts.admission().assign(writer);
     CommitQueue commits = parts.commits().open(writer.table(), table.frames(),
-        parts.topology().config().walGroup(walGroup).map(group -> group.members().size()).orElse(1));
+        parts.topology().config().walGroup(walGroup).map(group -> group.members().size()).orElse(1),
+        parts.topology().isShared(parts.self())
+            ? SharedLimits.OF_PROCESS.uncommittedBytes()
+            : CommitQueue.MAX_UNCOMMITTED_BYTES);
     commits.commit(table.frames().endPosition(), started, fenced.extent());
     return new Attached(table, commits,
-        new WalShipper(parts.store().log(), table, wal, writer, commits, host.metrics));
+        new WalShipper(host.shippers.apply(walGroup), table, wal, writer, commits, host.metrics),
+        host.background.loader(writer.table(), table));
   }
 
   private void retryAfter(Exception error, Duration grace, long startedNanos)
@@ -309,32 +336,66 @@ final class Assignment implements TableRole {
     }
     LOG.warn("table {} cannot wake: {}", writer.table(), error.getMessage());
     reports.send(Reports.of(ComputeEvent.COMPUTE_WAKE_ERROR).setError(String.valueOf(error.getMessage())));
+    host.onFailure.run();
     pause(BROKEN_RETRY);
   }
 
-  private void serve(Attached open) throws EndedException, InterruptedException {
-    long refreshedAt = System.nanoTime();
-    while (!isLeaving()) {
+  /** Returns true as soon as there is nothing to do but to serve, and false when the table is leaving. */
+  private boolean serve(Attached open) throws EndedException, InterruptedException {
+    for (pause(Duration.ZERO); !isLeaving(); pause(TICK)) {
       Serverless state = state();
-      open.table.advancePin();
-      open.table.trimCache();
-      if (sharesTable && System.nanoTime() - refreshedAt > PIN_REFRESH.toNanos()) {
-        refreshedAt = System.nanoTime();
-        open.commits.renewLease();
+      if (isSettled(state)) {
+        return true;
       }
-      idle.observe(parts.activity().applyAsLong(writer.table()));
+      maintain(open);
+      Handover handover = state.layout().handover();
       if (state.phase() == Serverless.Phase.WAKING || state.layout().pending().contains(parts.self())) {
         idle.reset();
         reports.send(Reports.of(ComputeEvent.COMPUTE_SERVING));
-      } else if (state.layout().handover() != null) {
-        prepare(open, state.layout().handover());
-      } else if (hasOpenRequests()) {
-        idle.reset();
-      } else if (state.suspendAfterMs() > 0 && idle.idleMs() >= state.suspendAfterMs()) {
-        reports.send(Reports.of(ComputeEvent.COMPUTE_IDLE));
+      } else if (handover != null) {
+        prepare(open, handover);
       }
-      pause(TICK);
     }
+    return false;
+  }
+
+  private boolean isSettled(Serverless state) {
+    ComputeLayout layout = state.layout();
+    return state.phase() == Serverless.Phase.ACTIVE && layout.handover() == null
+        && (layout.pending().isEmpty() || !layout.pending().contains(parts.self()))
+        && (layout.departing().isEmpty() || layout.departing(parts.self()).isEmpty());
+  }
+
+  @Override
+  public boolean tick() {
+    Attached open = Objects.requireNonNull(attached);
+    Serverless state = current;
+    if (state == null || !isSettled(state) || failure() != null) {
+      return true;
+    }
+    maintain(open);
+    checkReplies(open);
+    if (hasOpenRequests()) {
+      idle.reset();
+    } else if (state.suspendAfterMs() > 0 && idle.idleMs() >= state.suspendAfterMs()) {
+      reports.send(Reports.of(ComputeEvent.COMPUTE_IDLE));
+    }
+    return false;
+  }
+
+  private void maintain(Attached open) {
+    open.table.advancePin();
+    open.table.trimCache();
+    if (sharesTable && System.nanoTime() - pinRefreshedNanos > PIN_REFRESH.toNanos()) {
+      pinRefreshedNanos = System.nanoTime();
+      open.commits.renewLease();
+    }
+    idle.observe(parts.activity().applyAsLong(writer.table()));
+  }
+
+  private void checkReplies(Attached open) {
+    host.metrics.timedOut(open.commits.expire());
+    open.shipper.pollIfFull();
   }
 
   /** Keeps a lease, so that an idle source can release without an append. */
@@ -405,17 +466,22 @@ final class Assignment implements TableRole {
   private void pause(Duration timeout) throws EndedException, InterruptedException {
     awaitChange(timeout);
     state();
-    LogException disk = parts.store().log().failure();
-    String shipping = attached == null ? null : attached.shipper.failure();
-    String failure = disk == null ? shipping : disk.getMessage();
+    String failure = failure();
     if (failure != null) {
       throw fail(failure);
     }
   }
 
+  private @Nullable String failure() {
+    LogException disk = parts.store().log().failure();
+    String shipping = attached == null ? null : attached.shipper.failure();
+    return disk == null ? shipping : disk.getMessage();
+  }
+
   private EndedException fail(String failure) {
     reports.send(Reports.of(ComputeEvent.COMPUTE_FAILED).setError(failure));
     failed = true;
+    host.onFailure.run();
     return new EndedException(failure);
   }
 
@@ -424,7 +490,7 @@ final class Assignment implements TableRole {
       changes.drainPermits();
     }
     if (attached != null) {
-      host.metrics.timedOut(attached.commits.expire());
+      checkReplies(attached);
     }
   }
 

@@ -59,7 +59,7 @@ final class BackgroundWork implements AutoCloseable {
   final class Loader implements AutoCloseable {
     private final int id;
     private final AttachedTable table;
-    private final Thread thread = Thread.ofPlatform().daemon().name("prewarm").unstarted(this::run);
+    private final Thread thread = Thread.ofVirtual().name("prewarm").unstarted(this::run);
 
     private Loader(int id, AttachedTable table) {
       this.id = id;

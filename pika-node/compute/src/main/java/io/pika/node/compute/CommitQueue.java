@@ -53,6 +53,7 @@ final class CommitQueue {
   private volatile long leaseEndNanos;
   private volatile boolean renewalWanted;
   private volatile boolean sealed;
+  private volatile long maxUncommittedBytes = MAX_UNCOMMITTED_BYTES;
   private boolean aborted;
   /** Why the last append failed; null if it succeeded. */
   private volatile @Nullable String outage;
@@ -73,6 +74,10 @@ final class CommitQueue {
     this.clock = clock;
     this.timeout = timeout;
     this.leaseEndNanos = nanoTime.getAsLong();
+  }
+
+  void limitUncommitted(long bytes) {
+    maxUncommittedBytes = bytes;
   }
 
   TimeoutClock clock() {
@@ -110,7 +115,7 @@ final class CommitQueue {
     if (cause != null) {
       return Reply.error("CLUSTERDOWN " + cause + "; nothing was changed");
     }
-    return full == null && uncommittedBytes.getAsLong() > MAX_UNCOMMITTED_BYTES ? BEHIND : full;
+    return full == null && uncommittedBytes.getAsLong() > maxUncommittedBytes ? BEHIND : full;
   }
 
   void whenCommitted(long position, Followers.Kept then) {
@@ -181,6 +186,11 @@ final class CommitQueue {
 
   /** Fails the replies that have waited too long, and returns their number. */
   int expire() {
+    synchronized (this) {
+      if (waiters.isEmpty()) {
+        return 0;
+      }
+    }
     long expiredUpTo = clock.nanos() - clock.extensionNanos();
     List<Waiter> late = take(waiter -> waiter.deadlineNanos() - expiredUpTo <= 0);
     if (!late.isEmpty()) {

@@ -47,9 +47,10 @@ public final class CommitQueues implements Followers {
   }
 
   /** Starts the queue of an assignment, before it admits a command. */
-  CommitQueue open(int table, TableFrames frames, int walMembers) {
-    CommitQueue queue = new CommitQueue(frames::endPosition, frames::unshippedBytes, frames.signal()::tell,
+  CommitQueue open(int table, TableFrames frames, int walMembers, long maxUncommittedBytes) {
+    CommitQueue queue = new CommitQueue(frames::endPosition, frames::unshippedBytes, frames::wakeReader,
         nanoTime, clock, timeout);
+    queue.limitUncommitted(maxUncommittedBytes);
     Latest previous = tables.get(table);
     long from = previous != null && previous.queue.isSealed() ? previous.fromPosition : frames.endPosition();
     tables.put(table, new Latest(queue, from, walMembers / 2 + 1));

@@ -33,7 +33,7 @@ public record ComputeParts(int self, Topology topology, Store store, SlotExecuto
     InstantSource clock) {
   /** The manager, as a compute node sees it. */
   public interface Manager {
-    /** Does not block. Fails if no manager answered. */
+    /** Does not block. Completes when the call has ended; the report may have been lost. */
     CompletableFuture<?> report(ComputeReport report);
 
     /** False once the manager has refused a heartbeat: the node was removed. */

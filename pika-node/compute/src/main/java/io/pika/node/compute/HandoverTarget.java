@@ -44,7 +44,7 @@ final class HandoverTarget implements TableRole {
   public boolean isLive() { return current != null; }
 
   @Override
-  public void run() throws InterruptedException {
+  public Outcome run() throws InterruptedException {
     Reports reports = new Reports(host.parts().manager(), table.id(), range.epoch());
     Standby standby = null;
     for (Handover handover = current; handover != null
@@ -62,5 +62,6 @@ final class HandoverTarget implements TableRole {
       }
       boolean _ = changes.tryAcquire(READY_POLL.toNanos(), TimeUnit.NANOSECONDS);
     }
+    return Outcome.ENDED;
   }
 }

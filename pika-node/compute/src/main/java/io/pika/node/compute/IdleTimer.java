@@ -2,7 +2,7 @@ package io.pika.node.compute;
 
 import java.util.concurrent.TimeUnit;
 
-/** Measures how long a table has had no command on this node. Its role's thread updates it, and any thread may read it. */
+/** Measures how long a table has had no command on this node. Its role updates it, and any thread may read it. */
 public final class IdleTimer {
   private long commands = -1;
   private long activeAtNanos;

@@ -33,6 +33,17 @@ public interface TableRole {
     return 0;
   }
 
-  /** Runs on its own thread, after the table's previous role has returned. Returns soon after the role ends or the process retires. */
-  void run() throws InterruptedException;
+  enum Outcome {
+    ENDED,
+    /** It only serves, and gives up its thread until the topology changes or {@link #tick} asks for one. */
+    PARKED
+  }
+
+  /** Runs on its own thread, after the table's previous role has ended. Returns soon after the role ends or the process retires. */
+  Outcome run() throws InterruptedException;
+
+  /** The periodic work of a parked role, on a thread that all tables share. Must not block. Returns whether it has to run again. */
+  default boolean tick() {
+    return true;
+  }
 }

@@ -2,7 +2,6 @@ package io.pika.node.compute;
 
 import io.pika.node.log.CommitDelay;
 import io.pika.node.log.LogCursor;
-import io.pika.node.log.NodeLog;
 import io.pika.node.log.RecordBatch;
 import io.pika.node.log.TableFrames;
 import io.pika.node.store.transfer.AttachedTable;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,11 +19,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Appends one table's records from the node log to the WAL service. One append is in flight; what clients write meanwhile forms the next
  * one (group commit). The log keeps the records, because only a flush trims it and a flush waits for their commit.
+ * It runs on the {@link Shippers} while there is something to append.
  */
 final class WalShipper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalShipper.class);
   /** Small enough for one raft entry after encryption. Only a single frame makes a larger append. */
-  private static final int BATCH_BYTES = 384 << 10;
+  static final int BATCH_BYTES = 384 << 10;
   private static final Duration RETRY = Duration.ofMillis(50);
   /** After this the node gives up its table: it may be the only one that is cut off from the WAL. */
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(15);
@@ -39,16 +40,20 @@ final class WalShipper implements AutoCloseable {
   private final Wal.Writer writer;
   private final CommitQueue commits;
   private final ComputeMetrics metrics;
-  private final LogCursor cursor;
+  private final Shippers shippers;
   private final CommitDelay delay = new CommitDelay(BATCH_BYTES);
-  private final RecordBatch records = new RecordBatch(BATCH_BYTES);
+  /** Whether it is queued or running. It also orders the runs of different threads. */
+  private final AtomicBoolean scheduled = new AtomicBoolean();
   private final RecordBatch.Filter ownRecords;
   private int framesInBatch;
+  /** The end of the last frame that was taken. */
+  private long position;
+  private volatile long shippedAtNanos;
   private volatile boolean stopped;
   private volatile @Nullable String failure;
 
   /** Must be created before the first command is admitted. */
-  WalShipper(NodeLog log, AttachedTable table, Wal wal, Wal.Writer writer, CommitQueue commits,
+  WalShipper(Shippers shippers, AttachedTable table, Wal wal, Wal.Writer writer, CommitQueue commits,
       ComputeMetrics metrics) {
     this.table = table;
     this.frames = table.frames();
@@ -57,11 +62,28 @@ final class WalShipper implements AutoCloseable {
     this.commits = commits;
     this.metrics = metrics;
     this.ownRecords = record -> record.table() == writer.table();
-    this.cursor = new LogCursor(log, frames.endPosition());
+    this.shippers = shippers;
+    this.position = frames.endPosition();
   }
 
   void start() {
-    Thread.ofPlatform().daemon().name("wal-shipper").start(this::run);
+    frames.setReader(this::schedule);
+    if (commits.wantsAppend()) {
+      schedule();
+    }
+  }
+
+  private void schedule() {
+    if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+      shippers.submit(this);
+    }
+  }
+
+  /** Call it periodically. */
+  void pollIfFull() {
+    if (commits.isFull() && System.nanoTime() - shippedAtNanos > FULL_POLL.toNanos()) {
+      schedule();
+    }
   }
 
   /** Why nothing will be committed any more; null while it works. */
@@ -70,16 +92,19 @@ final class WalShipper implements AutoCloseable {
     return failure;
   }
 
-  private void run() {
-    try (cursor) {
-      while (!stopped) {
-        frames.signal().await(() -> stopped || commits.wantsAppend(),
-            commits.isFull() ? FULL_POLL.toNanos() : Long.MAX_VALUE);
-        if (!stopped) {
-          delay.await(frames::unshippedBytes, frames::awaitUnshipped);
-          ship(nextBatch());
-        }
+  /** Makes one append. Returns whether it needs another turn. After a failure or {@link #close} it is never scheduled again. */
+  boolean shipOnce(Shippers.Buffers buffers) {
+    try {
+      if (stopped) {
+        return false;
       }
+      if (commits.wantsAppend() || commits.isFull()) {
+        delay.await(frames::unshippedBytes, frames::awaitUnshipped);
+        ship(nextBatch(buffers.cursor(), buffers.records()));
+        shippedAtNanos = System.nanoTime();
+      }
+      scheduled.set(false);
+      return commits.wantsAppend() && scheduled.compareAndSet(false, true);
     } catch (WalException refused) {
       failure = refused.getMessage();
     } catch (IOException | LogCursor.GoneException | InterruptedException | RuntimeException
@@ -87,10 +112,12 @@ final class WalShipper implements AutoCloseable {
       LOG.error("the node log cannot be appended to the WAL", error);
       failure = "the compute node cannot append its log to the WAL";
     }
+    return false;
   }
 
   /** Whole frames. A batch ends at a flush mark, which needs its offset. */
-  private ByteBuffer nextBatch() throws IOException, LogCursor.GoneException {
+  private ByteBuffer nextBatch(LogCursor cursor, RecordBatch records)
+      throws IOException, LogCursor.GoneException {
     records.start();
     long limit = table.maxAppendBytes();
     framesInBatch = 0;
@@ -101,8 +128,9 @@ final class WalShipper implements AutoCloseable {
       }
       frames.poll();
       framesInBatch++;
-      cursor.skipTo(next.position());
+      cursor.seek(next.position());
       ByteBuffer frame = Objects.requireNonNull(cursor.next());
+      position = cursor.position();
       if (frame.remaining() != next.recordBytes()) {
         records.reserve(next.recordBytes());
         records.add(frame, ownRecords);
@@ -127,7 +155,7 @@ final class WalShipper implements AutoCloseable {
         metrics.appended(batch.remaining(), nanos);
         table.committed(batch.remaining(), extent.end());
         delay.committed(framesInBatch, batch.remaining(), frames.unshippedBytes(), nanos);
-        commits.commit(cursor.position(), started, extent);
+        commits.commit(position, started, extent);
         if (extent.retainedBytes() > extent.limitBytes() / 4 * 3) {
           Thread.sleep(Math.min(MAX_THROTTLE_MS, batch.remaining() / THROTTLED_BYTES_PER_MS));
         }
@@ -145,6 +173,5 @@ final class WalShipper implements AutoCloseable {
   @Override
   public void close() {
     stopped = true;
-    frames.signal().tell();
   }
 }

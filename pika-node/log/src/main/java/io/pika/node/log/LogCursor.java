@@ -68,6 +68,15 @@ public final class LogCursor implements AutoCloseable {
     until = Math.max(until, frame);
   }
 
+  /** Moves to the start of a frame, in either direction. */
+  public void seek(long frame) throws IOException {
+    if (frame < start || start == NONE) {
+      closeFile();
+      until = frame;
+    }
+    skipTo(frame);
+  }
+
   private boolean more() throws IOException, GoneException {
     NodeLog.Readable readable = log.readable(position, start);
     if (readable == null) {

@@ -16,7 +16,7 @@ final class SegmentReader {
   private long fileSize;
   private final long startPosition;
   private final byte[] salt;
-  /** Grows on demand: a compute node has a reader for each table. */
+  /** Grows on demand: a compute node has a reader for each append in flight. */
   private ByteBuffer window = ByteBuffer.allocate(0);
   private long windowAt;
 

@@ -61,6 +61,7 @@ public final class TableFrames implements AutoCloseable {
   private final AtomicLong shippedBytes = new AtomicLong();
   private volatile long endPosition;
   private volatile long awaitedBytes;
+  private volatile Runnable reader = () -> {};
   /** Guarded by the log's append lock. */
   private int bytesInFrame;
 
@@ -78,6 +79,16 @@ public final class TableFrames implements AutoCloseable {
     if (unshippedBytes() >= awaitedBytes) {
       signal.tell();
     }
+    wakeReader();
+  }
+
+  /** The reader has no thread that waits. It is told of each frame under the log's append lock, and must not block. */
+  public void setReader(Runnable wake) {
+    reader = wake;
+  }
+
+  public void wakeReader() {
+    reader.run();
   }
 
   public @Nullable Ref peek() {
@@ -97,11 +108,6 @@ public final class TableFrames implements AutoCloseable {
   /** Takes the oldest unread frame. */
   public @Nullable Ref poll() {
     return unread.poll();
-  }
-
-  /** Signalled after each frame of this table. */
-  public LogSignal signal() {
-    return signal;
   }
 
   /** The end of the table's last frame; at first, where the log ended. */

@@ -15,6 +15,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.pika.core.grpc.CredentialHeader;
 import io.pika.core.grpc.RestoreSignal;
+import io.pika.core.grpc.RpcTransport;
 import io.pika.core.rpc.ChangeAttachmentsReply;
 import io.pika.core.rpc.ChangeAttachmentsRequest;
 import io.pika.core.rpc.ComputeReport;
@@ -81,11 +82,16 @@ public final class ManagerClient implements AutoCloseable {
    */
   public ManagerClient(List<HostPort> addresses, String secret, Duration deadline,
       @Nullable SslContext trust) {
+    this(RpcTransport.TCP, addresses, secret, deadline, trust);
+  }
+
+  public ManagerClient(RpcTransport transport, List<HostPort> addresses, String secret, Duration deadline,
+      @Nullable SslContext trust) {
     this.addresses = List.copyOf(addresses);
     this.deadline = deadline;
     this.credential = secret;
     for (HostPort address : addresses) {
-      ManagedChannel connection = channel(address, trust)
+      ManagedChannel connection = channel(transport, address, trust)
           .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS).keepAliveTimeout(5, TimeUnit.SECONDS)
           .maxInboundMessageSize(MAX_MESSAGE_BYTES).build();
       connections.add(connection);
@@ -94,9 +100,10 @@ public final class ManagerClient implements AutoCloseable {
     }
   }
 
-  private static NettyChannelBuilder channel(HostPort address, @Nullable SslContext trust) {
+  private static NettyChannelBuilder channel(RpcTransport transport, HostPort address,
+      @Nullable SslContext trust) {
     // A fixed window: else each answer is followed by a ping that measures how large it should be.
-    NettyChannelBuilder channel = NettyChannelBuilder.forAddress(address.host(), address.port())
+    NettyChannelBuilder channel = transport.channel(address.host(), address.port())
         .flowControlWindow(WINDOW_BYTES);
     return trust == null ? channel.usePlaintext() : channel.sslContext(trust);
   }

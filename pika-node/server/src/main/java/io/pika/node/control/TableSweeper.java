@@ -102,7 +102,6 @@ final class TableSweeper implements Topology.Listener, AutoCloseable {
       if (known != null && known.state() == TableState.DROPPING) {
         purged.add(table);
       }
-      LOG.info("deleted the data of dropped table {}", table);
       return true;
     } catch (IOException | RuntimeException failure) {
       LOG.warn("the data of dropped table {} could not be deleted, will try again", table, failure);

@@ -177,7 +177,9 @@ public final class NodeSettings {
   public static final Setting<String> S3_REGION = Setting.string("s3-region", "",
       "Region of the bucket; empty: AWS_REGION or the AWS profile, else us-east-1.");
   public static final Setting<Duration> UPLOAD_INTERVAL = Setting.duration("upload-interval", "10s",
-      "Role storage: how long committed records may wait before they are uploaded.").between("100ms", "1h");
+      "Role storage: how long committed records may wait before they are uploaded. With over 20 tables of shared compute nodes,"
+          + " those wait longer in proportion, up to 90 s.")
+      .between("100ms", "1h");
   public static final Setting<Integer> HISTORY_RATIO = Setting.integer("history-ratio", 10,
       "Role storage: a table's oldest history expires early above this multiple of the table's size. 0: no limit.")
       .between("0", "1000000");

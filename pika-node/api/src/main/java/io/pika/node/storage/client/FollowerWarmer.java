@@ -40,6 +40,10 @@ final class FollowerWarmer {
     }
   }
 
+  boolean hasSamples() {
+    return !samples.isEmpty();
+  }
+
   void sendRound(long pin) throws InterruptedException {
     List<Sample> round = new ArrayList<>();
     samples.drainTo(round);

@@ -29,6 +29,7 @@ public final class ReadClient implements TableReads.Source {
   private final ServiceChannels channels;
   private final Duration timeout;
   private final TimeoutClock clock;
+  private final OpenReads open;
   private final IdleCalls idle = new IdleCalls();
   private final ReplyMemory memory = new ReplyMemory(Runtime.getRuntime().maxMemory() / 8);
 
@@ -43,6 +44,7 @@ public final class ReadClient implements TableReads.Source {
 
   public ReadClient(Topology topology, ServiceChannels channels, Duration timeout, TimeoutClock clock) {
     this.clock = clock;
+    this.open = new OpenReads(topology);
     this.topology = topology;
     this.channels = channels;
     this.timeout = timeout;
@@ -50,8 +52,8 @@ public final class ReadClient implements TableReads.Source {
 
   @Override
   public TableReads open(int table, LongSupplier pin) {
-    RemoteTable reads = new RemoteTable(table, router(table), pin);
-    reads.start();
+    RemoteTable reads = new RemoteTable(table, router(table), pin, open);
+    open.add(reads);
     return reads;
   }
 

@@ -214,11 +214,19 @@ final class ReadRouter implements AutoCloseable {
     try {
       T reply = call.apply(StorageReadsGrpc.newBlockingStub(channels.to(node))
           .withDeadlineAfter(clock.extend(SILENCE).toMillis(), TimeUnit.MILLISECONDS));
-      suspects.remove(node);
+      noteAnswer(node, true);
       return Optional.of(reply);
     } catch (StatusRuntimeException e) {
-      suspects.add(node);
+      noteAnswer(node, false);
       return Optional.empty();
+    }
+  }
+
+  void noteAnswer(int node, boolean answered) {
+    if (answered) {
+      suspects.remove(node);
+    } else {
+      suspects.add(node);
     }
   }
 

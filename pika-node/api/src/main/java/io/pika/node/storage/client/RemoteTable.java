@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.pika.core.rpc.ReadsProto.HotSetRequest;
-import io.pika.core.rpc.ReadsProto.PinRequest;
 import io.pika.core.rpc.ReadsProto.ReadHeader;
 import io.pika.core.rpc.ReadsProto.ReadOperation;
 import io.pika.core.rpc.ReadsProto.SavedHotSet;
@@ -14,64 +13,59 @@ import io.pika.node.log.position.SlotSummary;
 import io.pika.node.storage.StorageException;
 import io.pika.node.storage.TableReads;
 import io.pika.node.storage.format.Checkpoints;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The reads of one activation. Until it is closed, it repeats the pin, probes failed servers and warms followers. */
+/** The reads of one activation. Until it is closed, {@link OpenReads} repeats its pin. */
 final class RemoteTable implements TableReads {
-  private static final Duration ROUND = Duration.ofSeconds(1);
-  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(3);
   private static final int HOT_SET_COPIES = 2;
   private static final int MAX_BATCH_KEYS = 4096;
   private static final int ENOUGH_KEY_BYTES = 128 << 10;
-
-  private interface Task {
-    void run() throws InterruptedException;
-  }
 
   private final int table;
   private final ReadRouter router;
   private final LongSupplier pin;
   private final FollowerWarmer warmer;
-  private final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
+  private final OpenReads open;
+  private volatile @Nullable Thread warming;
 
-  RemoteTable(int table, ReadRouter router, LongSupplier pin) {
+  RemoteTable(int table, ReadRouter router, LongSupplier pin, OpenReads open) {
+    this.open = open;
     this.table = table;
     this.router = router;
     this.pin = pin;
     warmer = new FollowerWarmer(table, router);
   }
 
-  void start() {
-    repeat(ROUND, () -> sendPin(router.owner()));
-    repeat(PROBE_INTERVAL, () -> router.suspects().forEach(this::sendPin));
-    repeat(ROUND, () -> warmer.sendRound(pin.getAsLong()));
+  int id() {
+    return table;
   }
 
-  private void repeat(Duration interval, Task task) {
-    background.execute(() -> {
-      try {
-        while (true) {
-          Thread.sleep(interval);
-          task.run();
+  long pin() {
+    return pin.getAsLong();
+  }
+
+  ReadRouter router() {
+    return router;
+  }
+
+  /** Starts a round if there were reads since the last one, and that has ended. One thread. */
+  void warmFollowers() {
+    Thread last = warming;
+    if (warmer.hasSamples() && (last == null || !last.isAlive())) {
+      warming = Thread.ofVirtual().name("warm-followers").start(() -> {
+        try {
+          warmer.sendRound(pin());
+        } catch (InterruptedException closed) {
+          Thread.currentThread().interrupt();
         }
-      } catch (InterruptedException closed) {
-        Thread.currentThread().interrupt();
-      }
-    });
-  }
-
-  private void sendPin(int node) {
-    router.tryCall(node,
-        server -> server.pin(PinRequest.newBuilder().setTable(table).setWalOffset(pin.getAsLong()).build()));
+      });
+    }
   }
 
   @Override
@@ -159,7 +153,11 @@ final class RemoteTable implements TableReads {
 
   @Override
   public void close() {
-    background.shutdownNow();
+    open.remove(this);
+    Thread last = warming;
+    if (last != null) {
+      last.interrupt();
+    }
     router.close();
   }
 }

@@ -14,6 +14,7 @@ import io.pika.core.rpc.WalServiceGrpc.WalServiceStub;
 import io.pika.core.time.TimeoutClock;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.ServiceChannels;
+import io.pika.node.wal.LocalMembers;
 import io.pika.node.wal.WalException;
 import io.pika.node.wal.stream.AppendStream;
 import java.io.IOException;
@@ -27,8 +28,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +54,7 @@ final class LeaderCalls {
   private final Topology topology;
   private final ServiceChannels channels;
   private final LeaderStream stream;
+  private final LocalMembers local;
   private final TimeoutClock clock;
   /** Node id; 0 if unknown. */
   private volatile int leader;
@@ -63,7 +68,8 @@ final class LeaderCalls {
   private record Outcome(int node, @Nullable WalReply reply, String detail) {}
 
   LeaderCalls(int group, Topology topology, ServiceChannels channels, LeaderStream stream,
-      TimeoutClock clock) {
+      LocalMembers local, TimeoutClock clock) {
+    this.local = local;
     this.group = group;
     this.topology = topology;
     this.channels = channels;
@@ -89,6 +95,9 @@ final class LeaderCalls {
   WalReply execute(WalExecuteRequest request, Duration timeout) throws WalException {
     Deadline deadline = new Deadline(clock.nanos(), timeout);
     int known = leader;
+    if (channels.isInProcess()) {
+      return executeDirectly(detach(request), deadline);
+    }
     AppendStream open = stream.to(known);
     if (open == null) {
       return call(overGrpc(request), null, deadline);
@@ -101,6 +110,21 @@ final class LeaderCalls {
           : call(overGrpc(request), new Streamed(known, call), deadline);
     } catch (IOException broken) {
       return call(overGrpc(request), null, deadline);
+    } catch (InterruptedException stopping) {
+      throw interrupted();
+    }
+  }
+
+  /** A member that is starting or refuses is asked again over gRPC, which retries and explains a failure. */
+  private WalReply executeDirectly(WalExecuteRequest request, Deadline deadline) throws WalException {
+    try {
+      CompletableFuture<WalReply> call = local.execute(request);
+      WalReply reply = call == null ? null : call.get(remainingNanos(deadline), TimeUnit.NANOSECONDS);
+      return reply != null && reply.getStatus() != WalReply.Status.UNAVAILABLE
+          ? reply
+          : call(overGrpc(request), null, deadline);
+    } catch (ExecutionException | TimeoutException late) {
+      throw new WalException(WalException.Kind.UNAVAILABLE, "WAL group " + group + " did not commit in time");
     } catch (InterruptedException stopping) {
       throw interrupted();
     }
@@ -120,8 +144,13 @@ final class LeaderCalls {
     return reply;
   }
 
-  /** Sends a copy, because gRPC may still read a cancelled request after the caller has reused its buffer. */
   private static Request overGrpc(WalExecuteRequest request) {
+    WalExecuteRequest detached = detach(request);
+    return (stub, reply) -> stub.execute(detached, reply);
+  }
+
+  /** A copy, because a request that was given up may still be read after the caller has reused its buffer. */
+  private static WalExecuteRequest detach(WalExecuteRequest request) {
     WalExecuteRequest.Builder copy = request.toBuilder();
     WalCommand.Builder command = copy.getCommandBuilder();
     if (command.hasAppend()) {
@@ -129,8 +158,7 @@ final class LeaderCalls {
     } else if (command.hasFragment()) {
       command.getFragmentBuilder().setData(copyOf(command.getFragment().getData()));
     }
-    WalExecuteRequest detached = copy.build();
-    return (stub, reply) -> stub.execute(detached, reply);
+    return copy.build();
   }
 
   private static ByteString copyOf(ByteString bytes) {
@@ -196,7 +224,7 @@ final class LeaderCalls {
         WalReply reply = outcome.reply();
         if (reply != null && reply.getStatus() != WalReply.Status.UNAVAILABLE) {
           leader = outcome.node();
-          if (reply.getAcceptsStreams()) {
+          if (reply.getAcceptsStreams() && !channels.isInProcess()) {
             stream.follow(outcome.node());
           }
           return reply;

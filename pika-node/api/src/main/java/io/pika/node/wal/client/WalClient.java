@@ -40,7 +40,7 @@ public final class WalClient implements AutoCloseable {
     return new WalClient(topology, others, streams, local, clock);
   }
 
-  /** A client on the same connections that asks these members for records first. It need not be closed. */
+  /** A client on the same connections that asks these members first. It need not be closed. */
   public WalClient readingFrom(LocalMembers members) {
     return new WalClient(topology, channels, streams, members, clock);
   }
@@ -55,7 +55,8 @@ public final class WalClient implements AutoCloseable {
 
   private RemoteWal remote(int id) {
     return groups.computeIfAbsent(id,
-        _ -> new RemoteWal(id, topology, new LeaderCalls(id, topology, channels, stream(id), clock), local));
+        _ -> new RemoteWal(id, topology, new LeaderCalls(id, topology, channels, stream(id), local, clock),
+            local));
   }
 
   private LeaderStream stream(int id) {

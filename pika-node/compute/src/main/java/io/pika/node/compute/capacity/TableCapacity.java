@@ -9,6 +9,8 @@ final class TableCapacity {
   private static final long MIN_SAMPLE_NANOS = 900_000_000;
 
   final Workload workload = new Workload();
+  /** On a shared node: equal for the tables that have one fair share. */
+  final int tenant;
   private final CapacityUnit unit;
   private final CpuBudget budget = new CpuBudget();
   private final CacheDemand cache = new CacheDemand();
@@ -16,12 +18,14 @@ final class TableCapacity {
   private volatile boolean exhausted;
   private boolean exempt;
   private double weight;
+  private long idleNanos;
   private LoadSample sample = LoadSample.getDefaultInstance();
   private long sampleNanos;
   private double usedNanos;
   private double throttledUnitNanos;
 
-  TableCapacity(CapacityUnit unit) {
+  TableCapacity(CapacityUnit unit, int tenant) {
+    this.tenant = tenant;
     this.unit = unit;
   }
 
@@ -47,19 +51,26 @@ final class TableCapacity {
   }
 
   /** Returns the table's recent work. It is never 0, so idle tables share the background work equally. */
-  double updateWeight(long elapsedNanos) {
-    weight = weight * Math.pow(0.5, elapsedNanos / WEIGHT_HALF_LIFE_NANOS)
-        + workload.estimatedNanos.sumThenReset() + 1;
+  double updateWeight(long nowNanos, long elapsedNanos) {
+    long work = workload.takeEstimatedNanos(nowNanos);
+    idleNanos = work == 0 ? idleNanos + elapsedNanos : 0;
+    weight = weight * Math.pow(0.5, elapsedNanos / WEIGHT_HALF_LIFE_NANOS) + work + 1;
     return weight;
   }
 
-  void charge(double cpuNanosPerWeight, long elapsedNanos) {
+  long idleNanos() {
+    return idleNanos;
+  }
+
+  /** Returns the CPU nanoseconds that it charged. */
+  double charge(double cpuNanosPerWeight, long elapsedNanos) {
     double cpuNanos = exempt ? 0 : cpuNanosPerWeight * weight;
     sampleNanos += elapsedNanos;
     usedNanos += cpuNanos;
     throttledUnitNanos += exhausted ? units * elapsedNanos : 0;
     budget.charge(cpuNanos, elapsedNanos);
     exhausted = budget.isExhausted();
+    return cpuNanos;
   }
 
   /** The latest complete sample. What clients would have sent without throttling is unknown, so throttled time counts as fully used. */

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
-/** Delays the forwarded requests of a table that has used up its CPU budget. It never delays one long enough to time out. */
+/** Delays the forwarded requests of a table that has used up its CPU budget, but never long enough to time out. Refuses those that are too large. */
 public final class Throttle implements PeerService {
   static final long MAX_DELAY_MS = 1000;
   private static final long CHECK_INTERVAL_MS = 10;
@@ -79,6 +79,13 @@ public final class Throttle implements PeerService {
     }
 
     private void run(PeerRequest request, Answer answer) {
+      if (request.command().readableBytes() > capacity.maxRequestBytes() && !isExempt(request)) {
+        request.command().release();
+        answer.reply(Reply.error("ERR the request is larger than the " + (capacity.maxRequestBytes() >> 20)
+            + " MB that shared compute accepts; send less at once, or use dedicated compute"),
+            request.protocol());
+        return;
+      }
       capacity.count(request);
       session.request(request,
           request.order() == PeerRequest.Order.NONE ? answer : new OrderedAnswer(request, answer, backlogs));

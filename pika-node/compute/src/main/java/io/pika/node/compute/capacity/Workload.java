@@ -22,10 +22,34 @@ final class Workload {
   /** To tell reads from writes, so many requests of each sample are parsed, and then one in so many. */
   private static final int SAMPLING = 32;
 
-  final LongAdder estimatedNanos = new LongAdder();
+  private final LongAdder estimatedNanos = new LongAdder();
   final LongAdder reads = new LongAdder();
   final LongAdder writes = new LongAdder();
   private final AtomicInteger parsed = new AtomicInteger();
+  /** Guarded by this object, like the next field. */
+  private int longCommands;
+  private long countedUntilNanos;
+
+  synchronized void longCommandStarted(long nowNanos) {
+    countLongCommands(nowNanos);
+    longCommands++;
+  }
+
+  synchronized void longCommandEnded(long nowNanos) {
+    countLongCommands(nowNanos);
+    longCommands--;
+  }
+
+  /** Includes the long commands that still run. Otherwise other tables would be charged for them. */
+  synchronized long takeEstimatedNanos(long nowNanos) {
+    countLongCommands(nowNanos);
+    return estimatedNanos.sumThenReset();
+  }
+
+  private void countLongCommands(long nowNanos) {
+    estimatedNanos.add(longCommands * Math.max(0, nowNanos - countedUntilNanos));
+    countedUntilNanos = nowNanos;
+  }
 
   void beginSample() {
     parsed.set(0);

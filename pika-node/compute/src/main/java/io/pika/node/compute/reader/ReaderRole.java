@@ -73,7 +73,7 @@ public final class ReaderRole implements TableRole {
   }
 
   @Override
-  public void run() throws InterruptedException {
+  public Outcome run() throws InterruptedException {
     Standby standby = parts.standbys().open(table, 0, table.slots() - 1);
     while (!ended.await(TICK.toNanos(), TimeUnit.NANOSECONDS) && !isRetired.getAsBoolean()) {
       idle.observe(parts.activity().applyAsLong(table.id()));
@@ -85,6 +85,7 @@ public final class ReaderRole implements TableRole {
         failed = report.getEvent() == ComputeEvent.COMPUTE_FAILED;
       }
     }
+    return Outcome.ENDED;
   }
 
   private ComputeReport.Builder report(Standby standby) {

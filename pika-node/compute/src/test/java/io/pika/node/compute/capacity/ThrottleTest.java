@@ -57,9 +57,10 @@ class ThrottleTest {
     assertThat(saturate(UNLIMITED, 10_000)).isEqualTo(10_000);
     capacity.report();
     send(LIMITED, 0);
-    capacity.countLongCommand(UNLIMITED, 1000 * MS);
+    Runnable end = capacity.longCommandStarted(UNLIMITED);
     node.cpuMs += 1000;
     node.advance(1000);
+    end.run();
     assertThat(sample(LIMITED).getUsedUnits()).isLessThan(0.01);
   }
 

@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntUnaryOperator;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,9 +33,15 @@ public final class Workers implements AutoCloseable {
   private final LongAdder refused = new LongAdder();
   private final LongAdder done = new LongAdder();
   private volatile IntUnaryOperator shareOf = table -> table;
-  private volatile ObjLongConsumer<Integer> timings = (_, _) -> {};
+  private volatile Observer observer = _ -> () -> {};
 
-  private record Turn(int table, Runnable work) {}
+  /** Told on the worker's thread. Must not block. */
+  public interface Observer {
+    /** Returns what to call when the table's work has ended. */
+    Runnable started(int tableId);
+  }
+
+  private record Turn(int table, int tableId, Runnable work) {}
 
   /** @param line how many pieces of work may wait for a thread */
   public Workers(String name, int threads, int line) {
@@ -55,9 +60,8 @@ public final class Workers implements AutoCloseable {
     shareOf = shares;
   }
 
-  /** After each piece of work, the listener gets its share and its duration in nanoseconds. */
-  public void reportTimings(ObjLongConsumer<Integer> listener) {
-    timings = listener;
+  public void observe(Observer listener) {
+    observer = listener;
   }
 
   /** False: the line is full, or the table's share of it. Never blocks. */
@@ -70,7 +74,7 @@ public final class Workers implements AutoCloseable {
         refused.increment();
         return false;
       }
-      queue.addLast(table, new Turn(table, work));
+      queue.addLast(table, new Turn(table, tableId, work));
     }
     startNext();
     return true;
@@ -80,7 +84,7 @@ public final class Workers implements AutoCloseable {
   void again(int tableId, Runnable work) {
     int table = shareOf.applyAsInt(tableId);
     synchronized (this) {
-      queue.addFirst(table, new Turn(table, work));
+      queue.addFirst(table, new Turn(table, tableId, work));
     }
     startNext();
   }
@@ -111,13 +115,13 @@ public final class Workers implements AutoCloseable {
 
   private void run(Turn first) {
     for (Turn turn = first; turn != null; turn = take()) {
-      long startedNanos = System.nanoTime();
+      Runnable ended = observer.started(turn.tableId);
       try {
         turn.work.run();
       } catch (RuntimeException | Error bug) {
         LOG.error("Unexpected error in a task of table {}", turn.table, bug);
       }
-      timings.accept(turn.table, System.nanoTime() - startedNanos);
+      ended.run();
       done.increment();
       end(turn.table);
     }

@@ -77,7 +77,10 @@ final class PageCache {
     while (bytes > limitBytes) {
       evictOne(limitBytes);
     }
-    publishedBytes = bytes;
+    if (publishedBytes != bytes) {
+      publishedBytes = bytes;
+      budget.resized(this, bytes);
+    }
   }
 
   private void replace(int slot, Page page) {

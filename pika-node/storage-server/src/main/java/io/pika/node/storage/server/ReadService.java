@@ -300,11 +300,17 @@ final class ReadService extends StorageReadsGrpc.StorageReadsImplBase implements
 
   @Override
   public void pin(PinRequest request, StreamObserver<ReadAck> reply) {
+    pin(request);
+    request.getOthersMap().forEach((table, offset) -> pin(
+        PinRequest.newBuilder().setTable(table).setWalOffset(offset).setNode(request.getNode()).build()));
+    answer(reply, ReadAck.getDefaultInstance());
+  }
+
+  private void pin(PinRequest request) {
     Table table = topology.table(request.getTable());
     if (table != null) {
       owned.worker(table.id()).ifPresent(worker -> worker.pin(table, request));
     }
-    answer(reply, ReadAck.getDefaultInstance());
   }
 
   @Override

@@ -53,6 +53,7 @@ final class TableScheduler implements AutoCloseable {
   private final StoreProbe probe;
   private final StorageMeter meter;
   private final RetentionRules rules;
+  private final UploadPace pace;
   private final Map<Integer, TableWorker> workers = new ConcurrentHashMap<>();
   private final Map<Integer, Group> groups = new ConcurrentHashMap<>();
   private final ExecutorService pollers = Executors.newVirtualThreadPerTaskExecutor();
@@ -79,6 +80,7 @@ final class TableScheduler implements AutoCloseable {
     this.options = options;
     this.context = context;
     this.probe = probe;
+    this.pace = new UploadPace(options.uploadInterval());
     this.rules = new RetentionRules(options.topology(), options.historyLimit());
   }
 
@@ -108,6 +110,12 @@ final class TableScheduler implements AutoCloseable {
   }
 
   private void retireIfMoved(int id) {
+    if (assigned(id).filter(table -> options.topology().isShared(table.ranges().getFirst().leader()))
+        .isPresent()) {
+      pace.share(id);
+    } else {
+      pace.unshare(id);
+    }
     TableWorker worker = workers.get(id);
     if (worker != null && assigned(id)
         .filter(table -> serverless(table).storage().equals(worker.stored().storage())
@@ -143,7 +151,7 @@ final class TableScheduler implements AutoCloseable {
     int group = serverless(table).walGroup();
     return new TableWorker(table.id(), new StoredTable(context, table, options.wal().apply(group)),
         new TableUploader.Executors(thenPoll(folds, table), thenPoll(merges, table)),
-        options.uploadInterval(), meter, rules, recovery(table));
+        pace, meter, rules, recovery(table));
   }
 
   /** Schedules a table's due work without waiting for the next poll. */

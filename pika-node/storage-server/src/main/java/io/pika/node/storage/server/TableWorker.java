@@ -47,7 +47,7 @@ final class TableWorker {
   private final int id;
   private final StoredTable stored;
   private final TableUploader uploader;
-  private final Duration uploadInterval;
+  private final UploadPace pace;
   private final StorageMeter meter;
   private final RetentionRules rules;
   private final WalGroup.Recovery recovery;
@@ -74,7 +74,7 @@ final class TableWorker {
   /** The table's log is known not to wait for a resume. */
   private volatile boolean resumed;
 
-  TableWorker(int id, StoredTable stored, TableUploader.Executors executors, Duration uploadInterval,
+  TableWorker(int id, StoredTable stored, TableUploader.Executors executors, UploadPace pace,
       StorageMeter meter, RetentionRules rules, WalGroup.Recovery recovery) {
     this.recovery = recovery;
     this.resumed = id >= recovery.firstNewTable();
@@ -83,7 +83,7 @@ final class TableWorker {
     this.id = id;
     this.stored = stored;
     this.uploader = new TableUploader(stored, executors);
-    this.uploadInterval = uploadInterval;
+    this.pace = pace;
   }
 
   StoredTable stored() {
@@ -231,7 +231,7 @@ final class TableWorker {
       };
     }
     if (lagBytes() > 0 && !uploader.isStalled() && (suspended || walStart < urgentEnd
-        || lagBytes() >= uploadAtBytes || lag().compareTo(uploadInterval) >= 0)) {
+        || lagBytes() >= uploadAtBytes || lag().compareTo(pace.intervalOf(id)) >= 0)) {
       return () -> upload(policy, windowStartMs);
     }
     boolean due = failed || maintenanceOwed || (!inspected && needsInspection(table))

@@ -5,7 +5,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.pika.core.journal.DirectoryDisk;
 import io.pika.core.model.WalGroup;
 import io.pika.core.rpc.HeartbeatRequest;
+import io.pika.core.rpc.WalExecuteRequest;
 import io.pika.core.rpc.WalGroupStatus;
+import io.pika.core.rpc.WalReply;
 import io.pika.core.topology.Topology;
 import io.pika.node.service.Credentials;
 import io.pika.node.service.Role;
@@ -20,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -94,6 +97,21 @@ public final class WalServer implements Role {
   /** For a storage server in the same process. */
   public LocalMembers localMembers() {
     return localReads;
+  }
+
+  /** For the other roles of a standalone server, which also call it directly. */
+  public LocalMembers onlyMembers() {
+    return new LocalMembers() {
+      @Override
+      public ByteBuffer read(int group, int table, long offset) {
+        return localReads.read(group, table, offset);
+      }
+
+      @Override
+      public CompletableFuture<WalReply> execute(WalExecuteRequest request) {
+        return calls.execute(request);
+      }
+    };
   }
 
   private ByteBuffer readApplied(int group, int table, long offset) {

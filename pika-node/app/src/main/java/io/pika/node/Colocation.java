@@ -1,0 +1,50 @@
+package io.pika.node;
+
+import io.netty.channel.EventLoopGroup;
+import io.pika.core.grpc.RpcTransport;
+import io.pika.node.wal.LocalMembers;
+import io.pika.node.wal.server.WalServer;
+import io.pika.proxy.peer.PeerTransport;
+import org.jspecify.annotations.Nullable;
+
+/** How a node reaches the other roles: over the network, or inside a standalone server, where they all run in one process. */
+public final class Colocation {
+  static final Colocation NONE = new Colocation(RpcTransport.TCP, null);
+
+  private final RpcTransport rpc;
+  private final @Nullable EventLoopGroup peerLoops;
+  private volatile LocalMembers wal = LocalMembers.NONE;
+
+  private Colocation(RpcTransport rpc, @Nullable EventLoopGroup peerLoops) {
+    this.rpc = rpc;
+    this.peerLoops = peerLoops;
+  }
+
+  /** For all nodes of one standalone server. The node with the WAL role must start first. */
+  public static Colocation inOneProcess() {
+    return new Colocation(RpcTransport.inProcess(),
+        PeerTransport.startInProcess(NodeMain.defaultLoops(), "peer-loop"));
+  }
+
+  public RpcTransport rpc() {
+    return rpc;
+  }
+
+  @Nullable
+  EventLoopGroup peerLoops() {
+    return peerLoops;
+  }
+
+  /** The members that a node's WAL server offers to the roles of this process. */
+  LocalMembers publish(WalServer server) {
+    if (!rpc.isInProcess()) {
+      return server.localMembers();
+    }
+    wal = server.onlyMembers();
+    return wal;
+  }
+
+  LocalMembers wal() {
+    return wal;
+  }
+}
