@@ -89,6 +89,14 @@ pool-size: 2
 max-compute-nodes: 16
 # If above pool-size, the number of idle nodes follows recent demand between the two.
 max-pool-size: 0
+# The compute class that a new cluster gives its tenants: auto, shared or dedicated.
+default-compute: auto
+# Awake tenants on one shared compute node.
+shared-node-tenants: 1000
+# An auto tenant gets a dedicated node after using this many capacity units for this long, and returns after being quiet for this long.
+promote-units: 1
+promote-after: 30s
+demote-after: 10m
 # The period over which the autoscaler takes the average and the peak of the load.
 autoscale-window: 5m
 # For local: the directory for data, logs and pid files, and a file with the node's command, one argument per line.

@@ -52,6 +52,7 @@ spec:
                 replicas: {type: integer, minimum: 1}
                 acks: {type: string, pattern: "^([0-9]|majority)$"}
                 crossSlot: {type: string, enum: [atomic, refuse, serve]}
+                compute: {type: string, enum: [auto, shared, dedicated], description: Only for a serverless table of the default tenant.}
                 readConsistency: {type: string, enum: [strong, session, eventual]}
                 suspendAfter: {type: string, maxLength: 32, description: "Idle time such as 5m, or never."}
                 retention: {type: string, maxLength: 32, description: "How far back a branch can start, such as 7d."}

@@ -42,6 +42,7 @@ spec:
                     tables: {type: integer, minimum: 0}
                     monthlyRequestUnits: {type: integer, minimum: 0}
                     spendLimitCents: {type: integer, minimum: 0}
+                compute: {type: string, enum: [auto, shared, dedicated], description: Whether it shares compute pods with other tenants.}
                 allowList:
                   description: Networks from which clients may log in, such as 192.0.2.0/24. Empty allows all.
                   type: array

@@ -394,6 +394,16 @@ paths:
                 from: {type: integer, default: 0, description: "The writer or reader to replace; 0: every writer"}
                 to: {type: integer, default: 0, description: "The preferred successor; 0: any"}
       responses: {"200": {$ref: "#/components/responses/Activation"}, "202": {$ref: "#/components/responses/Activation"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/tables/{table}/compute:
+    parameters: [{$ref: "#/components/parameters/table"}]
+    put:
+      summary: Set the compute class of a serverless table of the default tenant
+      x-role: operator
+      parameters: [{$ref: "#/components/parameters/match"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [compute], properties: {compute: {$ref: "#/components/schemas/ComputeClass"}}}}}}
+      responses:
+        "200": {description: The table, content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}
+        default: {$ref: "#/components/responses/Error"}
   /api/v1/tables/{table}/read-consistency:
     parameters: [{$ref: "#/components/parameters/table"}]
     put:
@@ -830,7 +840,7 @@ paths:
     post:
       summary: Create a tenant
       x-role: operator
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [name], properties: {name: {type: string, description: A lowercase DNS label}, password: {type: string}, generatePassword: {type: boolean, default: false, description: Instead of password; the reply has it as generatedPassword}, limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [name], properties: {name: {type: string, description: A lowercase DNS label}, password: {type: string}, generatePassword: {type: boolean, default: false, description: Instead of password; the reply has it as generatedPassword}, limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}, compute: {$ref: "#/components/schemas/ComputeClass"}}}}}}
       responses: {"201": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
   /api/v1/tenants/{tenant}:
     parameters: [{$ref: "#/components/parameters/tenant"}]
@@ -843,7 +853,7 @@ paths:
       description: Omitted fields stay unchanged. A tenant can change only its allow list.
       x-role: operator
       parameters: [{$ref: "#/components/parameters/match"}]
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {limits: {$ref: "#/components/schemas/TenantLimits"}, allowList: {$ref: "#/components/schemas/AllowList"}, compute: {$ref: "#/components/schemas/ComputeClass"}}}}}}
       responses: {"200": {$ref: "#/components/responses/Tenant"}, default: {$ref: "#/components/responses/Error"}}
     delete:
       summary: Delete a tenant with its backups, tokens and accounts
@@ -1040,8 +1050,12 @@ components:
         tables: {type: integer}
         limits: {$ref: "#/components/schemas/TenantLimits"}
         allowList: {$ref: "#/components/schemas/AllowList"}
+        compute: {$ref: "#/components/schemas/ComputeClass"}
+        promotion: {$ref: "#/components/schemas/Promotion"}
         createdAt: {type: string, format: date-time}
         etag: {type: string}
+    ComputeClass: {type: string, enum: [shared, dedicated, auto], description: "Whether tables share a process with other tenants. Of the tenant default, the class that new tenants and its new tables start with."}
+    Promotion: {type: string, enum: [none, load, crash], description: Why a dedicated node is wanted in spite of the class}
     AllowList: {type: array, maxItems: 64, items: {type: string, example: 192.0.2.0/24}, description: The networks that Redis clients may connect from; empty allows all}
     Limits:
       type: object
@@ -1187,6 +1201,9 @@ components:
         error: {type: string, description: Why it does not wake; may be empty}
         computeNode: {type: integer, description: The writer of slot 0; missing while suspended}
         computeName: {type: string}
+        computeClass: {$ref: "#/components/schemas/ComputeClass"}
+        promotion: {$ref: "#/components/schemas/Promotion"}
+        runsOn: {type: string, enum: [shared, dedicated], description: The kind of its compute node; missing while suspended}
         readConsistency: {type: string, enum: [strong, session, eventual]}
         relocating: {type: boolean, description: "A requested move is outstanding, or a new writer does not serve yet"}
         layoutWaiting: {type: string, description: Why a reader or handover cannot start; may be empty}
@@ -1205,6 +1222,7 @@ components:
               host: {type: string}
               revision: {type: string}
               draining: {type: boolean}
+              computeClass: {type: string, enum: [shared, dedicated]}
               fromSlot: {type: integer}
               toSlot: {type: integer}
               epoch: {type: integer}
@@ -1241,7 +1259,7 @@ components:
             assigned: {type: integer}
             silent: {type: integer}
             error: {type: string, description: Why the pool is not refilled; may be empty}
-            nodes: {type: array, items: {type: object, properties: {id: {type: integer}, name: {type: string}, state: {type: string, enum: [idle, starting, assigned, silent]}, host: {type: string}, revision: {type: string}, draining: {type: boolean}, tenant: {type: string}, table: {type: string, description: The first of its tables}, tables: {type: array, items: {type: string}}}}}
+            nodes: {type: array, items: {type: object, properties: {id: {type: integer}, name: {type: string}, state: {type: string, enum: [idle, starting, assigned, silent]}, host: {type: string}, revision: {type: string}, draining: {type: boolean}, computeClass: {type: string, enum: [shared, dedicated], description: Missing in the pool}, tenants: {type: integer, description: Of a shared node}, maxTenants: {type: integer}, utilization: {type: number, description: "Of a shared node's CPU, from 0 to 1"}, tenant: {type: string}, table: {type: string, description: The first table of a dedicated node}, tables: {type: array, items: {type: string}}}}}
         walGroups:
           type: array
           items:

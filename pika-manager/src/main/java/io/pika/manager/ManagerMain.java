@@ -4,6 +4,7 @@ import io.pika.core.disk.DiskProbe;
 import io.pika.core.disk.LogOutput;
 import io.pika.core.encryption.KeyException;
 import io.pika.core.encryption.MasterKeys;
+import io.pika.core.grpc.RpcTransport;
 import io.pika.core.journal.DirectoryDisk;
 import io.pika.core.journal.JournalException;
 import io.pika.core.meta.MetadataException;
@@ -22,6 +23,7 @@ import io.pika.manager.history.Recorder;
 import io.pika.manager.kubernetes.KubernetesProvisioner;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.plan.scaling.PoolDemand;
+import io.pika.manager.plan.serverless.SharingOptions;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.provision.ProvisionerSettings;
 import io.pika.manager.rest.RestServer;
@@ -85,15 +87,42 @@ public final class ManagerMain {
     });
   }
 
+  /**
+   * The process that the manager runs in.
+   *
+   * @param end stops the manager, which also counts it down when it has to stop
+   * @param serving called once the manager leads and listens
+   */
+  public record Host(RpcTransport transport, CountDownLatch end, Runnable serving) {}
+
   /** Until the process is asked to end; gives its exit code. */
   private static int run(Settings settings, AdminToken.When newToken) {
     System.setOut(LogOutput.wrap(System.out));
     if (settings.get(ManagerSettings.LOG_FORMAT) == ManagerSettings.LogFormat.JSON) {
       JsonLog.begin();
     }
+    CountDownLatch end = new CountDownLatch(1);
+    CountDownLatch ended = new CountDownLatch(1);
+    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("shutdown").unstarted(() -> {
+      end.countDown();
+      awaitQuietly(ended);
+    }));
+    try {
+      return run(settings, newToken, new Host(RpcTransport.TCP, end, () -> {}));
+    } finally {
+      ended.countDown();
+    }
+  }
+
+  /** Runs the manager of a standalone server until it is stopped. Logs a failure, and returns an exit code. */
+  public static int runColocated(Settings settings, Host host) {
+    return run(settings, AdminToken.When.NONE_EXISTS, host);
+  }
+
+  private static int run(Settings settings, AdminToken.When newToken, Host host) {
     Logger log = LoggerFactory.getLogger(ManagerMain.class);
     try {
-      return serve(settings, newToken, log);
+      return serve(settings, newToken, host, log);
     } catch (UnsafeSettings | KeyException unsafe) {
       return say(log, WRONG_SETTINGS, unsafe.getMessage());
     } catch (JournalException refused) {
@@ -115,7 +144,7 @@ public final class ManagerMain {
     }
   }
 
-  private static int serve(Settings settings, AdminToken.When newToken, Logger log)
+  private static int serve(Settings settings, AdminToken.When newToken, Host host, Logger log)
       throws IOException, UnsafeSettings, KeyException, InterruptedException {
     InetAddress address = Exposure.address(settings);
     String secret = Exposure.secret(settings);
@@ -126,20 +155,15 @@ public final class ManagerMain {
     SecureRandom random = new SecureRandom();
     AtomicReference<@Nullable String> fatal = new AtomicReference<>();
     AtomicInteger exitCode = new AtomicInteger();
-    CountDownLatch end = new CountDownLatch(1);
-    CountDownLatch ended = new CountDownLatch(1);
+    CountDownLatch end = host.end;
     DirectoryDisk disk = DirectoryDisk.at(settings.get(ManagerSettings.DIR));
     boolean alone = settings.get(ManagerSettings.STORE) == MetadataStores.Kind.EMBEDDED;
     try (MetadataStore store = store(settings, disk, log);
         Provisioner provisioner = provisioner(settings);
-        Leader leader = leader(settings, store, provisioner, why -> {
+        Leader leader = leader(settings, store, provisioner, host, why -> {
           fatal.set(why);
           end.countDown();
         })) {
-      Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("shutdown").unstarted(() -> {
-        end.countDown();
-        awaitQuietly(ended);
-      }));
       leader.start();
       Thread token = adminTokenThread(disk, leader, fatal, newToken, log);
       if (alone) {
@@ -149,11 +173,13 @@ public final class ManagerMain {
       }
       try (RpcServer rpc = new RpcServer(
           new RpcServer.Options(new InetSocketAddress(address, settings.get(ManagerSettings.RPC_PORT)),
-              identity, cluster, secret, settings.get(ManagerSettings.HEARTBEAT), silence(settings)),
+              identity, cluster, secret, settings.get(ManagerSettings.HEARTBEAT), silence(settings),
+              host.transport),
           leader::term, leader::rival);
           Recorder recorder = new Recorder(disk, leader::term, System::currentTimeMillis);
           DiskProbe probe = DiskProbe.start(settings.get(ManagerSettings.DIR));
-          NodeChannels channels = new NodeChannels(secret, cluster == null ? null : cluster.rpcClient(null));
+          NodeChannels channels = new NodeChannels(host.transport, secret,
+              cluster == null ? null : cluster.rpcClient(null));
           BackgroundWork work = new BackgroundWork(leader::term, settings, channels, store);
           RestServer rest = new RestServer(options(settings, entrance, () -> {
             exitCode.set(RESTART);
@@ -169,13 +195,12 @@ public final class ManagerMain {
           kubernetes.start(leader::term, rest);
         }
         log.info("pika-manager {} serves the REST API on {}:{} and nodes on port {}", version(),
-            address.getHostAddress(), rest.port(), rpc.port());
+            address.getHostAddress(), rest.port(), host.transport.isInProcess() ? "none" : rpc.port());
+        host.serving.run();
         end.await();
       } finally {
         token.interrupt();
       }
-    } finally {
-      ended.countDown();
     }
     String why = fatal.get();
     if (why != null) {
@@ -235,7 +260,7 @@ public final class ManagerMain {
   }
 
   private static Leader leader(Settings settings, MetadataStore store, Provisioner provisioner,
-      Consumer<String> fatal) throws KeyException {
+      Host host, Consumer<String> fatal) throws KeyException {
     checkMasterKey(settings, store);
     Planner.Rules rules = new Planner.Rules(settings.get(ManagerSettings.MIN_NODES),
         settings.get(ManagerSettings.DEFAULT_TABLE)
@@ -246,7 +271,14 @@ public final class ManagerMain {
             settings.get(ManagerSettings.MAX_POOL_SIZE), settings.get(ManagerSettings.AUTOSCALE_WINDOW)),
         settings.get(ManagerSettings.MAX_COMPUTE_NODES), settings.get(ManagerSettings.WAL_GROUPS),
         settings.get(ManagerSettings.WAL_MODE),
-        settings.get(ManagerSettings.COMPUTE_TIMEOUT), settings.get(ManagerSettings.HEARTBEAT), provisioner);
+        settings.get(ManagerSettings.COMPUTE_TIMEOUT), settings.get(ManagerSettings.HEARTBEAT), provisioner,
+        new SharingOptions(settings.get(ManagerSettings.DEFAULT_COMPUTE),
+            settings.get(ManagerSettings.SHARED_NODE_TENANTS),
+            settings.get(ManagerSettings.PROMOTE_UNITS), settings.get(ManagerSettings.PROMOTE_AFTER),
+            settings.get(ManagerSettings.DEMOTE_AFTER),
+            host.transport.isInProcess()
+                ? SharingOptions.Deployment.STANDALONE
+                : SharingOptions.Deployment.CLUSTER));
     Leader.Options options = new Leader.Options(url(settings), settings.get(ManagerSettings.ELECTION_LEASE),
         silence(settings), rules, serverless, UsageSettings.read(settings),
         settings.get(ManagerSettings.MASTER_KEY_FILE));

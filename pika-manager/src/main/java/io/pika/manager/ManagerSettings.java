@@ -6,6 +6,7 @@ import io.pika.manager.etcd.EtcdCompactor;
 import io.pika.manager.kubernetes.KubernetesSettings;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.ProvisionerSettings;
+import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.usage.UsageSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,17 +110,32 @@ public final class ManagerSettings {
       "If above pool-size, the number of idle compute nodes follows recent demand between the two.")
       .between("0", "1000");
   public static final Setting<Integer> MAX_COMPUTE_NODES = Setting.integer("max-compute-nodes", 16,
-      "Maximum number of compute nodes that the provisioner runs, idle and assigned together. Each active serverless"
-          + " table needs one.")
+      "Maximum number of compute nodes that the provisioner runs, idle, shared and dedicated together.")
       .between("1", "1000");
   public static final Setting<Duration> AUTOSCALE_WINDOW = Setting.duration("autoscale-window", "5m",
       "Period over which the autoscaler takes the average and the peak of the load. Nothing shrinks sooner after it has grown.")
       .between("2s", "1h");
+  public static final Setting<ComputeClass> DEFAULT_COMPUTE = Setting.choice("default-compute",
+      ComputeClass.AUTO,
+      "Compute class of new tenants. Read only when the cluster is created; change it later with tenant set default --compute.");
+  public static final Setting<Integer> SHARED_NODE_TENANTS = Setting.integer("shared-node-tenants", 1000,
+      "Maximum number of awake tenants on one shared compute node. Each table of the default tenant counts as one.")
+      .between("1", "100000");
+  public static final Setting<Integer> PROMOTE_UNITS = Setting.integer("promote-units", 1,
+      "CPU use, in capacity units, at which a tenant of the class auto is busy. It is quiet below a quarter of that.")
+      .between("1", "256");
+  public static final Setting<Duration> PROMOTE_AFTER = Setting.duration("promote-after", "30s",
+      "How long a tenant must be busy to get a dedicated node, and a shared node to be relieved.")
+      .between("1s", "1h");
+  public static final Setting<Duration> DEMOTE_AFTER = Setting.duration("demote-after", "10m",
+      "How long a promoted tenant must be quiet to return to a shared node, and a surplus shared node waits to be drained.")
+      .between("1s", "24h");
   public static final Setting<Integer> WAL_GROUPS = Setting.integer("wal-groups", 2,
       "Raft groups of the WAL service. Raising it adds groups for new tables; lowering it removes none.")
       .between("1", "64");
   public static final Setting<WalMode> WAL_MODE = Setting.choice("wal-mode", WalMode.RAFT,
-      "Members of a new WAL group. raft: three servers. block: one server, whose directory must be on a replicated volume.");
+      "Members of a new WAL group. raft: three servers. block: one server, whose directory must be on a replicated volume."
+          + " With raft, a group of one grows to three.");
   public static final Setting<Duration> COMPUTE_TIMEOUT = Setting.duration("compute-timeout", "1500ms",
       "Time without heartbeats before an active serverless table fails over to an idle compute node. The effective"
           + " value is at least three times heartbeat-interval.")
@@ -147,6 +163,7 @@ public final class ManagerSettings {
       ELECTION_LEASE, STORE, ADVERTISE_URL, ETCD_ENDPOINTS, ETCD_PREFIX, ETCD_USER, ETCD_PASSWORD_FILE,
       ETCD_CA_FILE, ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_TIMEOUT, ETCD_COMPACTION, LOG_FORMAT, GRAFANA_URL,
       POOL_SIZE, MAX_POOL_SIZE, MAX_COMPUTE_NODES, WAL_GROUPS, WAL_MODE, COMPUTE_TIMEOUT, AUTOSCALE_WINDOW,
+      DEFAULT_COMPUTE, SHARED_NODE_TENANTS, PROMOTE_UNITS, PROMOTE_AFTER, DEMOTE_AFTER,
       UsageSettings.INTERVAL,
       UsageSettings.RETENTION, UsageSettings.BASELINE, UsageSettings.REQUEST_PRICE,
       UsageSettings.COMPUTE_PRICE, UsageSettings.STORAGE_PRICE, UsageSettings.EGRESS_PRICE,

@@ -10,6 +10,7 @@ import io.pika.core.rpc.TableDescriptor;
 import io.pika.core.topology.TenantCodec;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.access.TenantRecord;
+import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.Descriptors;
@@ -157,8 +158,16 @@ public final class Catalog {
 
   /** The newest settings of an entry's tenant in any descriptor. Not for the default tenant. */
   public Tenant tenantOf(Entry entry) {
-    return TenantCodec.decode(
-        namesakes(entry).getOrDefault(entry.settings().getTenantCreatedMs(), entry).settings().getTenant());
+    return TenantCodec.decode(newestOfItsTenant(entry).settings().getTenant());
+  }
+
+  public ComputeClass computeOfTenant(Entry entry) {
+    return ComputeClass.of(newestOfItsTenant(entry).settings().getTenantCompute())
+        .orElse(ComputeClass.DEDICATED);
+  }
+
+  private Entry newestOfItsTenant(Entry entry) {
+    return namesakes(entry).getOrDefault(entry.settings().getTenantCreatedMs(), entry);
   }
 
   private Map<Long, Entry> namesakes(Entry entry) {

@@ -134,7 +134,8 @@ public final class Controller {
   private Decision decide(Draft draft, Request request) {
     Decision decision = Decider.decide(draft, request, nowMs.getAsLong());
     return decision instanceof Decision.Accepted accepted && !accepted.changes().isEmpty()
-        ? serverless.quorumRefusal(request).<Decision>map(Decision.Rejected::new).orElse(decision)
+        ? serverless.refusal(request, accepted.changes()).<Decision>map(Decision.Rejected::new)
+            .orElse(decision)
         : decision;
   }
 

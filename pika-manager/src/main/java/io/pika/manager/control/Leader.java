@@ -179,7 +179,8 @@ public final class Leader implements AutoCloseable {
       Keyrings keyrings = new Keyrings(state, states, options.masterKeyFile(), controller::stop);
       keyrings.load();
       keeper.whenLost(controller::stop);
-      controller.submit(new Request.FoundCluster(sources.newId().get()));
+      controller.submit(
+          new Request.FoundCluster(sources.newId().get(), options.serverless().sharing().initialDefault()));
       controller.pass();
       LOG.info("leading cluster {} with {} tables, {} nodes, topology version {}; read in {} ms",
           state.cluster().clusterId(), state.tables().size(), state.nodes().size(),

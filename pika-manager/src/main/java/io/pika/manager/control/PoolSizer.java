@@ -55,7 +55,7 @@ final class PoolSizer {
     this.options = options;
     this.nowMs = nowMs;
     this.waiting = new WakeQueue(state, options.maxComputeNodes());
-    this.recent = new PoolDemand(options.poolSize(), state.serverless().assignedNodes(), nowMs.getAsLong());
+    this.recent = new PoolDemand(options.poolSize(), state.assignedNodes().size(), nowMs.getAsLong());
     // The previous term may have just removed one.
     this.lastRemovalMs = nowMs.getAsLong();
   }
@@ -63,13 +63,12 @@ final class PoolSizer {
   /** Returns the part of the pool that the table may use now. */
   synchronized ComputePool requested(int id, ComputePool pool) {
     TableRecord table = state.table(id);
-    boolean needsSpare = table != null && WakeQueue.canWake(table) && pool.sharedNode(state, table).isEmpty();
+    boolean needsSpare = table != null && WakeQueue.canWake(table) && pool.needsSpare(state, table);
     if (table == null || (!needsSpare && waiting.nodesNeeded() == 0)) {
       return pool;
     }
     // A suspend may still finish before this request is decided. The table must not jump the queue then.
-    return new ComputePool(needsSpare ? waiting.request(table, pool.spares(), nowMs.getAsLong()) : List.of(),
-        pool.unusable());
+    return pool.withSpares(needsSpare ? waiting.request(table, pool.spares(), nowMs.getAsLong()) : List.of());
   }
 
   /** The idle nodes to keep. */
@@ -150,7 +149,8 @@ final class PoolSizer {
         .forEach(revision -> needed.put(revision, waiting.nodesNeeded()));
     awaited.forEach(
         (revision, count) -> needed.merge(revision.isEmpty() ? Rollout.BASE : revision, count, Integer::sum));
-    return RevisionPools.processes(nodesByRevision(node -> !state.tablesOfCompute(node.id()).isEmpty()),
+    return RevisionPools.processes(
+        nodesByRevision(node -> node.has(NodeRole.COMPUTE) && !state.isInPool(node)),
         needed, spares, options.maxComputeNodes());
   }
 
@@ -195,6 +195,9 @@ final class PoolSizer {
 
   /** Why there is no idle node, if there is none. Clients see it, so the provisioner's paths and log lines stay out. */
   String shortage() {
+    if (!options.sharing().hasDedicatedNodes()) {
+      return "the standalone server is starting, or has reached shared-node-tenants";
+    }
     if (!hasProvisioner()) {
       return "no compute node is idle; start more nodes with the compute role";
     }
@@ -211,6 +214,6 @@ final class PoolSizer {
   }
 
   private int assigned() {
-    return state.serverless().assignedNodes();
+    return state.assignedNodes().size();
   }
 }

@@ -15,22 +15,27 @@ import io.pika.manager.plan.serverless.ComputePlanner;
 import io.pika.manager.plan.serverless.IdleTenants;
 import io.pika.manager.plan.serverless.LayoutPlanner;
 import io.pika.manager.plan.serverless.NodeStatus;
+import io.pika.manager.plan.serverless.SharingOptions;
 import io.pika.manager.plan.serverless.StoragePlanner;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.plan.serverless.WalPlanner;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
+import io.pika.manager.state.ComputeClasses;
 import io.pika.manager.state.ComputePool;
+import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +57,7 @@ public final class ServerlessControl {
   private final PoolSizer sizer;
   private final IdleTenants idleTenants;
   private final LongAdder evictions = new LongAdder();
+  private final Map<ComputePolicy.Promotion, Long> promotions = new ConcurrentHashMap<>();
   private final ComputeReports computeReports;
   private final LayoutControl layouts;
   /** By table: when it entered its phase or first failed to wake. A new term starts the times again. */
@@ -66,11 +72,11 @@ public final class ServerlessControl {
    */
   public record Options(PoolDemand.Bounds poolSize, int maxComputeNodes, int walGroups, WalMode walMode,
       Duration computeTimeout,
-      Duration heartbeat, Provisioner provisioner) {
+      Duration heartbeat, Provisioner provisioner, SharingOptions sharing) {
     public static final Options DEFAULT = new Options(PoolDemand.Bounds.fixed(2), 16, 2, WalMode.RAFT,
         Duration.ofMillis(1500),
         Duration.ofMillis(500),
-        new Provisioner.None());
+        new Provisioner.None(), SharingOptions.DEDICATED);
   }
 
   /**
@@ -86,7 +92,7 @@ public final class ServerlessControl {
     this.state = state;
     this.options = options;
     this.detector = new FailureDetector(reports, orders, options);
-    this.compute = new ComputePlanner(state, this::status);
+    this.compute = new ComputePlanner(state, this::status, options.sharing());
     this.wal = new WalPlanner(state, this::status);
     this.storage = new StoragePlanner(state, this::status);
     this.computeReports = new ComputeReports(state, compute::healthyPool, detector::nowMs);
@@ -98,6 +104,15 @@ public final class ServerlessControl {
   public Pool pool() {
     return new Pool(sizer.poolSize(), options.maxComputeNodes(), compute.idle(),
         options.provisioner().error(), evictions.sum());
+  }
+
+  public SharingOptions sharing() {
+    return options.sharing();
+  }
+
+  /** Promotions of one kind in this term; {@code NONE} counts the demotions. */
+  public long promotions(ComputePolicy.Promotion kind) {
+    return promotions.getOrDefault(kind, 0L);
   }
 
   /** For a new table. */
@@ -150,8 +165,18 @@ public final class ServerlessControl {
     detector.heard(node);
   }
 
+  /** Why a decision cannot be carried out with the nodes that there are. Thread-safe. */
+  Optional<Refusal> refusal(Request request, List<Change> changes) {
+    return !sharing().hasDedicatedNodes()
+        && changes.stream().anyMatch(change -> ComputeClasses.asksForDedicated(state, change))
+            ? Optional.of(Refusal.conflict("no_dedicated_compute",
+                "a standalone server has no dedicated compute, which readers, several writers and capacity units also need",
+                "grow it into a cluster with ./pika up --serverless"))
+            : quorumRefusal(request);
+  }
+
   /** A removed node can never return, so one that a WAL group may need is removed only with force. Thread-safe. */
-  Optional<Refusal> quorumRefusal(Request request) {
+  private Optional<Refusal> quorumRefusal(Request request) {
     if (request instanceof Request.Recorded recorded) {
       return quorumRefusal(recorded.request());
     }
@@ -180,9 +205,16 @@ public final class ServerlessControl {
     return steps;
   }
 
+  /** An empty shared node goes first, because nobody notices. */
   private List<Request> evictIdleTenants() {
+    int shortfall = sizer.shortfall(compute.unassigned().size());
     List<Request> steps = new ArrayList<>();
-    for (IdleTenants.Holder holder : idleTenants.choose(sizer.shortfall(compute.unassigned().size()))) {
+    if (shortfall > 0) {
+      state.nodes().stream().filter(node -> node.isShared() && state.tenantsOfCompute(node.id()) == 0)
+          .limit(shortfall)
+          .forEach(node -> steps.add(new Request.RemoveCompute(node.id())));
+    }
+    for (IdleTenants.Holder holder : idleTenants.choose(shortfall - steps.size())) {
       LOG.info("the compute pool is full; suspending {}, idle for {} s",
           holder.tables().stream().map(TableRecord::name).toList(), holder.idleMs() / 1000);
       evictions.increment();
@@ -195,7 +227,7 @@ public final class ServerlessControl {
   private LayoutPlanner.Supply supply() {
     ComputePool pool = compute.healthyPool();
     return new LayoutPlanner.Supply(
-        new ComputePool(pool.spares().stream().skip(sizer.nodesForWakes()).toList(), pool.unusable()),
+        pool.withSpares(pool.spares().stream().skip(sizer.nodesForWakes()).toList()),
         options.provisioner() instanceof Provisioner.None
             ? OptionalInt.empty()
             : OptionalInt.of(options.maxComputeNodes()));
@@ -232,11 +264,15 @@ public final class ServerlessControl {
         tableChanged(before.asServerless(), put.table());
         layouts.changed(before, put.table());
         noteSuspension(before, put.table());
+        notePromotion("table " + before.name(), before.details().compute(), put.table().details().compute());
         if (before.epoch() != put.table().epoch() && put.table().computeNode() != SlotRange.NO_LEADER) {
           phaseSinceMs.remove(before.id());
           sizer.granted(put.table());
         }
       }
+    } else if (change instanceof Change.TenantPut(TenantRecord tenant)) {
+      TenantRecord before = Objects.requireNonNullElse(state.tenant(tenant.id()), tenant);
+      notePromotion("tenant " + tenant.name(), before.compute(), tenant.compute());
     } else if (change instanceof Change.TableGone gone) {
       suspendedVersions.remove(gone.id());
     } else if (change instanceof Change.NodePut put) {
@@ -248,6 +284,17 @@ public final class ServerlessControl {
       if (node != null && node.has(NodeRole.COMPUTE)) {
         sizer.removed(node);
       }
+    }
+  }
+
+  private void notePromotion(String subject, ComputePolicy before, ComputePolicy after) {
+    if (before.promotion() != after.promotion()) {
+      promotions.merge(after.promotion(), 1L, Long::sum);
+      LOG.info("{} {}", subject, switch (after.promotion()) {
+        case NONE -> "is no longer promoted";
+        case LOAD -> "is busy, and is promoted to dedicated compute";
+        case CRASH -> "may have crashed a shared node, and is isolated on dedicated compute";
+      });
     }
   }
 

@@ -281,16 +281,33 @@ public final class TopologyFeed {
     return updates;
   }
 
-  /** All nodes, and the serverless tables of the compute node's tenant; of the default tenant, only the node's table. */
+  /** Runs several reads without a change between them. A wait in {@link #after} lets changes in. */
+  public <T> T consistently(Read<T> read) throws InterruptedException {
+    lock.lock();
+    try {
+      return read.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  public interface Read<T> {
+    T run() throws InterruptedException;
+  }
+
+  /** All nodes, and the compute node's tables with their tenants. A dedicated node also gets its tenant's other serverless tables. */
   public Next.Snapshot snapshotOfCompute(int node) {
     lock.lock();
     try {
       List<Integer> assigned = scopes.ofNode(node);
-      List<TenantRecord> owner = assigned.stream().limit(1).map(id -> table(id).orElseThrow().tenant())
+      List<TenantRecord> owner = assigned.stream().map(id -> table(id).orElseThrow().tenant()).distinct()
           .filter(tenant -> tenant.id() != Tenant.DEFAULT_ID).toList();
       List<TableRecord> visible = new ArrayList<>();
       NavigableMap<AttachmentKey, Attachment> attached = new TreeMap<>();
-      for (int id : owner.isEmpty() ? assigned : scopes.ofTenant(owner.getFirst().id())) {
+      NodeInfo info = nodes.get(node);
+      for (int id : owner.isEmpty() || (info != null && info.profile().shared())
+          ? assigned
+          : scopes.ofTenant(owner.getFirst().id())) {
         TableSnapshot table = table(id).orElseThrow();
         visible.add(table.table());
         attached.putAll(table.attachments());

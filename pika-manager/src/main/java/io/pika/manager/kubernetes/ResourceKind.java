@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Maps the spec of each custom resource to REST calls. A field has the same name in both. */
@@ -71,7 +72,7 @@ enum ResourceKind {
 
   ObjectNode creation(JsonNode spec) {
     return switch (this) {
-      case TENANT -> pick(spec, "limits", "allowList");
+      case TENANT -> pick(spec, "limits", "allowList", "compute");
       case TABLE -> pick(spec, "serverless", "slots", "log", "replicas", "acks", "crossSlot", "suspendAfter",
           "retention");
     };
@@ -80,12 +81,15 @@ enum ResourceKind {
   List<Update> updates(JsonNode spec, JsonNode view) {
     JsonNode serverless = view.path("serverless");
     return switch (this) {
-      case TENANT -> List.of(new Update("", pick(spec, "limits", "allowList"), view));
+      case TENANT -> List.of(new Update("", pick(spec, "limits", "allowList", "compute"), view));
       case TABLE -> List.of(new Update("/limits", spec.path("limits"), view.path("limits")),
           new Update("/cross-slot", pick(spec, "crossSlot"), view),
           new Update("/suspend-after", pick(spec, "suspendAfter"), serverless),
           new Update("/retention", pick(spec, "retention"), serverless),
           new Update("/read-consistency", pick(spec, "readConsistency"), serverless),
+          new Update("/compute", pick(spec, "compute"),
+              JsonNodeFactory.instance.objectNode().put("compute",
+                  serverless.path("computeClass").asString(""))),
           new Update("/scaling", spec.path("scaling"), view.path("scaling")),
           new Update("/replication", pick(spec, "replicas", "acks"), view));
     };

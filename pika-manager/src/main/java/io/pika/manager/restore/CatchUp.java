@@ -179,6 +179,6 @@ final class CatchUp {
     metadata.apply(new Change.TenantPut(new TenantRecord(tenant, base.createdAtMs(), base.deleting(),
         new TenantRecord.Sequences(numbers.firstTable(), Math.max(numbers.nextDatabase(), nextDatabase),
             numbers.nextJob(), Math.max(1, numbers.backupJobs())),
-        tenant.equals(base.tenant()) ? base.descriptorCursor() : 1)));
+        tenant.equals(base.tenant()) ? base.descriptorCursor() : 1, base.compute())));
   }
 }

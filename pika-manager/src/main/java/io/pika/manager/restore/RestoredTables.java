@@ -16,6 +16,7 @@ import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.table.AttachmentKey;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableDetails;
 import io.pika.manager.state.table.TableRecord;
@@ -68,7 +69,7 @@ final class RestoredTables {
     TableDetails details = new TableDetails(known == null ? null : known.details().lineage(),
         table.isServerless() ? version : TableDetails.NONE.unpublishedVersion(), table.tenancy(),
         table.keyRanges(), known == null ? BalancePolicy.OFF : known.details().balance(),
-        table.readConsistency());
+        table.readConsistency(), known == null ? ComputePolicy.DEDICATED : known.details().compute());
     boolean reshaping = state.runningJob(table.id(), JobKind.SET_REPLICATION) != null;
     TableRecord merged = new TableRecord(table.id(), table.name(), table.slots(), table.state(),
         table.blocked(), table.passwordHash(), table.crossSlot(), replication(table, known, reshaping),

@@ -52,11 +52,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +70,8 @@ import org.slf4j.LoggerFactory;
 final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDirectoryService.class);
   private static final long REGISTER_TIMEOUT_MS = 5000;
+  /** In one call of a compute node. It repeats those that have had no effect. */
+  private static final int MAX_REPORTS = 512;
   private static final Duration ANNOUNCED_WITHIN = Duration.ofSeconds(1);
 
   private final Supplier<@Nullable Term> terms;
@@ -320,9 +324,14 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
       Term term = term();
       // A repeated report may come from a node that the first one removed.
       checkCluster(term, report.getClusterId());
-      Optional<Request> request = term.serverless().requestFor(report);
-      if (request.isPresent() && await(term, request.get()) instanceof Decision.Rejected rejected) {
-        throw refused(rejected.refusal());
+      List<CompletableFuture<Decision>> decisions = Stream.concat(Stream.of(report),
+          report.getOthersList().stream().limit(MAX_REPORTS)
+              .map(other -> other.toBuilder().setNodeId(report.getNodeId()).build()))
+          .flatMap(each -> term.serverless().requestFor(each).stream()).map(term::submit).toList();
+      for (CompletableFuture<Decision> decision : decisions) {
+        if (await(decision) instanceof Decision.Rejected rejected) {
+          throw refused(rejected.refusal());
+        }
       }
       return ComputeReportReply.getDefaultInstance();
     });
@@ -452,8 +461,12 @@ final class NodeDirectoryService extends NodeDirectoryGrpc.NodeDirectoryImplBase
   }
 
   private static Decision await(Term term, Request request) {
+    return await(term.submit(request));
+  }
+
+  private static Decision await(CompletableFuture<Decision> decision) {
     try {
-      return term.submit(request).get(REGISTER_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      return decision.get(REGISTER_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
       throw Status.UNAVAILABLE.withDescription("the manager is stopping").asRuntimeException();

@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.pika.core.grpc.CertificateCheck;
 import io.pika.core.grpc.RefusalCounters;
+import io.pika.core.grpc.RpcTransport;
 import io.pika.core.rpc.NodeDirectoryGrpc;
 import io.pika.core.time.TimeoutClock;
 import io.pika.core.tls.ClusterTls;
@@ -50,7 +51,13 @@ public final class RpcServer implements AutoCloseable {
    */
   public record Options(InetSocketAddress address, @Nullable ServerIdentity identity,
       @Nullable ClusterTls cluster,
-      String secret, Duration heartbeat, NodeReports.Silence silence) {}
+      String secret, Duration heartbeat, NodeReports.Silence silence, RpcTransport transport) {
+    public Options(InetSocketAddress address, @Nullable ServerIdentity identity, @Nullable ClusterTls cluster,
+        String secret,
+        Duration heartbeat, NodeReports.Silence silence) {
+      this(address, identity, cluster, secret, heartbeat, silence, RpcTransport.TCP);
+    }
+  }
 
   /**
    * Listens; an IOException when it cannot.
@@ -75,11 +82,11 @@ public final class RpcServer implements AutoCloseable {
   }
 
   static NettyServerBuilder builder(Options options) throws IOException {
-    NettyServerBuilder builder = NettyServerBuilder.forAddress(options.address());
+    NettyServerBuilder builder = options.transport().server(options.address());
     ClusterTls cluster = options.cluster();
     if (cluster != null) {
       builder.sslContext(cluster.rpcServer()).intercept(new CertificateCheck(cluster));
-    } else if (options.identity() != null) {
+    } else if (options.identity() != null && !options.transport().isInProcess()) {
       builder.sslContext(
           GrpcSslContexts.configure(SslContextBuilder.forServer(options.identity()), SslProvider.JDK)
               .build());

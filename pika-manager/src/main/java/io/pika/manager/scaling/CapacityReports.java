@@ -44,6 +44,17 @@ public record CapacityReports(Term term) {
         .allMatch(figure -> figure >= 0 && figure < MAX_FIGURE);
   }
 
+  /** The CPU that a table's writers use or wait for, in capacity units. */
+  double demandUnits(TableRecord table) {
+    double units = 0;
+    for (SlotRange range : table.ranges()) {
+      LoadSample sample = report(range.leader()).getTablesOrDefault(table.id(),
+          LoadSample.getDefaultInstance());
+      units += sample.getDemandUnits() > 0 && isPlausible(sample) ? sample.getDemandUnits() : 0;
+    }
+    return units;
+  }
+
   /** What the smallest of the table's processes can use. */
   double processUnits(TableRecord table) {
     return table.computeNodes().stream().mapToDouble(node -> report(node).getNodeUnits())

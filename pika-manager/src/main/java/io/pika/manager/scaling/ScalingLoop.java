@@ -8,13 +8,13 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the autoscaler while any table has a compute node. */
+/** Runs the autoscaler while any compute node has left the pool. */
 public record ScalingLoop(Duration window) implements Workers.Work<String> {
   private static final Logger LOG = LoggerFactory.getLogger(ScalingLoop.class);
 
   @Override
   public Set<String> due(Term term) {
-    return term.state().serverless().assignedNodes() == 0 ? Set.of() : Set.of("tables");
+    return term.state().assignedNodes().isEmpty() ? Set.of() : Set.of("tables");
   }
 
   @Override

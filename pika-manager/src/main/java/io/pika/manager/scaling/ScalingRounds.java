@@ -7,6 +7,8 @@ import io.pika.manager.plan.scaling.Autoscaler;
 import io.pika.manager.plan.scaling.Cooldown;
 import io.pika.manager.plan.scaling.DemandWindow;
 import io.pika.manager.plan.scaling.HostPlanner;
+import io.pika.manager.plan.scaling.Promotions;
+import io.pika.manager.plan.scaling.SharedNodes;
 import io.pika.manager.state.Revisions;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.request.Request;
@@ -26,6 +28,8 @@ public final class ScalingRounds {
   private final Term term;
   private final CapacityReports reports;
   private final Duration window;
+  private final Promotions promotions;
+  private final SharedNodes sharedNodes;
   private Map<Integer, Tracked> tracked = Map.of();
 
   private record Tracked(DemandWindow samples, Cooldown cooldown) {}
@@ -34,6 +38,9 @@ public final class ScalingRounds {
     this.term = term;
     this.reports = new CapacityReports(term);
     this.window = window;
+    this.promotions = new Promotions(term.state(), term.serverless().sharing(), reports::demandUnits);
+    this.sharedNodes = new SharedNodes(term.state(), term.serverless().sharing(), term.serverless()::status,
+        reports::demandUnits);
   }
 
   /** Call it once per {@link #INTERVAL}, with a monotonic time. */
@@ -61,6 +68,10 @@ public final class ScalingRounds {
     }
     tracked = updated;
     moveOffFullHost().ifPresent(requests::add);
+    if (term.serverless().sharing().hasDedicatedNodes()) {
+      requests.addAll(promotions.next(nowMs, System.currentTimeMillis()));
+      requests.addAll(sharedNodes.next(term.serverless().pool().idle(), nowMs));
+    }
     return requests;
   }
 

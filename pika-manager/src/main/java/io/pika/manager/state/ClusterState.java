@@ -251,6 +251,16 @@ public final class ClusterState implements StateView {
   }
 
   @Override
+  public @Nullable TableRecord tableOfCompute(int node) {
+    return serverless.firstOfCompute(node);
+  }
+
+  @Override
+  public int tenantsOfCompute(int node) {
+    return serverless.ownersOfCompute(node).size();
+  }
+
+  @Override
   public List<TableRecord> tablesSharingCompute(int tenant) {
     return serverless.tablesSharingCompute(tenant);
   }

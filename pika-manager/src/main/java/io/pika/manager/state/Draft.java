@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -274,6 +275,14 @@ public final class Draft implements StateView {
   @Override
   public List<TableRecord> tablesOfCompute(int node) {
     return withDrafted(base.tablesOfCompute(node), table -> table.hasCompute(node));
+  }
+
+  @Override
+  public int tenantsOfCompute(int node) {
+    Set<Integer> durable = base.serverless().ownersOfCompute(node);
+    return durable.size()
+        + (int) tables.values().stream().flatMap(Optional::stream).filter(table -> table.hasCompute(node))
+            .map(TableRecord::computeOwner).distinct().filter(owner -> !durable.contains(owner)).count();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.pika.core.model.TableState;
 import io.pika.core.model.Tenant;
 import io.pika.manager.state.table.TableRecord;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +23,8 @@ public final class ServerlessIndex {
   private final Groups byCompute = new Groups(TableRecord::computeNodes);
   private final Groups byTenant = new Groups(
       table -> sharesCompute(table) ? List.of(table.tenant()) : List.of());
+  /** By compute node and {@link TableRecord#computeOwner}: the number of tables. */
+  private final Map<Integer, Map<Integer, Integer>> owners = new ConcurrentHashMap<>();
   private final Map<Integer, TableRecord> assigned = new ConcurrentSkipListMap<>();
   private final Map<Phase, Integer> countByPhase = new ConcurrentHashMap<>();
   private final Map<Integer, String> wakeErrors = new ConcurrentHashMap<>();
@@ -66,6 +69,8 @@ public final class ServerlessIndex {
   void update(@Nullable TableRecord before, @Nullable TableRecord after) {
     byCompute.update(before, after);
     byTenant.update(before, after);
+    countOwner(after, 1);
+    countOwner(before, -1);
     updateStatus(before, after);
     if (after != null && after.computeNode() != SlotRange.NO_LEADER) {
       assigned.put(after.id(), after);
@@ -92,6 +97,19 @@ public final class ServerlessIndex {
     }
     if (after == null) {
       countByWalGroup.merge(before.asServerless().walGroup(), -1, Integer::sum);
+    }
+  }
+
+  private void countOwner(@Nullable TableRecord table, int delta) {
+    if (table == null) {
+      return;
+    }
+    for (int node : table.computeNodes()) {
+      Map<Integer, Integer> counts = owners.computeIfAbsent(node, _ -> new ConcurrentHashMap<>());
+      counts.merge(table.computeOwner(), delta, (count, _) -> count + delta == 0 ? null : count + delta);
+      if (counts.isEmpty()) {
+        owners.remove(node);
+      }
     }
   }
 
@@ -122,6 +140,16 @@ public final class ServerlessIndex {
 
   List<TableRecord> tablesOfCompute(int node) {
     return byCompute.get(node);
+  }
+
+  @Nullable
+  TableRecord firstOfCompute(int node) {
+    Iterator<TableRecord> tables = byCompute.byKey.getOrDefault(node, Map.of()).values().iterator();
+    return tables.hasNext() ? tables.next() : null;
+  }
+
+  Set<Integer> ownersOfCompute(int node) {
+    return owners.getOrDefault(node, Map.of()).keySet();
   }
 
   List<TableRecord> tablesSharingCompute(int tenant) {

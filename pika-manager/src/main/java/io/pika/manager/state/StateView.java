@@ -3,6 +3,7 @@ package io.pika.manager.state;
 import io.pika.core.model.Attachment;
 import io.pika.core.model.AttachmentKind;
 import io.pika.core.model.ClusterConfig;
+import io.pika.core.model.NodeRole;
 import io.pika.manager.state.access.TenantRecord;
 import io.pika.manager.state.access.TokenRecord;
 import io.pika.manager.state.cluster.ClusterRecord;
@@ -25,12 +26,25 @@ public interface StateView {
 
   ClusterConfig config();
 
-  /** The tables assigned to a compute node, by id. They have one tenant. */
+  /** The tables assigned to a compute node, by id. Unless the node is shared, they have one tenant. */
   List<TableRecord> tablesOfCompute(int node);
 
-  /** The first table of a compute node; null while the node is in the pool. */
+  /** The first table of a compute node; null if it has none. */
   default @Nullable TableRecord tableOfCompute(int node) {
     return tablesOfCompute(node).stream().findFirst().orElse(null);
+  }
+
+  /** How many tenants a compute node has; see {@link TableRecord#computeOwner}. A draft still counts those that it takes away. */
+  int tenantsOfCompute(int node);
+
+  /** Whether it is a compute node that has served nobody yet. */
+  default boolean isInPool(NodeRecord node) {
+    return node.has(NodeRole.COMPUTE) && !node.isShared() && tableOfCompute(node.id()) == null;
+  }
+
+  /** The compute nodes that have left the pool. */
+  default List<NodeRecord> assignedNodes() {
+    return nodes().stream().filter(node -> node.has(NodeRole.COMPUTE) && !isInPool(node)).toList();
   }
 
   /** A tenant's tables that have a compute node, by id. Empty for the default tenant, whose tables share none. */

@@ -35,7 +35,10 @@ public record PoolStatus(int target, int max, String error, List<Member> members
       return new Member(node, State.SILENT, tables);
     }
     return new Member(node,
-        !tables.isEmpty() ? State.ASSIGNED : idle.contains(node.id()) ? State.IDLE : State.STARTING, tables);
+        !tables.isEmpty() || node.profile().shared()
+            ? State.ASSIGNED
+            : idle.contains(node.id()) ? State.IDLE : State.STARTING,
+        tables);
   }
 
   public long count(State state) {

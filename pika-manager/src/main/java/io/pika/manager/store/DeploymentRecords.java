@@ -3,12 +3,14 @@ package io.pika.manager.store;
 import io.pika.core.model.Regions;
 import io.pika.core.settings.HostPort;
 import io.pika.manager.state.cluster.Rollout;
+import io.pika.manager.state.table.ComputeClass;
+import io.pika.manager.state.table.ComputePolicy;
 import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The rollout in the cluster record, and the regions in the config record. Both are versioned by the feature level, and omitted if empty. */
+/** The rollout, the regions and compute classes. They are versioned by the feature level, and omitted if empty or dedicated. */
 final class DeploymentRecords {
   private DeploymentRecords() {}
 
@@ -50,5 +52,23 @@ final class DeploymentRecords {
     Map<String, String> homes = new TreeMap<>();
     json.path("homes").forEachEntry((pattern, region) -> homes.put(pattern, region.asString()));
     return new Regions(json.path("region").asString(""), remotes, homes);
+  }
+
+  static void put(ObjectNode json, ComputePolicy policy) {
+    if (policy.setting() != ComputeClass.DEDICATED) {
+      json.put("compute", policy.setting().name());
+    }
+    if (policy.promotion() != ComputePolicy.Promotion.NONE) {
+      json.put("promotion", policy.promotion().name()).put("promotedAt", policy.sinceMs());
+    }
+  }
+
+  static ComputePolicy compute(JsonNode json) {
+    return json.has("compute")
+        ? new ComputePolicy(ComputeClass.valueOf(json.get("compute").asString()),
+            ComputePolicy.Promotion
+                .valueOf(json.path("promotion").asString(ComputePolicy.Promotion.NONE.name())),
+            json.path("promotedAt").asLong(0))
+        : ComputePolicy.DEDICATED;
   }
 }

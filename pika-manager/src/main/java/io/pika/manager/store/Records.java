@@ -39,6 +39,7 @@ import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.job.JobStep;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.job.TaskState;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.PreviousConfiguration;
 import io.pika.manager.state.table.Replication;
@@ -81,6 +82,7 @@ final class Records {
     ObjectNode json = JSON.createObjectNode().put("id", cluster.clusterId()).put("at", cluster.createdAtMs())
         .put("default", cluster.defaultTableMade());
     DeploymentRecords.put(json, cluster.rollout());
+    DeploymentRecords.put(json, ComputePolicy.of(cluster.defaultCompute()));
     for (Eras.Era era : cluster.eras().all()) {
       json.withArrayProperty("eras").addArray().add(era.id()).add(era.afterVersion()).add(era.firstTable());
     }
@@ -92,7 +94,7 @@ final class Records {
     List<Eras.Era> eras = json.path("eras").valueStream()
         .map(era -> new Eras.Era(era.get(0).asLong(), era.get(1).asLong(), era.get(2).asInt())).toList();
     return new ClusterRecord(text(json, "id"), json.path("at").asLong(), json.path("default").asBoolean(),
-        new Eras(eras), DeploymentRecords.rollout(json));
+        new Eras(eras), DeploymentRecords.rollout(json), DeploymentRecords.compute(json).setting());
   }
 
   static Bytes write(ClusterConfig config) {
@@ -204,6 +206,7 @@ final class Records {
   private static void write(TableDetails details, ObjectNode json) {
     json.put("unpublished", details.unpublishedVersion());
     TenantRecords.putTenancy(json, details.tenancy());
+    DeploymentRecords.put(json, details.compute());
     if (details.keyRanges() != null) {
       json.put("keyRanges", Base64.getEncoder().encodeToString(details.keyRanges().encode()));
     }
@@ -229,7 +232,8 @@ final class Records {
             ? new BalancePolicy(json.get("moves").asBoolean(), json.path("splitBytes").asLong(),
                 json.path("splitOps").asLong())
             : BalancePolicy.OFF,
-        ReadConsistency.valueOf(json.path("reads").asString(ReadConsistency.STRONG.name())));
+        ReadConsistency.valueOf(json.path("reads").asString(ReadConsistency.STRONG.name())),
+        DeploymentRecords.compute(json));
   }
 
   private static Lineage lineage(JsonNode json) {
@@ -342,6 +346,9 @@ final class Records {
       if (!profile.revision().isEmpty() || !profile.host().isEmpty()) {
         json.withObjectProperty("profile").put("revision", profile.revision()).put("host", profile.host());
       }
+      if (profile.shared()) {
+        json.withObjectProperty("profile").put("shared", true);
+      }
     }
     return bytes(json);
   }
@@ -350,7 +357,8 @@ final class Records {
     Set<NodeRole> roles = json.path("roles").valueStream().map(role -> NodeRole.valueOf(role.asString()))
         .collect(Collectors.toSet());
     return new NodeProfile(text(json, "name"), roles, json.path("service").asInt(),
-        json.path("raft").asInt(), text(json, "revision"), text(json, "host"));
+        json.path("raft").asInt(), text(json, "revision"), text(json, "host"),
+        json.path("shared").asBoolean(false));
   }
 
   static NodeRecord node(Bytes value) {

@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * <pre>
  * {"id":3,"n":"acme","p":"pbkdf2...","at":1767225600000,"seq":[first table, next database, next job, backup jobs],
- *  "deleting":false,"cursor":0,"allow":["10.0.0.0/8"],"limits":{"tables":100}}
+ *  "deleting":false,"cursor":0,"allow":["10.0.0.0/8"],"limits":{"tables":100},"compute":"AUTO"}
  * </pre>
  */
 final class TenantRecords {
@@ -32,6 +32,7 @@ final class TenantRecords {
     json.put("deleting", tenant.deleting()).put("cursor", tenant.descriptorCursor());
     tenant.tenant().allowList().forEach(network -> json.withArrayProperty("allow").add(network.toString()));
     putLimits(json, tenant.limits());
+    DeploymentRecords.put(json, tenant.compute());
     return Records.bytes(json);
   }
 
@@ -44,7 +45,7 @@ final class TenantRecords {
     return new TenantRecord(tenant, json.path("at").asLong(), json.path("deleting").asBoolean(),
         new TenantRecord.Sequences(sequences.get(0).asInt(), sequences.get(1).asInt(),
             sequences.get(2).asLong(), sequences.get(3).asLong()),
-        json.path("cursor").asInt());
+        json.path("cursor").asInt(), DeploymentRecords.compute(json));
   }
 
   static void putTenancy(ObjectNode details, Tenancy tenancy) {

@@ -20,6 +20,7 @@ import io.pika.manager.control.Term;
 import io.pika.manager.control.TopologyFeed;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
@@ -69,6 +70,8 @@ public final class Descriptors {
     if (table.tenant() != Tenant.DEFAULT_ID) {
       descriptor.setTenant(TenantCodec.encode(snapshot.tenant().tenant()))
           .setTenantCreatedMs(snapshot.tenant().createdAtMs());
+      ComputeClass compute = snapshot.tenant().compute().setting();
+      descriptor.setTenantCompute(compute == ComputeClass.DEDICATED ? "" : compute.word());
     }
     snapshot.attachments().forEach((key, attachment) -> {
       if (KINDS.contains(key.kind())) {

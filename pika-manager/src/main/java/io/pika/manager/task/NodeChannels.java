@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContext;
 import io.pika.core.grpc.ChannelCache;
+import io.pika.core.grpc.RpcTransport;
 import io.pika.core.grpc.SecretCheck;
 import io.pika.core.model.NodeInfo;
 import io.pika.core.settings.HostPort;
@@ -30,7 +31,12 @@ public final class NodeChannels implements AutoCloseable {
 
   /** The TLS context is null if the cluster has no certificates. */
   public NodeChannels(String secret, @Nullable SslContext tls) {
-    this.channels = new ChannelCache<>(tls, builder -> builder.maxInboundMessageSize(MAX_MESSAGE_BYTES));
+    this(RpcTransport.TCP, secret, tls);
+  }
+
+  public NodeChannels(RpcTransport transport, String secret, @Nullable SslContext tls) {
+    this.channels = new ChannelCache<>(transport, tls,
+        builder -> builder.maxInboundMessageSize(MAX_MESSAGE_BYTES));
     this.secret = secret;
   }
 

@@ -187,9 +187,9 @@ final class Accounting {
     }
   }
 
-  /** A compute node's time is divided equally among its active tables. */
+  /** A dedicated node's time is divided equally among its active tables. Time on a shared node is not billed. */
   private void sampleCompute(long elapsedMs) {
-    for (NodeRecord node : state.nodes()) {
+    for (NodeRecord node : state.nodes().stream().filter(each -> !each.isShared()).toList()) {
       List<TableRecord> active = state.tablesOfCompute(node.id()).stream()
           .filter(table -> table.asServerless().phase() == Serverless.Phase.ACTIVE).toList();
       for (int i = 0; i < active.size(); i++) {

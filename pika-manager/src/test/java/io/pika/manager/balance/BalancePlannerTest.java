@@ -12,6 +12,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenancy;
 import io.pika.core.rpc.SlotLoad;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.Replication;
 import io.pika.manager.state.table.TableDetails;
 import io.pika.manager.state.table.TableRecord;
@@ -102,7 +103,8 @@ final class BalancePlannerTest {
     }
     var table = new TableRecord(1, "t", leaders.length, TableState.READY, false, "", CrossSlot.REFUSE,
         Replication.NONE, placed, 0, 0, Map.of(), List.of(), 0, null,
-        new TableDetails(null, 0, Tenancy.DEFAULT, ranges, policy, ReadConsistency.STRONG));
+        new TableDetails(null, 0, Tenancy.DEFAULT, ranges, policy, ReadConsistency.STRONG,
+            ComputePolicy.DEDICATED));
     return new BalancePlanner(table, new TableLoad(loads), new TreeMap<>(Map.of(1, "", 2, "", 3, ""))).plan();
   }
 }

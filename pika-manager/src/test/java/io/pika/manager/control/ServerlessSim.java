@@ -20,6 +20,7 @@ import io.pika.core.model.SlotRange;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenant;
 import io.pika.core.model.WalGroup;
+import io.pika.core.rpc.CapacityReport;
 import io.pika.core.rpc.ComputeEvent;
 import io.pika.core.rpc.ComputeReport;
 import io.pika.core.rpc.HeartbeatRequest;
@@ -30,6 +31,7 @@ import io.pika.core.topology.TopologyCodec;
 import io.pika.manager.encryption.Keyrings;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.plan.scaling.PoolDemand;
+import io.pika.manager.plan.serverless.SharingOptions;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.state.ClusterState;
@@ -69,6 +71,8 @@ final class ServerlessSim implements AutoCloseable {
   /** Takes effect when the manager restarts. */
   int maxComputeNodes = 3;
   boolean hasProvisioner = true;
+  WalMode walMode = WalMode.RAFT;
+  SharingOptions sharing = SharingOptions.DEDICATED;
   PoolDemand.Bounds poolSize = PoolDemand.Bounds.fixed(2);
   private long nowMs = 1;
   private int processes;
@@ -85,6 +89,7 @@ final class ServerlessSim implements AutoCloseable {
     int diskStalledMs;
     boolean diskFull;
     long idleMs;
+    CapacityReport capacity = CapacityReport.getDefaultInstance();
     StorageStatus storage = StorageStatus.getDefaultInstance();
 
     Node(NodeInfo info) {
@@ -152,9 +157,9 @@ final class ServerlessSim implements AutoCloseable {
     Controller controller = new Controller(state, states,
         new Controller.Nodes(feed, reports, orders, new Overrides(this::nanos)),
         new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
-        new ServerlessControl.Options(poolSize, maxComputeNodes, 1, WalMode.RAFT, Duration.ofMillis(1500),
+        new ServerlessControl.Options(poolSize, maxComputeNodes, 1, walMode, Duration.ofMillis(1500),
             Duration.ofMillis(500),
-            hasProvisioner ? provisioner : new Provisioner.None()),
+            hasProvisioner ? provisioner : new Provisioner.None(), sharing),
         () -> nowMs);
     CompletableFuture<?> founded = controller.submit(new Request.FoundCluster("sim"));
     controller.pass();
@@ -383,7 +388,7 @@ final class ServerlessSim implements AutoCloseable {
   private void heartbeat(int id, Node node) {
     HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder().setNodeId(id).setServes(true)
         .setStopping(node.stopping).setDiskStalledMs(node.diskStalledMs).setDiskFull(node.diskFull)
-        .setIdleMs(node.idleMs)
+        .setIdleMs(node.idleMs).setCapacity(node.capacity)
         .setStartedAtMs(node.process).setMaxFeatureLevel(node.level).setAppliedVersion(topology.version());
     if (node.info.has(NodeRole.STORAGE)) {
       heartbeat.setStorage(node.storage);

@@ -11,6 +11,7 @@ import io.pika.manager.control.Term;
 import io.pika.manager.history.Recorder;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.plan.scaling.PoolDemand;
+import io.pika.manager.plan.serverless.SharingOptions;
 import io.pika.manager.plan.serverless.WalMode;
 import io.pika.manager.provision.Provisioner;
 import io.pika.manager.rest.access.Standby;
@@ -73,7 +74,7 @@ public final class RestTestServer implements AutoCloseable {
             new ServerlessControl.Options(PoolDemand.Bounds.fixed(2), 16, 1, WalMode.RAFT,
                 Duration.ofMinutes(5),
                 Duration.ofMinutes(1),
-                new Provisioner.None())),
+                new Provisioner.None(), SharingOptions.DEDICATED)),
         new Leader.Sources(nowMs::get, System::nanoTime, () -> "cluster-of-the-test"), why -> {
           throw new IllegalStateException(why);
         });

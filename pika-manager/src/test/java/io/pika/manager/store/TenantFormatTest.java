@@ -17,7 +17,10 @@ import io.pika.core.topology.TenantCodec;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.access.TenantRecord;
+import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobRecord;
+import io.pika.manager.state.table.ComputeClass;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.Descriptors;
 import io.pika.manager.transfer.MetadataTransfer;
@@ -70,5 +73,30 @@ final class TenantFormatTest {
     assertThat(TenantCodec.decode(table.getTenant())).isEqualTo(ACME);
     assertThat(TenantCodec.decode(table.getTenancy())).isEqualTo(SHOP);
     assertThat(table.getTenantCreatedMs()).isEqualTo(4);
+  }
+
+  @Test
+  void computeClassesAreReadAndWrittenUnchanged() throws Exception {
+    List<Write.Put> fixture = Files.readAllLines(FIXTURES.resolve("compute-classes.txt")).stream()
+        .map(line -> line.split(" ", 2))
+        .map(parts -> new Write.Put(Bytes.of(parts[0]), Bytes.of(parts[1]))).toList();
+    try (MetadataStore store = EmbeddedMetadataStore.open(new FakeDisk(),
+        EmbeddedMetadataStore.Bounds.DEFAULT, () -> 1)) {
+      MetadataTransfer.fill(new MetadataTransfer.Place(store, "test"), fixture);
+      ClusterState state = new StateStore(store, new Compare.Absent(Layout.MOVED)).load();
+      TenantRecord tenant = Objects.requireNonNull(state.tenant("acme"));
+      TableRecord table = Objects.requireNonNull(state.table("own"));
+      NodeRecord node = Objects.requireNonNull(state.node(5));
+
+      assertThat(state.cluster().defaultCompute()).isEqualTo(ComputeClass.AUTO);
+      assertThat(tenant.compute())
+          .isEqualTo(new ComputePolicy(ComputeClass.AUTO, ComputePolicy.Promotion.LOAD, 9));
+      assertThat(table.details().compute())
+          .isEqualTo(new ComputePolicy(ComputeClass.SHARED, ComputePolicy.Promotion.CRASH, 8));
+      assertThat(node.isShared()).isTrue();
+      assertThat(Stream.<Change>of(new Change.ClusterPut(state.cluster()), new Change.NodePut(node),
+          new Change.TablePut(table),
+          new Change.TenantPut(tenant)).map(Layout::write)).isSubsetOf(fixture);
+    }
   }
 }

@@ -99,7 +99,7 @@ final class MetadataFiller {
     for (int i = 0; draft.access().auditBytes() < state.budget().auditBytes() * 0.99; i++) {
       String prefix = "2001:db8:aaaa:bbbb:cccc:dddd:" + (1000 + i % 2) + ":";
       List<Cidr> networks = IntStream.range(1000, 1064).mapToObj(n -> Cidr.parse(prefix + n)).toList();
-      accept(new Request.Recorded(new Request.UpdateTenant(tenant, Map.of(), networks, Expected.ANY),
+      accept(new Request.Recorded(new Request.UpdateTenant(tenant, Map.of(), networks, null, Expected.ANY),
           Request.Author.MANAGER));
     }
     repeatUntilRefused(n -> new Request.SetPassword(table, "", origin));

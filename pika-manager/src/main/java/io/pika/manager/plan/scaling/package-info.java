@@ -1,4 +1,4 @@
-/** The autoscaler's decisions: table sizes, moves off full hosts and the pool size (docs/autoscaling.md). */
+/** The autoscaler's decisions: table sizes, promotions, shared nodes, moves off full hosts and the pool size (docs/autoscaling.md). */
 @NullMarked
 package io.pika.manager.plan.scaling;
 

@@ -7,11 +7,14 @@ import io.pika.core.model.Tenant;
 import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.LayoutStep;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
@@ -23,11 +26,15 @@ public final class ComputePlanner {
   /** Multiples of compute-timeout. Starting a replacement adds load, so a slow node gets more time when haste gains nothing. */
   private static final int TIMEOUTS_WITHOUT_FAILOVER = 3;
   private static final int TIMEOUTS_WHEN_IDLE = 10;
+  /** Bounds the dedicated nodes that one crash can take. */
+  private static final int MAX_SUSPECTS = 4;
 
   private final StateView state;
   private final IntFunction<NodeStatus> statuses;
+  private final SharingOptions sharing;
 
-  public ComputePlanner(StateView state, IntFunction<NodeStatus> statuses) {
+  public ComputePlanner(StateView state, IntFunction<NodeStatus> statuses, SharingOptions sharing) {
+    this.sharing = sharing;
     this.state = state;
     this.statuses = statuses;
   }
@@ -53,8 +60,7 @@ public final class ComputePlanner {
 
   /** Includes nodes that are starting or silent. */
   public List<Integer> unassigned() {
-    return nodes().filter(NodeRecord::stays).map(NodeRecord::id)
-        .filter(id -> state.tableOfCompute(id) == null).toList();
+    return nodes().filter(NodeRecord::stays).filter(state::isInPool).map(NodeRecord::id).toList();
   }
 
   private Stream<NodeRecord> nodes() {
@@ -66,7 +72,7 @@ public final class ComputePlanner {
     return new ComputePool(spares(), nodes().map(NodeRecord::id).filter(id -> {
       NodeStatus status = statuses.apply(id);
       return status.heartbeat().getStopping() || isLost(status, Long.MAX_VALUE);
-    }).toList());
+    }).toList(), room());
   }
 
   /** For failovers and moves, which must not choose a node that may have failed too. */
@@ -76,7 +82,16 @@ public final class ComputePlanner {
       NodeStatus status = statuses.apply(id);
       return status.heartbeat().getStopping() || status.contact() != NodeStatus.Contact.CURRENT
           || (!status.hasWorkingDisk() && hasWorkingDisk(spares));
-    }).toList());
+    }).toList(), room());
+  }
+
+  /** A node that has just stopped answering is avoided too, because a wake on it would fail with it. */
+  private ComputePool.Sharing room() {
+    return new ComputePool.Sharing(sharing.maxTenants(),
+        nodes().filter(NodeRecord::isShared).map(NodeRecord::id).filter(id -> {
+          NodeStatus status = statuses.apply(id);
+          return status.isBusy() || status.contact() != NodeStatus.Contact.CURRENT;
+        }).toList());
   }
 
   /**
@@ -94,16 +109,21 @@ public final class ComputePlanner {
       NodeStatus status = statuses.apply(id);
       List<TableRecord> tables = state.tablesOfCompute(id);
       List<TableRecord> stuck = tables.stream()
-          .filter(table -> isStuck(table, id, phaseAgeMs.applyAsLong(table.id()))).toList();
+          .filter(table -> isStuck(table, id, phaseAgeMs)).toList();
       boolean leaving = evacuations.isForced(node, wallClockMs);
-      boolean remove = (leaving && tables.stream().allMatch(ComputePlanner::isWaking))
-          || isLost(status, timeoutMs * timeouts(id, tables, pool))
+      boolean lost = isLost(status, timeoutMs * timeouts(node, tables, pool));
+      boolean remove = (leaving && tables.stream().allMatch(ComputePlanner::isWaking)) || lost
           || (!tables.isEmpty() && status.hasFailedDisk() && hasWorkingDisk(pool.spares()))
-          || stuck.stream().anyMatch(table -> table.asServerless().phase() == Phase.SUSPENDING);
+          || (!node.isShared()
+              && stuck.stream().anyMatch(table -> table.asServerless().phase() == Phase.SUSPENDING));
+      if (lost && node.isShared() && sharing.hasDedicatedNodes()) {
+        steps.addAll(isolateSuspects(id, status));
+      }
       if (tables.isEmpty() && (remove || node.draining())) {
         steps.add(new Request.RemoveCompute(id));
       }
-      for (TableRecord table : tables) {
+      boolean isSound = !remove && !leaving && !status.heartbeat().getStopping();
+      for (TableRecord table : isSound ? stuck : tables) {
         if (remove || stuck.contains(table)) {
           steps.add(failure(table, id, pool, error(table, id)));
         } else if (leaving || (status.heartbeat().getStopping() && table.layout().followers().contains(id))) {
@@ -114,6 +134,15 @@ public final class ComputePlanner {
       }
     }
     return steps;
+  }
+
+  /** Comes before the failovers, so that gateways replay a suspect's commands on a dedicated node. */
+  private List<Request> isolateSuspects(int node, NodeStatus status) {
+    return status.heartbeat().getCapacity().getSuspectsList().stream().map(state::table)
+        .filter(Objects::nonNull)
+        .filter(table -> table.hasCompute(node)).limit(MAX_SUSPECTS)
+        .<Request>map(table -> new ComputeRequest.Promote(table.id(), ComputePolicy.Promotion.CRASH))
+        .toList();
   }
 
   private static Request failure(TableRecord table, int node, ComputePool pool, String error) {
@@ -131,13 +160,16 @@ public final class ComputePlanner {
     return error.isEmpty() ? node + " was lost" : error;
   }
 
-  private static int timeouts(int node, List<TableRecord> tables, ComputePool pool) {
+  private int timeouts(NodeRecord node, List<TableRecord> tables, ComputePool pool) {
     if (tables.isEmpty()) {
-      return TIMEOUTS_WHEN_IDLE;
+      return node.isShared() ? TIMEOUTS_WITHOUT_FAILOVER : TIMEOUTS_WHEN_IDLE;
     }
+    boolean hasSuccessor = !pool.spares().isEmpty() || (node.isShared()
+        && nodes().anyMatch(
+            other -> other.isShared() && other.id() != node.id() && !pool.unusable().contains(other.id())));
     boolean canFailOver = tables.stream()
-        .anyMatch(table -> table.rangeOf(node).isPresent() && !isWaking(table)
-            && !(pool.spares().isEmpty() && table.layout().followers().isEmpty()));
+        .anyMatch(table -> table.rangeOf(node.id()).isPresent() && !isWaking(table)
+            && (hasSuccessor || !table.layout().followers().isEmpty()));
     return canFailOver ? 1 : TIMEOUTS_WITHOUT_FAILOVER;
   }
 
@@ -153,11 +185,12 @@ public final class ComputePlanner {
     };
   }
 
-  private static boolean isStuck(TableRecord table, int node, long ageMs) {
+  private static boolean isStuck(TableRecord table, int node, IntToLongFunction phaseAgeMs) {
     Activation activation = table.asServerless().activation();
     List<Integer> pending = table.layout().pending();
     // Older records name no pending writers.
     boolean isAwaited = pending.isEmpty() ? activation.phase() != Phase.ACTIVE : pending.contains(node);
+    long ageMs = isAwaited ? phaseAgeMs.applyAsLong(table.id()) : 0;
     return isAwaited && switch (activation.phase()) {
       case WAKING -> !activation.error().isEmpty() && ageMs > WAKE_ERROR_TIMEOUT_MS;
       case SUSPENDING -> ageMs > SUSPEND_TIMEOUT_MS;

@@ -1,6 +1,7 @@
 package io.pika.manager.plan.serverless;
 
 import io.pika.core.model.ComputeLayout.Eviction;
+import io.pika.manager.state.ComputeClasses;
 import io.pika.manager.state.Revisions;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.cluster.NodeRecord;
@@ -9,25 +10,29 @@ import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
-/** Finds why a table has to leave a compute node. */
+/** Finds why a table has to leave a compute node. An instance serves one planning pass. */
 final class Evacuations {
   /** Leaves a minute to suspend the tables that could not move, so that a drain ends within ten. */
   private static final long DRAIN_TIMEOUT_MS = Duration.ofMinutes(9).toMillis();
 
   /** Most urgent first. */
   enum Cause {
-    SHUTDOWN, DRAIN, REQUEST, REVISION
+    SHUTDOWN, DRAIN, REQUEST, CLASS, REVISION
   }
 
   record Evacuation(Cause cause, Eviction eviction) {}
 
   private final StateView state;
   private final IntFunction<NodeStatus> statuses;
+  /** By id; empty for a node that has to be emptied. */
+  private final Map<Integer, Optional<NodeRecord>> soundNodes = new HashMap<>();
 
   Evacuations(StateView state, IntFunction<NodeStatus> statuses) {
     this.state = state;
@@ -47,11 +52,36 @@ final class Evacuations {
     }
     return drain(node).map(
         job -> new Evacuation(Cause.DRAIN, new Eviction(id, job.successor(), "its node is being drained")))
+        .or(() -> node.isShared() && node.draining()
+            ? Optional.of(new Evacuation(Cause.DRAIN, new Eviction(id, 0, "its node is no longer needed")))
+            : Optional.empty())
         .or(() -> table.layout().eviction(id).map(eviction -> new Evacuation(Cause.REQUEST, eviction)))
+        .or(() -> node.isShared() == ComputeClasses.wantsShared(state, table)
+            ? Optional.empty()
+            : Optional.of(new Evacuation(Cause.CLASS, new Eviction(id, 0, classChange(table, node)))))
         .or(() -> Revisions.fits(state, table, node)
             ? Optional.empty()
             : Optional.of(new Evacuation(Cause.REVISION,
                 new Eviction(id, 0, "rollout of revision " + Revisions.wanted(state, table)))));
+  }
+
+  private String classChange(TableRecord table, NodeRecord node) {
+    if (!node.isShared()) {
+      return "it moves to shared compute";
+    }
+    return ComputeClasses.mayShare(state, table)
+        ? "it is busy, and moves to dedicated compute"
+        : "it moves to dedicated compute";
+  }
+
+  /** Whether a table with one writer and no other role has no reason to leave it. Cheap, because a shared node has thousands. */
+  boolean stays(TableRecord table) {
+    NodeRecord node = soundNodes
+        .computeIfAbsent(table.computeNode(), id -> Optional.ofNullable(state.node(id))
+            .filter(each -> each.stays() && !statuses.apply(id).heartbeat().getStopping()))
+        .orElse(null);
+    return node != null && node.isShared() == ComputeClasses.wantsShared(state, table)
+        && Revisions.fits(state, table, node);
   }
 
   /** Whether the node gives up its tables without waiting for successors. The job's start is durable, so a new manager keeps the deadline. */

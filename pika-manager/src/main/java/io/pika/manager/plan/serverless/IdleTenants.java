@@ -12,7 +12,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the tenants that give up their compute nodes when the pool is full. A node is freed only with its last table, so all of a
+ * Chooses the tenants that give up their dedicated nodes when the pool is full. A node is freed only with its last table, so all of a
  * tenant's tables suspend together. Each table of the default tenant counts as a tenant.
  */
 public final class IdleTenants {
@@ -22,7 +22,7 @@ public final class IdleTenants {
   private final StateView state;
   private final IntFunction<NodeStatus> statuses;
 
-  /** A tenant's tables that have compute nodes. */
+  /** A tenant's tables that have dedicated nodes. */
   public record Holder(List<TableRecord> tables, long idleMs) {
     private long nodes() {
       return tables.stream().flatMap(table -> table.computeNodes().stream()).distinct().count();
@@ -66,8 +66,10 @@ public final class IdleTenants {
 
   /** The longest idle first. */
   private List<Holder> holders() {
-    Collection<List<TableRecord>> byOwner = state.serverless().assigned().stream()
-        .collect(Collectors.groupingBy(NodeAllocator::owner, TreeMap::new, Collectors.toList())).values();
+    Collection<List<TableRecord>> byOwner = state.assignedNodes().stream().filter(node -> !node.isShared())
+        .flatMap(node -> state.tablesOfCompute(node.id()).stream()).distinct()
+        .collect(Collectors.groupingBy(TableRecord::computeOwner, TreeMap::new, Collectors.toList()))
+        .values();
     return byOwner.stream()
         .map(tables -> new Holder(tables, tables.stream().mapToLong(this::idleMs).min().orElseThrow()))
         .sorted(Comparator.comparingLong(Holder::idleMs).reversed()).toList();

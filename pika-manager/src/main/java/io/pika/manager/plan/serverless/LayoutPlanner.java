@@ -1,5 +1,6 @@
 package io.pika.manager.plan.serverless;
 
+import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.ComputeLayout.Reader;
 import io.pika.core.model.ComputeSize;
 import io.pika.core.model.Handover;
@@ -9,6 +10,7 @@ import io.pika.manager.plan.serverless.Evacuations.Cause;
 import io.pika.manager.plan.serverless.Evacuations.Evacuation;
 import io.pika.manager.plan.serverless.LayoutTimers.Attempt;
 import io.pika.manager.plan.serverless.NodeAllocator.Need;
+import io.pika.manager.state.ComputeClasses;
 import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.Revisions;
 import io.pika.manager.state.StateView;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
 /** Takes each active table one step towards its desired size, and off the nodes that it has to leave. An instance plans one pass. */
@@ -86,7 +89,7 @@ public final class LayoutPlanner {
 
   public Outcome plan() {
     List<TableRecord> active = state.serverless().assigned().stream()
-        .filter(table -> table.asServerless().phase() == Phase.ACTIVE).toList();
+        .filter(table -> table.asServerless().phase() == Phase.ACTIVE && !isSettled(table)).toList();
     active.stream().filter(table -> table.layout().followers().size() > table.layout().readyReaders().size())
         .forEach(table -> warming.add(table.id()));
     for (TableRecord table : active) {
@@ -101,6 +104,12 @@ public final class LayoutPlanner {
     }
     active.forEach(this::planReaders);
     return new Outcome(steps, allocator.missing(), waiting);
+  }
+
+  private boolean isSettled(TableRecord table) {
+    return table.ranges().size() == 1 && !ComputeClasses.scales(table)
+        && table.layout().equals(ComputeLayout.EMPTY)
+        && evacuations.stays(table);
   }
 
   private void expire(TableRecord table) {
@@ -199,11 +208,16 @@ public final class LayoutPlanner {
   }
 
   private List<Integer> successor(TableRecord table, Attempt attempt, Evacuation evacuation) {
-    return evacuation.cause() == Cause.REVISION
-        ? allocate(table, attempt, Purpose.ROLLOUT,
-            new Need(1, 0, node -> Revisions.fits(state, table, node)))
-        : allocate(table, attempt, Purpose.REPLACEMENT,
-            new Need(1, evacuation.eviction().toNode(), more(table, 1).acceptable()));
+    Predicate<NodeRecord> ofClass = node -> ComputeClasses.fits(state, table, node);
+    boolean isPromotion = ComputeClasses.mayShare(state, table) && !ComputeClasses.wantsShared(state, table);
+    return switch (evacuation.cause()) {
+      case REVISION -> allocate(table, attempt, Purpose.ROLLOUT,
+          new Need(1, 0, ofClass.and(node -> Revisions.fits(state, table, node))));
+      case CLASS -> allocate(table, attempt, isPromotion ? Purpose.GROWTH : Purpose.REPLACEMENT,
+          new Need(1, 0, ofClass.and(more(table, 1).acceptable())));
+      case SHUTDOWN, DRAIN, REQUEST -> allocate(table, attempt, Purpose.REPLACEMENT,
+          new Need(1, evacuation.eviction().toNode(), more(table, 1).acceptable()));
+    };
   }
 
   /** Returns all the nodes of a need, or none. Growth never takes the last node, which wakes, failovers and moves need. */

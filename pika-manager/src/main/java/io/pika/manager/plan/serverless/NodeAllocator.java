@@ -1,6 +1,6 @@
 package io.pika.manager.plan.serverless;
 
-import io.pika.core.model.Tenant;
+import io.pika.manager.state.ComputeClasses;
 import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.Revisions;
 import io.pika.manager.state.StateView;
@@ -9,19 +9,27 @@ import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Hands out compute nodes during one planning pass, and counts those that are missing. */
 final class NodeAllocator {
+  /** The {@link #owner} of all tables that want a shared node. */
+  private static final int ALL_SHARED = Integer.MIN_VALUE;
+
   private final StateView state;
   private final ComputePool pool;
   /** The spares taken in this pass, with the {@link #owner} of each. */
   private final Map<Integer, Integer> taken = new HashMap<>();
+  /** By node: the tenants that this pass has sent to it. */
+  private final Map<Integer, Set<Integer>> arrivals = new HashMap<>();
   /** By revision and owner. */
   private final SortedMap<String, SortedMap<Integer, Integer>> missing = new TreeMap<>();
 
@@ -44,8 +52,11 @@ final class NodeAllocator {
     while (chosen.size() < need.count) {
       Optional<Integer> best = pool.candidates(state, table, chosen).stream()
           .filter(node -> node.id() == need.preferred || need.acceptable.test(node)).map(NodeRecord::id)
-          .filter(node -> taken.getOrDefault(node, owner) == owner)
-          .min(Comparator.comparing((Integer node) -> node != need.preferred).thenComparing(this::isSpare));
+          .filter(node -> taken.getOrDefault(node, owner) == owner && hasRoom(node, table))
+          .min(Comparator.comparing((Integer node) -> node != need.preferred)
+              .thenComparing(
+                  node -> !ComputeClasses.fits(state, table, Objects.requireNonNull(state.node(node))))
+              .thenComparing(this::isSpare));
       if (best.isEmpty()) {
         break;
       }
@@ -56,6 +67,14 @@ final class NodeAllocator {
 
   void take(TableRecord table, List<Integer> nodes) {
     nodes.stream().filter(this::isSpare).forEach(node -> taken.put(node, owner(table)));
+    nodes.forEach(node -> arrivals.computeIfAbsent(node, _ -> new HashSet<>()).add(table.computeOwner()));
+  }
+
+  /** The pool has checked the durable tenants, so this counts only where the pass has added some. */
+  private boolean hasRoom(int node, TableRecord table) {
+    Set<Integer> added = arrivals.getOrDefault(node, Set.of());
+    return added.isEmpty() || added.contains(table.computeOwner())
+        || state.tenantsOfCompute(node) + added.size() < pool.sharing().maxTenants();
   }
 
   /** How many pool nodes a need uses, after the tenant's own nodes among those found. */
@@ -64,7 +83,7 @@ final class NodeAllocator {
   }
 
   int assignedNodes() {
-    return state.serverless().assignedNodes() + taken.size();
+    return state.assignedNodes().size() + taken.size();
   }
 
   void recordMissing(TableRecord table, int spares) {
@@ -85,7 +104,7 @@ final class NodeAllocator {
   }
 
   /** Equal for tables that may share a node. */
-  static int owner(TableRecord table) {
-    return table.tenant() == Tenant.DEFAULT_ID ? -table.id() : table.tenant();
+  private int owner(TableRecord table) {
+    return ComputeClasses.wantsShared(state, table) ? ALL_SHARED : table.computeOwner();
   }
 }

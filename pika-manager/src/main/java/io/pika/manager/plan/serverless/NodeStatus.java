@@ -40,6 +40,17 @@ public record NodeStatus(HeartbeatRequest heartbeat, long silentMs, Contact cont
     return !hasFailed() && heartbeat.getServes() && !heartbeat.getStopping();
   }
 
+  /** The part of a shared node's CPU capacity that is in use. The node is not trusted to stay between 0 and 1. */
+  public double utilization() {
+    double part = heartbeat.getCapacity().getUsedUnits() / heartbeat.getCapacity().getNodeUnits();
+    return part > 0 ? Math.min(1, part) : 0;
+  }
+
+  /** Half, because commands run on event loops that have fewer threads than the process has cores. */
+  public boolean isBusy() {
+    return utilization() >= 0.5;
+  }
+
   public boolean hasWorkingDisk() {
     return !heartbeat.getDiskFull() && heartbeat.getDiskStalledMs() < DiskProbe.SLOW_MS;
   }

@@ -3,6 +3,7 @@ package io.pika.manager.plan.serverless;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.TableState;
 import io.pika.core.model.Tenant;
+import io.pika.manager.state.ComputeClasses;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.table.TableRecord;
 import java.util.LinkedHashMap;
@@ -14,12 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tenants that wait for a pool node, in the order in which they get one. Without it, the tenant whose gateways retry most often would
- * take each new node. A tenant that got a node goes to the back. Not thread-safe.
+ * take each new node. A tenant that got a node goes to the back. All that want a shared node wait as one tenant. Not thread-safe.
  */
 public final class WakeQueue {
   /** Gateways repeat a wake several times a second for as long as clients wait. */
   private static final long EXPIRY_MS = 2_000;
   private static final int MAX_TENANTS = 1024;
+  private static final int ALL_SHARED = -1;
 
   private final StateView state;
   private final int maxNodes;
@@ -33,26 +35,31 @@ public final class WakeQueue {
 
   /** Enqueues a suspended table that needs a pool node. Returns the spares that are not reserved for tenants ahead of its own. */
   public List<Integer> request(TableRecord table, List<Integer> spares, long nowMs) {
-    if (waiting.size() < MAX_TENANTS || waiting.containsKey(table.tenant())) {
-      Map<Integer, Long> tables = waiting.computeIfAbsent(table.tenant(), _ -> new TreeMap<>());
+    int own = tenantOf(table);
+    if (waiting.size() < MAX_TENANTS || waiting.containsKey(own)) {
+      Map<Integer, Long> tables = waiting.computeIfAbsent(own, _ -> new TreeMap<>());
       if (tables.size() < maxNodes || tables.containsKey(table.id())) {
         tables.put(table.id(), nowMs);
       }
     }
-    long ahead = waiting.keySet().stream().limit(spares.size()).takeWhile(tenant -> tenant != table.tenant())
+    long ahead = waiting.keySet().stream().limit(spares.size()).takeWhile(tenant -> tenant != own)
         .count();
     return spares.stream().skip(ahead).toList();
   }
 
   /** The table has got a node. Only in the default tenant do the other tables need nodes of their own. */
   public void assigned(TableRecord table) {
-    Map<Integer, Long> tables = waiting.remove(table.tenant());
-    if (tables != null && table.tenant() == Tenant.DEFAULT_ID) {
+    Map<Integer, Long> tables = waiting.remove(tenantOf(table));
+    if (tables != null && tenantOf(table) == Tenant.DEFAULT_ID) {
       tables.remove(table.id());
       if (!tables.isEmpty()) {
         waiting.put(table.tenant(), tables);
       }
     }
+  }
+
+  private int tenantOf(TableRecord table) {
+    return ComputeClasses.wantsShared(state, table) ? ALL_SHARED : table.tenant();
   }
 
   /** Forgets the tables that no longer wait. */

@@ -42,7 +42,8 @@ public final class WalPlanner {
           ? Optional.empty()
           : Optional.of(new Request.PutWalGroup(new WalGroup(groups.size() + 1, members, members)));
     }
-    return groups.stream().flatMap(group -> repair(group).stream()).findFirst().map(Request.PutWalGroup::new);
+    return groups.stream().flatMap(group -> repair(group).or(() -> grow(group, mode)).stream()).findFirst()
+        .map(Request.PutWalGroup::new);
   }
 
   private Optional<WalGroup> repair(WalGroup group) {
@@ -56,6 +57,18 @@ public final class WalPlanner {
       }
     }
     return Optional.empty();
+  }
+
+  /** Gives a one-member group, such as a standalone server's, its other members. The leader adds them to the voters one at a time. */
+  private Optional<WalGroup> grow(WalGroup group, WalMode mode) {
+    if (group.members().size() >= mode.members() || group.recovery().isRunning() || leader(group).isEmpty()) {
+      return Optional.empty();
+    }
+    List<Integer> members = new ArrayList<>(group.members());
+    for (int i = members.size(); i < mode.members(); i++) {
+      choose(members).ifPresent(members::add);
+    }
+    return members.size() == mode.members() ? Optional.of(group.withMembers(members)) : Optional.empty();
   }
 
   /** The only member of a group has the only copy, so it must be running to hand it over. */

@@ -49,7 +49,8 @@ final class RecoveryPlan {
 
   private Request.@Nullable CreateTenant creation(Catalog catalog, Catalog.Entry entry, String tenant) {
     return call.term().state().tenant(tenant) == null && tenant.equals(entry.settings().getTenant().getName())
-        ? new Request.CreateTenant(catalog.tenantOf(entry), entry.settings().getTenantCreatedMs())
+        ? new Request.CreateTenant(catalog.tenantOf(entry), entry.settings().getTenantCreatedMs(),
+            call.term().serverless().sharing().hasDedicatedNodes() ? catalog.computeOfTenant(entry) : null)
         : null;
   }
 
@@ -74,7 +75,8 @@ final class RecoveryPlan {
   /** A client that logged in before the tables are reserved would create empty databases in their place. */
   private int createWithoutPassword(Request.CreateTenant creation) throws InterruptedException {
     return (int) StateChanges.decide(call,
-        new Request.CreateTenant(creation.settings().withPasswordHash(""), creation.createdAtMs()));
+        new Request.CreateTenant(creation.settings().withPasswordHash(""), creation.createdAtMs(),
+            creation.compute()));
   }
 
   private void check(Group group) {

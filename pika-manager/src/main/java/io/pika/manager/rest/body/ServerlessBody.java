@@ -13,9 +13,14 @@ public record ServerlessBody(Phases tables, Pool pool, @Nullable Tiering tiering
       List<Member> nodes) {}
 
   public record Member(int id, String name, String state, @JsonUnwrapped @Nullable Labels labels,
-      @Nullable String table, @Nullable String tenant, @Nullable List<String> tables) {}
+      @Nullable String table, @Nullable String tenant, @Nullable List<String> tables,
+      @JsonUnwrapped @Nullable Shared shared) {}
 
-  public record Labels(String host, String revision, boolean draining) {}
+  /** Only of a shared node. */
+  public record Shared(@Nullable Integer tenants, @Nullable Integer maxTenants,
+      @Nullable Double utilization) {}
+
+  public record Labels(String host, String revision, boolean draining, @Nullable String computeClass) {}
 
   /** The figures of one table have no capacity, transfers or requests by operation. */
   public record Tiering(long cacheHits, long cacheMisses, @Nullable Double cacheHitRate, long hotBytes,

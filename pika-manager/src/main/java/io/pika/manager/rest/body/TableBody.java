@@ -32,7 +32,8 @@ public record TableBody(int id, String name, int slots, String state, boolean bl
       long retainedWalBytes, long uploadLagBytes, long uploadLagMs, String uploadError,
       String readConsistency, boolean relocating, String layoutWaiting, String layoutError,
       List<Compute> compute, @Nullable Handover handover, @Nullable String url,
-      ServerlessBody.@Nullable Tiering tiering) {}
+      ServerlessBody.@Nullable Tiering tiering, @Nullable String computeClass, @Nullable String promotion,
+      @Nullable String runsOn) {}
 
   public record Compute(int node, String role, boolean ready, @Nullable String name,
       @JsonUnwrapped ServerlessBody.@Nullable Labels labels, @JsonUnwrapped @Nullable Lag lag,

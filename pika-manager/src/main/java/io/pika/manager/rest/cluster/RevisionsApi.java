@@ -79,7 +79,8 @@ public final class RevisionsApi {
           .map(NodeRecord::id).toList();
       revisions.addObject().put("name", revision.name()).put("image", revision.image())
           .put("idleNodes", nodes.stream().filter(pool.idle()::contains).count())
-          .put("activeNodes", nodes.stream().filter(node -> !state.tablesOfCompute(node).isEmpty()).count())
+          .put("activeNodes",
+              state.assignedNodes().stream().map(NodeRecord::id).filter(nodes::contains).count())
           .put("tables", status.running().getOrDefault(revision.name(), 0))
           .put("wantedTables", status.wanted().getOrDefault(revision.name(), 0));
     }

@@ -7,6 +7,8 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.pika.manager.control.ComputeReports;
 import io.pika.manager.control.LayoutControl;
 import io.pika.manager.control.Term;
+import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.TableRecord;
 import java.util.List;
 
@@ -39,7 +41,25 @@ final class LayoutMetrics {
     Counter.builder("pika_serverless_pool_evictions")
         .description("Idle tenants that a full pool has suspended since this manager was elected")
         .register(metrics.registry).increment((double) term.serverless().pool().evictions());
+    metrics.sharing(term);
     return metrics.registry.scrape();
+  }
+
+  private void sharing(Term term) {
+    List<Integer> nodes = term.state().nodes().stream().filter(NodeRecord::isShared).map(NodeRecord::id)
+        .toList();
+    gauge("pika_serverless_shared_nodes", "Compute nodes that serve many tenants", nodes.size());
+    gauge("pika_serverless_shared_tenants", "Awake tenants on shared nodes",
+        nodes.stream().mapToInt(term.state()::tenantsOfCompute).sum());
+    for (ComputePolicy.Promotion kind : ComputePolicy.Promotion.values()) {
+      Counter.builder("pika_serverless_class_changes")
+          .description("Promotions, demotions and isolations since this manager was elected")
+          .tag("kind", switch (kind) {
+            case NONE -> "demotion";
+            case LOAD -> "promotion";
+            case CRASH -> "isolation";
+          }).register(registry).increment((double) term.serverless().promotions(kind));
+    }
   }
 
   private void gauge(String name, String description, Number value) {

@@ -5,21 +5,25 @@ import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.JsonFields;
 import io.pika.manager.rest.http.Route;
+import io.pika.manager.rest.input.ComputeField;
 import io.pika.manager.rest.input.Lookup;
 import io.pika.manager.rest.job.StateChanges;
 import io.pika.manager.rest.view.ServerlessViews;
 import io.pika.manager.state.access.Role;
+import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.List;
 
-/** Moves a serverless table between compute nodes, and sets the consistency of its readers. */
+/** Moves a serverless table between compute nodes, and sets its compute class and the consistency of its readers. */
 public final class LayoutApi {
   private static final String TABLE = "/api/v1/tables/{table}";
 
   public List<Route> routes() {
     return List.of(Route.post(TABLE + "/relocate", Role.OPERATOR, LayoutApi::relocate),
+        Route.put(TABLE + "/compute", Role.OPERATOR, LayoutApi::setCompute),
         Route.put(TABLE + "/read-consistency", Role.OPERATOR, LayoutApi::setReadConsistency).forTenants());
   }
 
@@ -37,6 +41,15 @@ public final class LayoutApi {
         ? call.term().serverless().layouts().waiting().getOrDefault(id,
             "waiting for the new node to take over")
         : "");
+  }
+
+  private static void setCompute(Call call) throws InterruptedException {
+    call.allowQuery();
+    JsonFields body = call.body();
+    ComputeClass compute = ComputeField.required(body);
+    body.end();
+    int id = Lookup.table(call).id();
+    ServerlessApi.change(call, id, new ComputeRequest.SetTableCompute(id, compute));
   }
 
   private static void setReadConsistency(Call call) throws InterruptedException {

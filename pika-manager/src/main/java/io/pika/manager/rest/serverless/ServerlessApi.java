@@ -113,8 +113,12 @@ public final class ServerlessApi {
   }
 
   static void change(Call call, Request.OfServerless setting) throws InterruptedException {
-    StateChanges.decideIfUnchanged(call, setting, setting.table());
-    TableRecord table = current(call, setting.table());
+    change(call, setting.table(), setting);
+  }
+
+  static void change(Call call, int id, Request setting) throws InterruptedException {
+    StateChanges.decideIfUnchanged(call, setting, id);
+    TableRecord table = current(call, id);
     call.answerVersion(table.settingsVersion());
     call.answer(200, CallerViews.of(call).wholeTable(table));
   }

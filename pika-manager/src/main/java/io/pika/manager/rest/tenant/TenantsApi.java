@@ -7,6 +7,7 @@ import io.pika.manager.rest.http.ApiError;
 import io.pika.manager.rest.http.Call;
 import io.pika.manager.rest.http.JsonFields;
 import io.pika.manager.rest.http.Route;
+import io.pika.manager.rest.input.ComputeField;
 import io.pika.manager.rest.input.Lookup;
 import io.pika.manager.rest.input.Pages;
 import io.pika.manager.rest.input.Passwords;
@@ -17,8 +18,11 @@ import io.pika.manager.rest.view.Views;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.access.Role;
 import io.pika.manager.state.access.TenantRecord;
+import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.Request;
 import io.pika.manager.state.rules.TenantTables;
+import io.pika.manager.state.table.ComputeClass;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.Collection;
@@ -87,9 +91,11 @@ public final class TenantsApi {
     Passwords.Generated generated = generated(body);
     Limits limits = DEFAULT_LIMITS.with(limits(body.object("limits"), Limits.NONE.byName().keySet()));
     List<Cidr> allowList = Objects.requireNonNullElse(allowList(body), List.of());
+    ComputeClass compute = ComputeField.optional(body);
     body.end();
     String hash = generated != null ? generated.hash() : password == null ? "" : passwords.hash(password);
-    StateChanges.decide(call, new Request.CreateTenant(new Tenant(0, name, hash, limits, allowList), 0));
+    StateChanges.decide(call,
+        new Request.CreateTenant(new Tenant(0, name, hash, limits, allowList), 0, compute));
     // Without a password no client can log in yet, and bulk creation need not wait for the nodes.
     if (!hash.isEmpty()) {
       awaitNodes(call);
@@ -113,11 +119,15 @@ public final class TenantsApi {
     JsonFields body = call.body();
     Map<String, Long> limits = limits(body.object("limits"), Limits.NONE.byName().keySet());
     List<Cidr> allowList = allowList(body);
+    ComputeClass compute = ComputeField.optional(body);
     body.end();
-    if (call.caller().isTenant() && !limits.isEmpty()) {
+    if (call.caller().isTenant() && (!limits.isEmpty() || compute != null)) {
       throw ApiError.operatorsOnly();
     }
-    change(call, new Request.UpdateTenant(Lookup.tenant(call).id(), limits, allowList, call.expected()));
+    int id = Lookup.tenant(call).id();
+    change(call, id == Tenant.DEFAULT_ID && compute != null && limits.isEmpty() && allowList == null
+        ? new ComputeRequest.SetDefaultCompute(compute)
+        : new Request.UpdateTenant(id, limits, allowList, compute, call.expected()));
   }
 
   private void setPassword(Call call) throws InterruptedException {
@@ -225,6 +235,10 @@ public final class TenantsApi {
             Views.time(
                 tenant.id() == Tenant.DEFAULT_ID ? state.cluster().createdAtMs() : tenant.createdAtMs()))
         .put("etag", Call.etag(tenant.settingsVersion()));
+    ComputePolicy compute = tenant.id() == Tenant.DEFAULT_ID
+        ? ComputePolicy.of(state.cluster().defaultCompute())
+        : tenant.compute();
+    json.put("compute", compute.setting().word()).put("promotion", Views.word(compute.promotion()));
     if (tenant.id() != Tenant.DEFAULT_ID) {
       ServerlessViews.tenantUrl(call.term(), tenant.name()).ifPresent(url -> json.put("url", url));
     }

@@ -24,7 +24,7 @@ public record CallerViews(Term term, Caller caller) {
       "crossSlot", "replicas", "acks", "password", "createdAt", "etag", "operationsPerSecond", "latencyP50Us",
       "latencyP99Us", "crossSlotPerSecond", "crossSlotShare", "keys", "bytes", "serverless");
   private static final Set<String> SERVERLESS_FIELDS = Set.of("state", "suspendAfter", "suspendAfterMs",
-      "retention", "retentionMs", "url", "readConsistency");
+      "retention", "retentionMs", "url", "readConsistency", "computeClass", "runsOn");
   private static final Set<String> JOB_FIELDS = Set.of("kind", "status", "createdAt", "finishedAt", "steps",
       "progress", "controls", "result", "work", "etaSeconds");
 

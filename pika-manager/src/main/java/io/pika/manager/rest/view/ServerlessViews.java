@@ -19,8 +19,11 @@ import io.pika.manager.rest.body.ServerlessBody;
 import io.pika.manager.rest.body.TableBody;
 import io.pika.manager.rest.input.Durations;
 import io.pika.manager.rest.input.SuspendAfter;
+import io.pika.manager.state.ComputeClasses;
 import io.pika.manager.state.Revisions;
 import io.pika.manager.state.cluster.NodeRecord;
+import io.pika.manager.state.table.ComputeClass;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.status.Backlog;
 import io.pika.manager.status.PoolStatus;
@@ -49,6 +52,7 @@ public final class ServerlessViews {
     Backlog backlog = Backlog.of(term, table.id(), serverless);
     LayoutControl layouts = term.serverless().layouts();
     Handover handover = table.layout().handover();
+    ComputePolicy policy = ComputeClasses.policy(term.state(), table);
     return new TableBody.Serverless(Views.word(serverless.phase()), table.epoch(),
         serverless.activation().error(), compute == null ? null : compute.id(),
         compute == null ? null : NodeBody.label(compute.info().profile().name(), compute.id()),
@@ -61,7 +65,14 @@ public final class ServerlessViews {
         layouts.error(table.id()), compute(term, table),
         handover == null ? null : new TableBody.Handover(Views.word(handover.stage()), handover.reason()),
         endpoint(term).map(node -> url(node, table)).orElse(null),
-        Tiering.ofTable(term, table.id()).map(ServerlessViews::tiering).orElse(null));
+        Tiering.ofTable(term, table.id()).map(ServerlessViews::tiering).orElse(null),
+        ComputeClasses.scales(table) ? ComputeClass.DEDICATED.word() : policy.setting().word(),
+        Views.word(policy.promotion()),
+        compute == null ? null : classOf(compute));
+  }
+
+  private static String classOf(NodeRecord node) {
+    return (node.isShared() ? ComputeClass.SHARED : ComputeClass.DEDICATED).word();
   }
 
   /** Whether a requested move is outstanding, or a new writer of the active table does not serve yet. */
@@ -93,15 +104,16 @@ public final class ServerlessViews {
         .filter(_ -> table.layout().followers().contains(id))
         .map(last -> new TableBody.Lag(last.lagBytes(), last.lagMs(), last.reads())).orElse(null);
     return new TableBody.Compute(id, Views.word(duty), ready,
-        node == null ? null : node.info().profile().name(), labels(node), lag,
+        node == null ? null : node.info().profile().name(), labels(term, node), lag,
         range == null ? null : new TableBody.Slots(range.from(), range.to(), range.epoch()));
   }
 
   /** Null for a node that was removed a moment ago. */
-  private static ServerlessBody.@Nullable Labels labels(@Nullable NodeRecord node) {
+  private static ServerlessBody.@Nullable Labels labels(Term term, @Nullable NodeRecord node) {
     return node == null
         ? null
-        : new ServerlessBody.Labels(node.info().machine(), Revisions.of(node), node.draining());
+        : new ServerlessBody.Labels(node.info().machine(), Revisions.of(node), node.draining(),
+            term.state().isInPool(node) ? null : classOf(node));
   }
 
   /** A gateway, preferably a live one. Data nodes also route to serverless tables, so they are the fallback. */
@@ -151,10 +163,17 @@ public final class ServerlessViews {
 
   private static ServerlessBody.Member member(Term term, PoolStatus.Member member) {
     List<String> tables = member.tables().stream().map(TableRecord::name).toList();
-    String first = tables.isEmpty() ? null : tables.getFirst();
+    int id = member.node().id();
+    boolean shared = member.node().profile().shared();
+    String first = tables.isEmpty() || shared ? null : tables.getFirst();
     return new ServerlessBody.Member(member.node().id(), member.node().profile().name(),
-        Views.word(member.state()), labels(term.state().node(member.node().id())), first,
-        first == null ? null : TenantNames.tenantOf(first), first == null ? null : tables);
+        Views.word(member.state()), labels(term, term.state().node(id)), first,
+        first == null ? null : TenantNames.tenantOf(first), tables.isEmpty() ? null : tables,
+        shared
+            ? new ServerlessBody.Shared(term.state().tenantsOfCompute(id),
+                term.serverless().sharing().maxTenants(),
+                term.serverless().status(id).utilization())
+            : null);
   }
 
   private static ServerlessBody.WalGroup walGroup(WalGroupHealth health) {

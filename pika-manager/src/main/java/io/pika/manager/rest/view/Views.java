@@ -123,7 +123,7 @@ public final class Views {
     Observed observed = term.reports().of(node.id());
     NodeInfo info = node.info();
     NodeProfile profile = info.profile();
-    TableRecord assigned = term.state().tableOfCompute(node.id());
+    TableRecord assigned = node.isShared() ? null : term.state().tableOfCompute(node.id());
     return new NodeBody(node.id(), info.host(), info.clientPort(), info.tlsPort(), info.peerPort(),
         info.adminPort(), info.zone(), word(observed.health()), node.leaving(), node.draining(),
         node.softwareVersion(), node.storeId(), time(node.registeredAtMs()),

@@ -3,6 +3,8 @@ package io.pika.manager.state.access;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenant;
 import io.pika.manager.state.job.JobKind;
+import io.pika.manager.state.table.ComputeClass;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.SettingsVersion;
 
 /**
@@ -14,7 +16,7 @@ import io.pika.manager.state.table.SettingsVersion;
  * @param descriptorCursor tables from this id on have yet to be marked for a new descriptor; 0: none
  */
 public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Sequences sequences,
-    int descriptorCursor) {
+    int descriptorCursor, ComputePolicy compute) {
   public static final TenantRecord DEFAULT = created(Tenant.DEFAULT, 0, 0);
 
   /**
@@ -24,6 +26,11 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
    * @param backupJobs backups ever started; with none, deleting the tenant does not need the backup catalog
    */
   public record Sequences(int firstTable, int nextDatabase, long nextJob, long backupJobs) {}
+
+  public TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Sequences sequences,
+      int descriptorCursor) {
+    this(tenant, createdAtMs, deleting, sequences, descriptorCursor, ComputePolicy.DEDICATED);
+  }
 
   public static TenantRecord created(Tenant tenant, long atMs, int firstTable) {
     return new TenantRecord(tenant, atMs, false, new Sequences(firstTable, Tenant.DATABASES, 1, 0), 0);
@@ -41,22 +48,27 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
     return tenant.limits();
   }
 
-  /** Changes with the password, the limits and the allow list. */
+  /** Changes with the password, the limits, the allow list and the compute class. */
   public long settingsVersion() {
-    return SettingsVersion.of(tenant.passwordHash() + limits().byName() + tenant.allowList());
+    return SettingsVersion.of(tenant.passwordHash() + limits().byName() + tenant.allowList()
+        + (compute.setting() == ComputeClass.DEDICATED ? "" : compute.setting().word()));
   }
 
   public TenantRecord with(Tenant changed) {
-    return new TenantRecord(changed, createdAtMs, deleting, sequences, descriptorCursor);
+    return new TenantRecord(changed, createdAtMs, deleting, sequences, descriptorCursor, compute);
+  }
+
+  public TenantRecord with(ComputePolicy changed) {
+    return new TenantRecord(tenant, createdAtMs, deleting, sequences, descriptorCursor, changed);
   }
 
   public TenantRecord withDescriptorCursor(int table) {
-    return new TenantRecord(tenant, createdAtMs, deleting, sequences, table);
+    return new TenantRecord(tenant, createdAtMs, deleting, sequences, table, compute);
   }
 
   public TenantRecord asDeleting() {
     return new TenantRecord(tenant.withPasswordHash(""), createdAtMs, true,
-        sequences, 0);
+        sequences, 0, compute);
   }
 
   public TenantRecord databaseTaken(int number) {
@@ -71,6 +83,6 @@ public record TenantRecord(Tenant tenant, long createdAtMs, boolean deleting, Se
   }
 
   private TenantRecord withSequences(Sequences changed) {
-    return new TenantRecord(tenant, createdAtMs, deleting, changed, descriptorCursor);
+    return new TenantRecord(tenant, createdAtMs, deleting, changed, descriptorCursor, compute);
   }
 }

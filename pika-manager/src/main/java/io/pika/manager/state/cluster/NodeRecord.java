@@ -48,6 +48,19 @@ public record NodeRecord(NodeInfo info, String storeId, String softwareVersion, 
     return stays() && has(NodeRole.DATA);
   }
 
+  /** Whether it is a compute node that serves many tenants. */
+  public boolean isShared() {
+    return info.profile().shared();
+  }
+
+  public NodeRecord asShared() {
+    return new NodeRecord(
+        new NodeInfo(id(), info.host(), info.clientPort(), info.tlsPort(), info.peerPort(), info.adminPort(),
+            info.zone(), info.profile().withShared(true)),
+        storeId, softwareVersion, registeredAtMs, leaving, draining,
+        startedAtMs, registeredVersion, leadsAfter);
+  }
+
   public NodeRecord asLeaving() {
     return new NodeRecord(info, storeId, softwareVersion, registeredAtMs, true, draining, startedAtMs,
         registeredVersion, leadsAfter);

@@ -24,6 +24,7 @@ import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord.Origin;
 import io.pika.manager.state.job.Move;
 import io.pika.manager.state.job.TaskState;
+import io.pika.manager.state.table.ComputeClass;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.PreviousConfiguration;
 import io.pika.manager.state.table.Replication;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Request {
   /** Revisions and regions. */
   sealed interface OfDeployment extends Request permits DeploymentRequest {}
+
+  sealed interface OfCompute extends Request permits ComputeRequest {}
 
   /** From people: becomes a job. */
   sealed interface Order extends Request {
@@ -362,7 +365,11 @@ public sealed interface Request {
   /** The next step for ranges of a raft table: a new leader, or progress in a move. */
   record ChangeRaftRanges(int table, List<Reshaped> changes) implements Request {}
 
-  record FoundCluster(String clusterId) implements Request {}
+  record FoundCluster(String clusterId, ComputeClass defaultCompute) implements Request {
+    public FoundCluster(String clusterId) {
+      this(clusterId, ComputeClass.DEDICATED);
+    }
+  }
 
   record CreateDefaultTable() implements Request {}
 
@@ -373,12 +380,16 @@ public sealed interface Request {
   /** Changes a tenant, or the limits of a table. */
   sealed interface OfTenant extends Request {}
 
-  /** The id in the settings is ignored. A recovery gives the original creation time; otherwise it is 0. */
-  record CreateTenant(Tenant settings, long createdAtMs) implements OfTenant {}
+  /** The id in the settings is ignored. A recovery gives the original creation time; otherwise it is 0. A null class is the default. */
+  record CreateTenant(Tenant settings, long createdAtMs, @Nullable ComputeClass compute) implements OfTenant {
+    public CreateTenant(Tenant settings, long createdAtMs) {
+      this(settings, createdAtMs, null);
+    }
+  }
 
-  /** Changes the limits that are named as in {@link Limits#byName}. A null allow list stays as it is. */
+  /** Changes the limits that are named as in {@link Limits#byName}. A null allow list or class stays as it is. */
   record UpdateTenant(int tenant, Map<String, Long> limits, @Nullable List<Cidr> allowList,
-      Expected expected) implements OfTenant {}
+      @Nullable ComputeClass compute, Expected expected) implements OfTenant {}
 
   /** An empty hash removes the password. */
   record SetTenantPassword(int tenant, String passwordHash, Expected expected) implements OfTenant {}

@@ -26,8 +26,8 @@ import java.util.Optional;
  * writer lost: ACTIVE -> WAKING on another node; otherwise -> SUSPENDED
  * </pre>
  *
- * A tenant's tables share a compute node. The transaction that ends the node's last assignment also removes the node. So a node without a
- * table has never had one, and a wake either joins the node before that or gets another. Table and epoch identify a writer. Any
+ * A tenant's tables share a compute node. The transaction that ends a dedicated node's last assignment also removes the node. So such a node
+ * without a table has never had one, and a wake either joins the node before that or gets another. Table and epoch identify a writer. Any
  * assignment may be ended at any time: the WAL fences the old writer.
  */
 final class Activations {

@@ -7,6 +7,7 @@ import io.pika.core.model.ComputeSize;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Scaling;
 import io.pika.core.model.StoredUser;
+import io.pika.core.model.Tenant;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.access.AccountRecord;
@@ -16,6 +17,8 @@ import io.pika.manager.state.access.TokenRecord;
 import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.cluster.Rollout;
 import io.pika.manager.state.table.AttachmentKey;
+import io.pika.manager.state.table.ComputeClass;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Instant;
@@ -75,11 +78,24 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       case Change.OfAccess about -> of(state, about);
       case Change.JobGone gone -> NONE;
       case Change.ClusterPut put -> put.cluster().rollout().equals(state.cluster().rollout())
-          ? NONE
+          ? defaultCompute(state.cluster().defaultCompute(), put.cluster().defaultCompute())
           : difference("revisions", facts(state.cluster().rollout()), facts(put.cluster().rollout()));
       case Change.ConfigPut put -> difference("cluster", facts(state.config()), facts(put.config()));
       case Change.CountersPut put -> NONE;
     };
+  }
+
+  private static AuditFacts defaultCompute(ComputeClass before, ComputeClass after) {
+    return before == after
+        ? NONE
+        : difference("tenant " + Tenant.DEFAULT.name(), new TreeMap<>(Map.of("compute", before.word())),
+            new TreeMap<>(Map.of("compute", after.word())));
+  }
+
+  private static void putCompute(Map<String, String> facts, ComputePolicy policy) {
+    if (policy.setting() != ComputeClass.DEDICATED) {
+      facts.put("compute", policy.setting().word());
+    }
   }
 
   private static AuditFacts of(StateView state, Change.OfAccess change) {
@@ -135,6 +151,7 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
         facts.put("suspendAfterMs", Long.toString(table.asServerless().suspendAfterMs()));
         facts.put("readConsistency", table.details().readConsistency().word());
         facts.put("retentionMs", Long.toString(table.asServerless().retentionMs()));
+        putCompute(facts, table.details().compute());
         Scaling scaling = table.asServerless().scaling();
         if (!scaling.max().equals(ComputeSize.DEFAULT)) {
           facts.put("units", scaling.min().halfUnits() / 2.0 + "-" + scaling.max().halfUnits() / 2.0);
@@ -158,6 +175,7 @@ record AuditFacts(String subject, SortedMap<String, String> before, SortedMap<St
       facts.put(PASSWORD, tenant.tenant().passwordHash());
       facts.put("allowList", tenant.tenant().allowList().toString());
       putLimits(facts, tenant.limits());
+      putCompute(facts, tenant.compute());
     }
     return facts;
   }

@@ -21,6 +21,7 @@ import io.pika.manager.state.cluster.NodeRecord;
 import io.pika.manager.state.job.JobKind;
 import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.job.JobRecord.Origin;
+import io.pika.manager.state.request.ComputeRequest;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.DeploymentRequest;
 import io.pika.manager.state.request.Expected;
@@ -59,6 +60,7 @@ public final class Decider {
       case Request.KeysChanged _ ->
         new Decision.Accepted(List.of(new Change.ConfigPut(state.config().withNextKeyEpoch())), 0);
       case DeploymentRequest change -> new DeploymentChanges(state).decide(change);
+      case ComputeRequest change -> ComputeChanges.decide(state, change, nowMs);
       case Request.FinalizeUpgrade upgrade -> FeatureLevels.finalizeUpgrade(state, upgrade);
       case Request.Depose depose -> Elections.depose(state, depose);
       case Request.Elect elect -> Elections.elect(state, elect);
@@ -363,7 +365,9 @@ public final class Decider {
       return new Decision.Accepted(List.of(), 0);
     }
     return new Decision.Accepted(
-        List.of(new Change.ClusterPut(new ClusterRecord(found.clusterId(), nowMs, false, Eras.NONE)),
+        List.of(
+            new Change.ClusterPut(
+                new ClusterRecord(found.clusterId(), nowMs, false, Eras.NONE).with(found.defaultCompute())),
             new Change.ConfigPut(new ClusterConfig(FeatureLevel.MAX, List.of()))),
         0);
   }

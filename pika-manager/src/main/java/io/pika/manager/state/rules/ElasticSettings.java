@@ -109,6 +109,6 @@ final class ElasticSettings {
         ? null
         : Refusal.conflict("invalid_target",
             "node " + relocate.toNode() + " cannot take table " + table.name(),
-            "choose an idle compute node, or another node of the same tenant");
+            "choose an idle compute node, another node of the same tenant, or a shared node if its class allows that");
   }
 }

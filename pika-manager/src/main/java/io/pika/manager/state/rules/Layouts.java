@@ -7,6 +7,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.state.Change;
+import io.pika.manager.state.ComputeClasses;
 import io.pika.manager.state.ComputePool;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.request.Decision;
@@ -16,6 +17,7 @@ import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -113,7 +115,10 @@ final class Layouts {
     return changes(state, table, table.ranges(), table.asServerless().with(changed));
   }
 
-  /** Stores a table's new assignments, drops the evictions that they fulfil, and removes the nodes that have lost their last table. */
+  /**
+   * Stores a table's new assignments, drops the evictions that they fulfil, makes a spare that gets a shared table a shared node, and
+   * removes the dedicated nodes that have lost their last table.
+   */
   static List<Change> changes(StateView state, TableRecord before, List<SlotRange> ranges,
       Serverless serverless) {
     if (ranges.equals(before.ranges()) && serverless.equals(before.serverless())) {
@@ -127,9 +132,21 @@ final class Layouts {
     long version = state.nextVersion();
     TableRecord after = before.with(serverless.with(layout.withEvictions(open)), version).withRanges(ranges,
         version);
-    return Stream.<Change>concat(Stream.of(new Change.TablePut(after)), before.computeNodes().stream()
-        .filter(node -> !after.hasCompute(node) && state.tablesOfCompute(node).size() == 1)
-        .map(Change.NodeGone::new)).toList();
+    List<Change> changes = new ArrayList<>();
+    // Before the table, so that no reader of the state finds two tenants on a node that is not shared.
+    after.computeNodes().stream().filter(id -> !before.hasCompute(id)).map(state::node)
+        .filter(Objects::nonNull)
+        .filter(node -> state.isInPool(node) && ComputeClasses.wantsShared(state, after))
+        .forEach(node -> changes.add(new Change.NodePut(node.asShared())));
+    changes.add(new Change.TablePut(after));
+    before.computeNodes().stream().filter(id -> !after.hasCompute(id)).map(state::node)
+        .filter(Objects::nonNull)
+        .filter(node -> !node.isShared() && state.tablesOfCompute(node.id()).size() == 1)
+        .forEach(node -> changes.add(new Change.NodeGone(node.id())));
+    if (serverless.phase() == Phase.SUSPENDED) {
+      changes.addAll(ComputeChanges.afterSuspend(state, after));
+    }
+    return changes;
   }
 
   /** Ends a node's role as a reader, target or departing writer. */

@@ -76,7 +76,7 @@ public final class Registration {
     NodeInfo info = request.info();
     NodeProfile profile = state.config().featureLevel() < FeatureLevel.SERVERLESS
         ? NodeProfile.CLASSIC
-        : info.profile();
+        : info.profile().withShared(known != null && known.isShared());
     NodeRecord same = known != null && known.startedAtMs() == request.process() ? known : null;
     return new NodeRecord(
         new NodeInfo(id, info.host(), info.clientPort(), info.tlsPort(), info.peerPort(), info.adminPort(),

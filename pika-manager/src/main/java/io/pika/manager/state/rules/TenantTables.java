@@ -13,6 +13,7 @@ import io.pika.manager.state.job.JobRecord;
 import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.Lineage;
 import io.pika.manager.state.table.Names;
 import io.pika.manager.state.table.TableRecord;
@@ -99,7 +100,8 @@ public final class TenantTables {
   private static List<Change> assign(StateView state, TableRecord table, Tenancy inherited) {
     TenantRecord tenant = owner(state, table.name());
     if (tenant.id() == Tenant.DEFAULT_ID) {
-      return List.of(put(table, new Tenancy(Tenant.DEFAULT_ID, 0, inherited.limits())));
+      return List.of(put(table.with(table.details().with(initialCompute(state, table))),
+          new Tenancy(Tenant.DEFAULT_ID, 0, inherited.limits())));
     }
     int wanted = inherited.database();
     boolean free = wanted >= Tenant.DATABASES
@@ -107,6 +109,19 @@ public final class TenantTables {
     int number = numberInName(table.name()).orElse(free ? wanted : tenant.sequences().nextDatabase());
     return List.of(put(table, new Tenancy(tenant.id(), number, inherited.limits())),
         new Change.TenantPut(tenant.databaseTaken(number)));
+  }
+
+  /** A branch has the data of its source, so it gets the same isolation. */
+  private static ComputePolicy initialCompute(StateView state, TableRecord table) {
+    if (!table.isServerless()) {
+      return ComputePolicy.DEDICATED;
+    }
+    Lineage lineage = table.details().lineage();
+    TableRecord source = lineage != null && lineage.kind() == Lineage.Kind.BRANCH
+        ? state.table(lineage.sourceId())
+        : null;
+    return ComputePolicy
+        .of(source == null ? state.cluster().defaultCompute() : source.details().compute().setting());
   }
 
   private static TenantRecord owner(StateView state, String name) {

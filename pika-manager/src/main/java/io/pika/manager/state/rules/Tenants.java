@@ -13,6 +13,8 @@ import io.pika.manager.state.request.Decision;
 import io.pika.manager.state.request.Expected;
 import io.pika.manager.state.request.Refusal;
 import io.pika.manager.state.request.Request;
+import io.pika.manager.state.table.ComputeClass;
+import io.pika.manager.state.table.ComputePolicy;
 import io.pika.manager.state.table.Names;
 import io.pika.manager.state.table.TableRecord;
 import java.util.ArrayList;
@@ -49,8 +51,7 @@ public final class Tenants {
         ifActive(state, update.tenant(), update.expected(),
             tenant -> MemoryAdmission.ofTenant(state, tenant.name(), update(state, tenant, update)));
       case Request.SetTenantPassword set -> ifActive(state, set.tenant(), set.expected(),
-          tenant -> change(state, tenant,
-              tenant.tenant().withPasswordHash(set.passwordHash())));
+          tenant -> change(state, tenant, tenant.with(tenant.tenant().withPasswordHash(set.passwordHash()))));
       case Request.DeleteTenant delete ->
         ifActive(state, delete.tenant(), delete.expected(), tenant -> delete(state, tenant, delete.loss()));
       case Request.AdvanceTenant advance -> advance(state, advance.tenant(), nowMs);
@@ -77,12 +78,19 @@ public final class Tenants {
     if (state.table(name) != null) {
       return new Decision.Rejected(ambiguousLogin(name));
     }
+    Refusal tooNew = ComputeChanges.levelRefusal(state, create.compute());
+    if (tooNew != null) {
+      return new Decision.Rejected(tooNew);
+    }
+    ComputePolicy compute = ComputePolicy
+        .of(Objects.requireNonNullElse(create.compute(), state.cluster().defaultCompute()));
     Counters counters = state.counters();
     Tenant tenant = new Tenant(counters.nextTenant(), name, wanted.passwordHash(), wanted.limits(),
         wanted.allowList());
     long createdAtMs = create.createdAtMs() == 0 ? nowMs : create.createdAtMs();
     return new Decision.Accepted(List.of(new Change.CountersPut(counters.tenantTaken()),
-        new Change.TenantPut(TenantRecord.created(tenant, createdAtMs, counters.nextTable()))), tenant.id());
+        new Change.TenantPut(TenantRecord.created(tenant, createdAtMs, counters.nextTable()).with(compute))),
+        tenant.id());
   }
 
   static Refusal ambiguousLogin(String name) {
@@ -110,16 +118,24 @@ public final class Tenants {
   }
 
   private static Decision update(StateView state, TenantRecord tenant, Request.UpdateTenant update) {
+    ComputeClass compute = update.compute();
+    Refusal tooNew = ComputeChanges.levelRefusal(state, compute);
+    if (tooNew != null) {
+      return new Decision.Rejected(tooNew);
+    }
     Tenant before = tenant.tenant();
     return change(state, tenant,
-        new Tenant(before.id(), before.name(), before.passwordHash(), before.limits().with(update.limits()),
-            Objects.requireNonNullElse(update.allowList(), before.allowList())));
+        tenant
+            .with(new Tenant(before.id(), before.name(), before.passwordHash(),
+                before.limits().with(update.limits()),
+                Objects.requireNonNullElse(update.allowList(), before.allowList())))
+            .with(compute == null ? tenant.compute() : ComputePolicy.of(compute)));
   }
 
-  private static Decision change(StateView state, TenantRecord tenant, Tenant changed) {
-    return changed.equals(tenant.tenant())
+  private static Decision change(StateView state, TenantRecord tenant, TenantRecord changed) {
+    return changed.equals(tenant)
         ? new Decision.Accepted(List.of(), tenant.id())
-        : outdateDescriptors(state, tenant.with(changed), 0);
+        : outdateDescriptors(state, changed, 0);
   }
 
   /** Each table's descriptor has a copy of the tenant's settings, for recovery from the object store. */

@@ -11,6 +11,7 @@ import io.pika.core.model.Serverless;
 import io.pika.core.model.SlotRange;
 import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
+import io.pika.core.model.Tenant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +117,11 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
 
   public int tenant() {
     return details.tenancy().tenant();
+  }
+
+  /** Equal for the tables that count as one tenant on compute nodes: the tenant's id, or the negated id of a table of the default tenant. */
+  public int computeOwner() {
+    return tenant() == Tenant.DEFAULT_ID ? -id : tenant();
   }
 
   /** The number that SELECT takes within the tenant. */
@@ -231,6 +237,9 @@ public record TableRecord(int id, String name, int slots, TableState state, bool
     }
     if (serverless != null && !serverless.scaling().max().equals(ComputeSize.DEFAULT)) {
       settings += "\n" + serverless.scaling().min() + serverless.scaling().max();
+    }
+    if (details.compute().setting() != ComputeClass.DEDICATED) {
+      settings += "\n" + details.compute().setting();
     }
     return SettingsVersion.of(limits().equals(Limits.NONE) ? settings : settings + limits().byName());
   }

@@ -177,7 +177,7 @@ final class MemoryAdmissionTest {
     int tenant = table("greedy0/t0").tenant();
     assertThat(List.of(creation("greedy0/more"), new Request.CreateToken("greedy0/ci", Role.VIEWER, "h", 0),
         new Request.PutAccount("greedy0/ann", Role.VIEWER, "h", Expected.ANY),
-        new Request.UpdateTenant(tenant, Map.of(), List.of(Cidr.parse("10.0.0.0/8")), Expected.ANY),
+        new Request.UpdateTenant(tenant, Map.of(), List.of(Cidr.parse("10.0.0.0/8")), null, Expected.ANY),
         new Request.CreateTenant(new Tenant(0, "late", "", Limits.NONE, List.of()), 0)))
         .allSatisfy(request -> assertThat(decide(request)).asString().contains(MemoryAdmission.CODE));
     accept(new Request.CreateToken("operator", Role.ADMIN, "hash", 0));
