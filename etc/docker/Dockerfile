@@ -1,4 +1,4 @@
-# One image for nodes, managers and the CLI. Build it in the root of a checkout:
+# One image for a standalone server, nodes, managers and the CLI. Build it in the root of a checkout:
 #   ./pika build && docker build -f etc/docker/Dockerfile -t pika:0.1.0-SNAPSHOT .
 
 # The package is assembled here, so that its runtime and AOT caches match the image's platform, not the host's.
@@ -16,8 +16,10 @@ FROM debian:13-slim
 RUN groupadd --gid 10001 pika && useradd --uid 10001 --gid pika --no-create-home pika \
   && install -d -o pika -g pika -m 0700 /data
 COPY --from=package /opt/pika /opt/pika
-ENV PATH=/opt/pika/bin:$PATH LANG=C.UTF-8
+ENV PATH=/opt/pika/bin:$PATH LANG=C.UTF-8 PIKA_DIR=/data/standalone
 USER 10001:10001
 WORKDIR /data
 VOLUME /data
 ENTRYPOINT ["/opt/pika/bin/pika"]
+EXPOSE 9220 9300
+CMD ["server", "standalone", "--set", "dir=/data/standalone", "--set", "bind=0.0.0.0", "--set", "require-password=yes", "--set", "allow-plain-http=yes"]

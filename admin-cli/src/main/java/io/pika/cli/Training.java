@@ -73,6 +73,7 @@ final class Training {
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     Programs programs = new Programs(home, java, System.getenv().getOrDefault("PATH", "")).training();
     new Training(programs, Files.createTempDirectory("pika-training")).run();
+    new Training(programs, Files.createTempDirectory("pika-training")).runStandalone();
   }
 
   private void run() throws IOException, ApiException, LocalTrouble, InterruptedException {
@@ -84,7 +85,7 @@ final class Training {
       cluster.dir().prepare(description, new SecureRandom());
       // One compute process at a time, so that only one writes the cache.
       Files.writeString(cluster.dir().settings(new Member.Manager()),
-          "max-compute-nodes: 1\ncompute-timeout: 1m\n");
+          "max-compute-nodes: 1\ndefault-compute: dedicated\ncompute-timeout: 1m\n");
       new Startup(cluster, progress, PATIENCE).run(description);
       programs.cache().keepLibrary();
       ask(description.ports());
@@ -92,6 +93,21 @@ final class Training {
       wakeTwice(cluster, description);
     } finally {
       stop(cluster, description);
+      cluster.dir().purge();
+    }
+  }
+
+  private void runStandalone() throws IOException, ApiException, LocalTrouble, InterruptedException {
+    LocalCluster cluster = new LocalCluster(new ClusterDir(directory), programs);
+    ClusterDir.Description description = ClusterDir.Description.standalone(freeBase(), SETUP);
+    try (LocalCluster.Hold _ = cluster.hold(); Progress progress = new Progress(silent())) {
+      new Startup(cluster, progress, PATIENCE).run(description);
+      command(List.of("table", "create", "lazy", "--serverless", "--password", "training"));
+      useServerlessTable(description.basePort());
+      command(List.of("table", "suspend", "lazy"));
+      useServerlessTable(description.basePort());
+    } finally {
+      cluster.stop(new Member.Standalone(), PATIENCE);
       cluster.dir().purge();
     }
   }
@@ -127,7 +143,11 @@ final class Training {
 
   /** Through the node whose cache gateways read. */
   private static void useServerlessTable(Ports ports) throws IOException {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.main(StartCache.TRAINED_NODE))) {
+    useServerlessTable(ports.main(StartCache.TRAINED_NODE));
+  }
+
+  private static void useServerlessTable(int port) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
       String requests = "AUTH lazy training\r\nGET kept\r\nSET kept 1\r\n" + String.join("\r\n", REQUESTS)
           + "\r\nQUIT\r\n";

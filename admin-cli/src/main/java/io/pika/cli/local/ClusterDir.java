@@ -1,5 +1,6 @@
 package io.pika.cli.local;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.pika.core.process.LocalFiles;
 import io.pika.core.process.LogTail;
@@ -45,7 +46,7 @@ public record ClusterDir(Path root) {
   private static final String OWN_NAMES = "cluster\\.json|cluster\\.secret|etc|logs|run|manager|(manager|node|gateway|compute)-\\d+|cluster\\.lock";
 
   /**
-   * @param nodes their numbers are 1 to this
+   * @param nodes their numbers are 1 to this; 0 for a standalone server, which needs version 4
    * @param serverless null without serverless tables; the file then stays at version 1, which earlier releases read
    * @param etcd null with the embedded metadata store; needs version 3
    * @param backups the object store of a cluster without serverless tables; null for the default one
@@ -54,7 +55,8 @@ public record ClusterDir(Path root) {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServerlessSetup serverless,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EtcdSetup etcd,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StoreSetup backups) {
-    static final int FORMAT_VERSION = 3;
+    static final int FORMAT_VERSION = 4;
+    private static final int WITH_STORES = 3;
 
     public Description(int nodes, int basePort) {
       this(nodes, basePort, null);
@@ -66,15 +68,23 @@ public record ClusterDir(Path root) {
 
     public Description(int nodes, int basePort, @Nullable ServerlessSetup serverless,
         @Nullable EtcdSetup etcd) {
-      this(etcd != null ? FORMAT_VERSION : serverless != null ? 2 : 1, nodes, basePort, serverless, etcd,
+      this(nodes == 0 ? FORMAT_VERSION : etcd != null ? WITH_STORES : serverless != null ? 2 : 1, nodes,
+          basePort, serverless, etcd,
           null);
     }
+
+    public static Description standalone(int basePort, ServerlessSetup setup) {
+      return new Description(0, basePort, setup);
+    }
+
+    @JsonIgnore
+    public boolean isStandalone() { return nodes == 0; }
 
     /** Sets the store for backups, unless the serverless setup names it. */
     public Description withBackupStore(StoreSetup store) {
       return serverless != null || store.equals(StoreSetup.DEFAULT)
           ? this
-          : new Description(FORMAT_VERSION, nodes, basePort, null, etcd, store);
+          : new Description(WITH_STORES, nodes, basePort, null, etcd, store);
     }
 
     /** Where serverless tables and backups are stored. */
@@ -100,6 +110,9 @@ public record ClusterDir(Path root) {
 
     /** In the order in which they are started. */
     public List<Member.Fixed> members() {
+      if (isStandalone()) {
+        return List.of(new Member.Standalone());
+      }
       List<Member.Fixed> members = new ArrayList<>(managers());
       for (int number = 1; number <= nodes; number++) {
         boolean storage = serverless != null && number <= ServerlessSetup.STORAGE_NODES;
@@ -114,6 +127,7 @@ public record ClusterDir(Path root) {
     /** Whether a node in the manager's list was registered by this member, now or before its directory was deleted. */
     public boolean isNodeOf(Member member, NodeBody node) {
       return switch (member) {
+        case Member.Standalone fixed -> node.clientPort() == ports().main(fixed);
         case Member.Fixed fixed -> node.clientPort() == ports().main(fixed)
             && (node.name().isEmpty() || node.name().equals(member.name()));
         case Member.Compute(_) -> node.name().equals(member.name());
@@ -217,7 +231,7 @@ public record ClusterDir(Path root) {
       masterKey().retainFor(description.store().location(this));
     }
     List<Member> members = new ArrayList<>(description.members());
-    if (description.serverless() != null) {
+    if (description.serverless() != null && !description.isStandalone()) {
       members.add(Member.Compute.ANY);
     }
     for (Member member : members) {
@@ -229,7 +243,8 @@ public record ClusterDir(Path root) {
         JSON.writerWithDefaultPrettyPrinter().writeValueAsString(description) + "\n");
   }
 
-  static void writePrivate(Path file, String text) throws IOException {
+  /** Does nothing if the file exists. */
+  public static void writePrivate(Path file, String text) throws IOException {
     try {
       Files.createFile(file,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

@@ -170,7 +170,7 @@ public final class LocalCluster {
     checkPorts(members, ports, Set.of());
   }
 
-  private static void checkPorts(List<Member.Fixed> members, Ports ports, Set<Integer> except)
+  public static void checkPorts(List<Member.Fixed> members, Ports ports, Set<Integer> except)
       throws LocalTrouble {
     List<String> taken = new ArrayList<>();
     for (Member.Fixed member : members) {
@@ -190,8 +190,9 @@ public final class LocalCluster {
 
   /** Starts the process and returns at once; it is on its own from then on. */
   public ProcessHandle start(Member member, ClusterDir.Description cluster) throws IOException {
-    if (member instanceof Member.Manager && hasLostMetadata(cluster)) {
-      throw new IOException("the manager's metadata is missing from " + dir.data(member)
+    if ((member instanceof Member.Manager || member instanceof Member.Standalone)
+        && hasLostMetadata(cluster)) {
+      throw new IOException("the manager's metadata is missing from " + dir.data(new Member.Manager())
           + ", but the nodes still belong to its cluster; nothing was changed."
           + "\nPut the directory back, or rebuild it without losing data: ./pika meta restore"
           + "\nTo delete everything and start again: ./pika down --purge");
@@ -208,7 +209,9 @@ public final class LocalCluster {
     if (cluster.etcd() != null || Files.exists(dir.data(manager).resolve("journal"))) {
       return false;
     }
-    for (Member node : cluster.members()) {
+    for (Member node : cluster.isStandalone()
+        ? List.<Member.Fixed>of(new Member.Node(1))
+        : cluster.members()) {
       if (contains(dir.data(node).resolve("store.json"), CLUSTER_ID)) {
         return !contains(dir.settings(manager), ETCD_SETTING);
       }

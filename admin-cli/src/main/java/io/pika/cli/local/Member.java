@@ -50,6 +50,14 @@ public sealed interface Member {
     }
   }
 
+  /** All roles in one process, on the base port. */
+  record Standalone() implements Fixed {
+    @Override
+    public String name() {
+      return "standalone";
+    }
+  }
+
   /** Started by the manager's provisioner, on any free ports. */
   record Compute(int number) implements Member {
     /** Stands for every compute process in the settings file and the command that they share. */

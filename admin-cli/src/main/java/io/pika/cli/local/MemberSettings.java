@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -21,6 +22,11 @@ final class MemberSettings {
 
   static SortedMap<String, Object> of(Member member, ClusterDir dir, ClusterDir.Description cluster) {
     SortedMap<String, Object> settings = new TreeMap<>();
+    if (member instanceof Member.Standalone) {
+      settings.putAll(Map.of("dir", dir.root(), "port", cluster.basePort()));
+      settings.putAll(Objects.requireNonNull(cluster.serverless()).optionsOf(member));
+      return settings;
+    }
     if (!(member instanceof Member.Compute)) {
       settings.put("cluster-secret-file", dir.secret());
     }
@@ -35,7 +41,7 @@ final class MemberSettings {
         Map.of("name", node.name(), "dir", dir.data(node), "port", ports.client(node.number()),
             "peer-port", ports.peer(node.number()), "admin-port", ports.admin(node.number()), "manager",
             manager);
-      case Member.Compute(_) -> Map.of("manager", manager);
+      case Member.Compute _,Member.Standalone _ -> Map.of("manager", manager);
     });
     if (member instanceof Member.Node || member instanceof Member.StorageNode) {
       settings.putAll(
@@ -66,7 +72,7 @@ final class MemberSettings {
         Map.of("roles", "data,wal,storage", "service-port", ports.service(number), "raft-port",
             ports.raft(number));
       case Member.Gateway() -> Map.of("roles", "gateway");
-      case Member.Node _,Member.Compute _ -> Map.of();
+      case Member.Node _,Member.Compute _,Member.Standalone _ -> Map.of();
     };
   }
 

@@ -50,6 +50,7 @@ public record Ports(int base) {
   public int main(Member.Fixed member) {
     return switch (member) {
       case Member.Numbered node -> client(node.number());
+      case Member.Standalone _ -> client(0);
       case Member.Manager manager -> rest(manager);
     };
   }
@@ -58,6 +59,8 @@ public record Ports(int base) {
   public int health(Member.Fixed member) {
     return switch (member) {
       case Member.Numbered node -> admin(node.number());
+      // Of its compute node, which starts last.
+      case Member.Standalone _ -> admin(1);
       case Member.Manager manager -> rest(manager);
     };
   }
@@ -85,6 +88,13 @@ public record Ports(int base) {
       case Member.Manager manager -> {
         ports.put("REST", rest(manager));
         ports.put("nodes", rpc(manager));
+      }
+      case Member.Standalone _ -> {
+        ports.put("clients", client(0));
+        ports.put("REST", managerRest());
+        ports.put("health", admin(0));
+        ports.put("health of compute", admin(1));
+        ports.put("raft", raft(1));
       }
       case Member.Numbered node -> {
         ports.put("clients", client(node.number()));

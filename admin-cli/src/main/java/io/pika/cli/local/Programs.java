@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -76,8 +77,20 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
     command.addAll(limits(member, memoryBytes));
     command.addAll(cache.arguments(member));
     command.addAll(properties);
-    command.addAll(List.of("-cp", cache.jar(member, jar(member)).toString(), mainClass(member)));
+    command.addAll(List.of("-cp", classPath(member), mainClass(member)));
     return command;
+  }
+
+  private String classPath(Member member) throws IOException {
+    if (!(member instanceof Member.Standalone)) {
+      return cache.jar(member, jar(member)).toString();
+    }
+    Path cli;
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(libraries(), "admin-cli-*.jar")) {
+      cli = found.iterator().next();
+    }
+    return Stream.of(cli, jar(member), jar(new Member.Manager())).map(Path::toString)
+        .collect(Collectors.joining(File.pathSeparator));
   }
 
   /** Environment variables of a process. What the user's environment says goes first. */
@@ -136,7 +149,11 @@ public record Programs(Path home, Path java, String path, StartCache cache) {
   }
 
   private static String mainClass(Member member) {
-    return member instanceof Member.Manager ? "io.pika.manager.ManagerMain" : "io.pika.node.NodeMain";
+    return switch (member) {
+      case Member.Manager _ -> "io.pika.manager.ManagerMain";
+      case Member.Standalone _ -> "io.pika.cli.standalone.StandaloneMain";
+      case Member.Numbered _,Member.Compute _ -> "io.pika.node.NodeMain";
+    };
   }
 
   public Optional<Path> find(String program) {

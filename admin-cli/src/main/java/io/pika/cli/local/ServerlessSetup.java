@@ -3,6 +3,8 @@ package io.pika.cli.local;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,9 @@ public record ServerlessSetup(String objectStore, String s3Endpoint, int pool, @
       case Member.Manager _ when walMode != null -> Map.of("wal-mode", walMode);
       case Member.StorageNode _ when storageCache != null -> Map.of("storage-cache", storageCache);
       case Member.Compute _ when computeCache != null -> Map.of("compute-cache", computeCache);
+      case Member.Standalone _ -> Stream.of(new Member.StorageNode(1), Member.Compute.ANY)
+          .flatMap(role -> optionsOf(role).entrySet().stream())
+          .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
       default -> Map.of();
     };
   }

@@ -22,7 +22,7 @@ public record StartCache(Path dist, Use use) {
   public static final Member.Node TRAINED_NODE = new Member.Node(ServerlessSetup.STORAGE_NODES + 1);
   public static final Member.Compute TRAINED_COMPUTE = new Member.Compute(1);
   private static final List<Member> WRITERS = List.of(new Member.Manager(), new Member.StorageNode(1),
-      TRAINED_NODE, TRAINED_COMPUTE);
+      TRAINED_NODE, TRAINED_COMPUTE, new Member.Standalone());
   /** By its name RocksDB finds it first, whatever the machine. */
   private static final String ROCKSDB = System.mapLibraryName("rocksdbjni");
 
@@ -77,6 +77,7 @@ public record StartCache(Path dist, Use use) {
       case Member.Manager _,Member.Node _,Member.Gateway _ -> Programs.program(member);
       case Member.StorageNode _ -> "pika-storage";
       case Member.Compute _ -> "pika-compute";
+      case Member.Standalone _ -> "pika-standalone";
     };
   }
 

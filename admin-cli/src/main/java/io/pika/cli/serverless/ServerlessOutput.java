@@ -37,7 +37,10 @@ public final class ServerlessOutput {
       new Section("compute", "/pool/nodes",
           List.of(Column.number("compute", "id"), NAME, STATE,
               Column.computed("table",
-                  node -> Cells.text(node.path(node.has("tables") ? "tables" : "table"))))),
+                  node -> node.has("tenants")
+                      ? "shared by " + node.path("tenants").asInt() + " of at most "
+                          + node.path("maxTenants").asInt() + " tenants"
+                      : Cells.text(node.path(node.has("tables") ? "tables" : "table"))))),
       new Section("wal", "/walGroups",
           List.of(Column.number("WAL group", "id"), STATE, Column.number("leader", "leader"),
               Column.of("members", "members"), TABLES, Column.bytes("retained", "retainedBytes"), ERROR)),
@@ -80,7 +83,9 @@ public final class ServerlessOutput {
   /** The fields that {@code table show} adds for a serverless table. */
   public static List<Column> tableFields() {
     return Stream.of(Column.of("serverless", "state"), Column.of("url", "url"),
-        Column.of("suspend after", "suspendAfter"), Column.of("compute node", "computeName"),
+        Column.of("suspend after", "suspendAfter"), Column.of("compute class", "computeClass"),
+        Column.of("runs on", "runsOn"), Column.of("promoted for", "promotion"),
+        Column.of("compute node", "computeName"),
         Column.of("storage node", "storageNode"), Column.of("WAL group", "walGroup"),
         Column.bytes("retained WAL", "retainedWalBytes"), UPLOAD_LAG,
         Column.of("object prefix", "objectPrefix"),

@@ -26,6 +26,11 @@ public final class ManagerRestore {
       throws IOException, LocalTrouble, ApiException, InterruptedException {
     ClusterDir.Description description = cluster.dir().description().orElseThrow(() -> new LocalTrouble(
         "there is no cluster in " + cluster.dir().root() + "; for a deployed manager, give its --config"));
+    if (description.isStandalone()) {
+      throw new LocalTrouble(
+          "a standalone server's metadata cannot be restored in place; start a new server on the same object store"
+              + " and master key, and run ./pika recover");
+    }
     try (LocalCluster.Hold _ = cluster.hold()) {
       List<Member.Fixed> stopped = new ArrayList<>(cluster.missing(description));
       if (!stopped.containsAll(description.managers())) {

@@ -30,10 +30,11 @@ final class ServerlessReadiness {
   }
 
   /** Also waits until a wiped node has taken its predecessor's place in every group. */
-  void awaitWal() throws LocalTrouble, ApiException, InterruptedException {
+  void awaitWal(int minMembers) throws LocalTrouble, ApiException, InterruptedException {
     await("the WAL", view -> new State(
         !view.walGroups().isEmpty()
-            && view.walGroups().stream().allMatch(group -> group.state().equals("healthy")),
+            && view.walGroups().stream()
+                .allMatch(group -> group.state().equals("healthy") && group.members().size() >= minMembers),
         firstError(view.walGroups().stream().map(ServerlessBody.WalGroup::error))));
   }
 

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Brings a local cluster from whatever state it is in to a description. The caller holds the cluster's lock. */
@@ -40,7 +41,15 @@ public final class Startup {
   public List<String> run(ClusterDir.Description wanted)
       throws IOException, LocalTrouble, ApiException, InterruptedException {
     Optional<ClusterDir.Description> found = cluster.dir().description();
+    boolean grows = found.filter(ClusterDir.Description::isStandalone).isPresent() && !wanted.isStandalone();
+    if (grows) {
+      stopStandalone(found.get(), wanted);
+    }
     cluster.checkPorts(cluster.missing(wanted), wanted.ports());
+    if (wanted.isStandalone()) {
+      startStandalone(found, wanted);
+      return List.of();
+    }
     EtcdSetup etcd = wanted.etcd();
     if (etcd != null) {
       etcd.checkReachable();
@@ -61,7 +70,7 @@ public final class Startup {
       progress.waiting("checking the object store");
       store.verify("Nothing was changed.");
     }
-    if (found.isPresent()) {
+    if (found.isPresent() && !grows) {
       cluster.markOutdated(found.get(), wanted);
     }
     cluster.dir().prepare(wanted, new SecureRandom());
@@ -74,7 +83,7 @@ public final class Startup {
       ServerlessReadiness readiness = new ServerlessReadiness(api, progress, timeout);
       ReplacedNodes.awaitExpiry(api, wanted, progress, timeout);
       // First the WAL: without a quorum, a former id has to stay so that its directory can be restored.
-      readiness.awaitWal();
+      readiness.awaitWal(setup.walMode() == null && grows ? ServerlessSetup.STORAGE_NODES : 1);
       List<String> warnings = ReplacedNodes.remove(api, wanted, progress);
       acceptSwitchedStore(found, wanted);
       restartFailingStorage(readiness, store, bringup, wanted);
@@ -84,6 +93,37 @@ public final class Startup {
         bringup.awaitDefaultTable();
       }
       return warnings;
+    }
+  }
+
+  /** Only once the ports that the cluster needs besides the server's own are known to be free. */
+  private void stopStandalone(ClusterDir.Description found, ClusterDir.Description wanted)
+      throws IOException, LocalTrouble, InterruptedException {
+    Member.Fixed standalone = new Member.Standalone();
+    if (cluster.running(standalone).isPresent()) {
+      LocalCluster.checkPorts(wanted.members(), wanted.ports(),
+          Set.copyOf(found.ports().of(standalone).values()));
+      progress.waiting("stopping the standalone server");
+      cluster.stop(standalone, timeout);
+    }
+  }
+
+  private void startStandalone(Optional<ClusterDir.Description> found, ClusterDir.Description wanted)
+      throws IOException, LocalTrouble, ApiException, InterruptedException {
+    if (found.isPresent()) {
+      cluster.markOutdated(found.get(), wanted);
+    }
+    if (!wanted.store().equals(found.map(ClusterDir.Description::store).orElse(StoreSetup.DEFAULT))) {
+      progress.waiting("checking the object store");
+      new ObjectStoreCheck(cluster.dir(), wanted.store()).verify("Nothing was changed.");
+    }
+    cluster.dir().prepare(wanted, new SecureRandom());
+    try (Bringup bringup = new Bringup(cluster, wanted, progress, timeout)) {
+      bringup.start(wanted.members());
+      bringup.keep();
+      ServerlessReadiness readiness = new ServerlessReadiness(cluster.api(wanted), progress, timeout);
+      readiness.awaitWal(1);
+      readiness.awaitStorage();
     }
   }
 
@@ -133,7 +173,7 @@ public final class Startup {
     for (Member.Fixed member : description.members()) {
       if (!bringup.hasStarted(member) && readiness.reportsStoreError(member.name())) {
         bringup.restart(member);
-        readiness.awaitWal();
+        readiness.awaitWal(1);
       }
     }
   }

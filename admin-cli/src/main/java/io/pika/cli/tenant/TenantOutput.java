@@ -16,6 +16,14 @@ public final class TenantOutput {
   private static final Column SPEND = limit("spend limit", "spendLimitCents",
       cents -> BigDecimal.valueOf(cents, 2).toPlainString());
 
+  private static final Column COMPUTE = Column.computed("compute",
+      row -> row.path("compute").asString("dedicated")
+          + switch (row.path("promotion").asString("")) {
+            case "load" -> " (promoted: busy)";
+            case "crash" -> " (isolated: may have crashed a shared node)";
+            default -> "";
+          });
+
   public static final List<Column> TABLE_LIMITS = List.of(RATE,
       Column.computed("burst",
           row -> row.at("/limits/burstRequestUnits").asLong(0) == 0
@@ -25,11 +33,11 @@ public final class TenantOutput {
 
   public static final List<Column> LIST = List.of(Column.of("name", "name"), Column.of("state", "state"),
       Column.number("tables", "tables"),
-      RATE, STORAGE, SPEND, Column.of("created", "createdAt"));
+      RATE, STORAGE, SPEND, Column.of("created", "createdAt"), COMPUTE);
 
   public static final List<Column> DETAILS = Stream.of(
       List.of(Column.of("name", "name"), Column.of("state", "state"), Column.of("url", "url"),
-          Column.of("password", "password"),
+          Column.of("password", "password"), COMPUTE,
           Column.of("created", "createdAt"), Column.of("tables", "tables"),
           limit("table limit", "tables", Long::toString)),
       TABLE_LIMITS,

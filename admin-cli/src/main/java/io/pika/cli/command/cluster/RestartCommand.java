@@ -8,11 +8,16 @@ import io.pika.cli.command.ManagerOptions;
 import io.pika.cli.command.OutputOptions;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.command.job.JobWait;
+import io.pika.cli.local.ClusterDir;
+import io.pika.cli.local.LocalCluster;
+import io.pika.cli.local.LocalTrouble;
+import io.pika.cli.local.Member;
 import io.pika.cli.local.Revival;
 import io.pika.cli.show.Cells;
 import io.pika.cli.show.Column;
 import io.pika.cli.show.Progress;
 import io.pika.cli.show.Screen;
+import io.pika.cli.startup.Startup;
 import io.pika.manager.rest.body.ClusterBody;
 import io.pika.manager.rest.body.JobBody;
 import io.pika.manager.rest.body.NodeBody;
@@ -72,6 +77,9 @@ public final class RestartCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     ManagerApi api = manager.api(surroundings);
     Screen screen = output.screen(surroundings);
+    if (manager.isLocal(surroundings) && !dryRun && restartStandalone(screen)) {
+      return ExitCode.OK;
+    }
     List<NodeBody> known = api.nodes();
     List<Integer> chosen = nodes.isEmpty()
         ? known.stream().filter(node -> !node.isCompute()).map(NodeBody::id).toList()
@@ -102,6 +110,21 @@ public final class RestartCommand implements Callable<Integer> {
       close(revival);
     }
     return ExitCode.OK;
+  }
+
+  /** False if the local directory holds no standalone server. */
+  private boolean restartStandalone(Screen screen)
+      throws IOException, LocalTrouble, ApiException, InterruptedException {
+    LocalCluster cluster = surroundings.cluster(surroundings.dir(manager.dir));
+    Optional<ClusterDir.Description> found = cluster.dir().description()
+        .filter(ClusterDir.Description::isStandalone);
+    if (found.isPresent()) {
+      try (LocalCluster.Hold _ = cluster.hold(); Progress progress = new Progress(screen)) {
+        cluster.stop(new Member.Standalone(), Duration.ofSeconds(timeoutSeconds));
+        new Startup(cluster, progress, Duration.ofSeconds(timeoutSeconds)).run(found.get());
+      }
+    }
+    return found.isPresent();
   }
 
   private static void close(Optional<Revival> revival) throws IOException {

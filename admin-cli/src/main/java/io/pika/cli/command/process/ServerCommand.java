@@ -26,10 +26,11 @@ import picocli.CommandLine.Unmatched;
 
 /** Computes the command of one server process. The launcher script executes it, because a JVM cannot replace itself. */
 @Command(name = "server", mixinStandardHelpOptions = true, description = {
-    "Run one node or manager in the foreground, for systemd or a container.",
+    "Run a node, a manager or a standalone server in the foreground, for systemd or a container.",
     "A node's JVM sizes are derived from its memory setting. Signals go directly to the server, and the exit code is the server's (docs/deployment.md).",
     "Other options, such as --new-admin-token, are passed to the server. docs/settings.md lists the settings."}, footer = {
         "", "Examples:",
+        "  ./pika server standalone --set dir=/var/lib/pika",
         "  ./pika server manager --config etc/pika-manager.yaml",
         "  ./pika server node --config etc/pika-node.yaml --set memory=4gb"})
 public final class ServerCommand implements Callable<Integer> {
@@ -38,7 +39,7 @@ public final class ServerCommand implements Callable<Integer> {
 
   private final Surroundings surroundings;
 
-  @Parameters(index = "0", paramLabel = "node|manager", description = "The server to run.") private String server = "";
+  @Parameters(index = "0", paramLabel = "node|manager|standalone", description = "The server to run.") private String server = "";
 
   @Option(names = "--config", paramLabel = "FILE", description = "Settings file. etc/ has a sample for each role.") private @Nullable Path config;
 
@@ -86,9 +87,13 @@ public final class ServerCommand implements Callable<Integer> {
     if (server.equals("manager")) {
       return new Member.Manager();
     }
+    if (server.equals("standalone")) {
+      return new Member.Standalone();
+    }
     if (!server.equals("node")) {
       throw usage(
-          "the server must be node or manager, not " + server + "; a node's roles setting selects its role");
+          "the server must be node, manager or standalone, not " + server
+              + "; a node's roles setting selects its role");
     }
     List<NodeRole> roles = Stream.of(peek(ROLES).split("[,\\s]+")).map(NodeRole::of).flatMap(Optional::stream)
         .toList();

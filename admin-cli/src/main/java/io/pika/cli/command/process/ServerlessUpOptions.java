@@ -24,6 +24,9 @@ final class ServerlessUpOptions {
   @Option(names = "--serverless", description = "Also run what serverless tables need: WAL and storage on the first three nodes, a gateway on the"
       + " base port, and a compute pool. Remembered, like the options for the object store, caches, pool and WAL.") private boolean serverless;
 
+  @Option(names = "--standalone", description = "Run everything for serverless tables in one process, with clients on the base port. Remembered, until"
+      + " --serverless grows it into a cluster.") private boolean standalone;
+
   @Option(names = "--object-store", paramLabel = "DIR|s3://BUCKET/PREFIX", description = "Where backups and serverless tables are stored. S3 credentials come"
       + " from the standard AWS chain, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: objects in the cluster's directory.") private @Nullable String objectStore;
 
@@ -42,10 +45,26 @@ final class ServerlessUpOptions {
   @SuppressWarnings("NullAway.Init") // picocli
   private CommandSpec spec;
 
+  /** Whether the directory is to hold a standalone server. */
+  boolean isStandalone(ClusterDir.@Nullable Description found) {
+    if (standalone && serverless) {
+      throw usage("give either --standalone or --serverless");
+    }
+    if (standalone && found != null && !found.isStandalone()) {
+      throw usage(
+          "this directory holds a cluster, which cannot become a standalone server; give another --dir and --base-port");
+    }
+    boolean chosen = standalone || (found != null && found.isStandalone() && !serverless);
+    if (chosen && (pool != null || walMode != null)) {
+      throw usage("--pool and --wal-mode need --serverless");
+    }
+    return chosen;
+  }
+
   /** The remembered setup with these options applied; null for a cluster without serverless tables. */
   @Nullable
   ServerlessSetup applyTo(@Nullable ServerlessSetup remembered, StoreSetup store) {
-    if (remembered == null && !serverless) {
+    if (remembered == null && !serverless && !standalone) {
       if (pool != null || storageCache != null || computeCache != null || walMode != null) {
         throw usage("--pool, --storage-cache, --compute-cache and --wal-mode need --serverless");
       }

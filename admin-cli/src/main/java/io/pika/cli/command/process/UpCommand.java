@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Spec;
     "Start a local cluster and wait until it is ready.",
     "If the cluster exists, only its missing processes are started. They run in the background until ./pika down."}, footer = {
         "", "Examples:",
+        "  ./pika up --standalone       everything in one process",
         "  ./pika up                    one manager and three nodes",
         "  ./pika up --serverless       also a gateway and a compute pool",
         "  ./pika up --nodes 5          also adds nodes to a running cluster",
@@ -105,7 +107,10 @@ public final class UpCommand implements Callable<Integer> {
   /** What the cluster shall be: what it is, changed by the options as far as that can be done. */
   private ClusterDir.Description describe(LocalCluster cluster) throws IOException, LocalTrouble {
     Optional<ClusterDir.Description> found = cluster.dir().description();
-    int wantedNodes = nodes != null ? nodes : found.map(ClusterDir.Description::nodes).orElse(DEFAULT_NODES);
+    boolean standalone = serverless.isStandalone(found.orElse(null));
+    int wantedNodes = nodes != null
+        ? nodes
+        : found.map(ClusterDir.Description::nodes).filter(count -> count > 0).orElse(DEFAULT_NODES);
     int wantedBase = basePort != null
         ? basePort
         : found.map(ClusterDir.Description::basePort).orElse(Ports.DEFAULT_BASE);
@@ -129,6 +134,19 @@ public final class UpCommand implements Callable<Integer> {
       checkChange(cluster, found.get(), wantedNodes, wantedBase);
     }
     EtcdSetup store = found.isPresent() ? etcd.keep(found.get()) : etcd.create();
+    if (found
+        .filter(
+            before -> before.isStandalone() && !before.store().objectStore().equals(objects.objectStore()))
+        .isPresent()) {
+      throw usage("the object store of a standalone server cannot be changed; its tables are in "
+          + found.get().store().location(cluster.dir()));
+    }
+    if (standalone) {
+      if (nodes != null || store != null) {
+        throw usage("a standalone server has no --nodes or --etcd; --serverless makes a cluster");
+      }
+      return ClusterDir.Description.standalone(wantedBase, Objects.requireNonNull(setup));
+    }
     if (setup != null && store != null && store.managers() > 1) {
       throw usage(
           "--serverless needs a single manager: several managers cannot share the local compute pool");
@@ -185,13 +203,17 @@ public final class UpCommand implements Callable<Integer> {
       screen.say("Master key: " + cluster.dir().masterKey().path()
           + " (keep a copy: encrypted data cannot be recovered without it)");
     }
-    if (description.serverless() == null) {
+    if (description.isStandalone()) {
+      screen.say("Try next:");
+      screen.say("  ./pika tenant create acme --generate-password" + where + "        prints a URL");
+      screen.say("  redis-cli -u URL set greeting hello");
+    } else if (description.serverless() == null) {
       suggestClassic(description, where);
     } else {
       suggestServerless(ports, where);
     }
     screen.say("  ./pika status" + where + "        ./pika doctor" + where + "        ./pika down" + where);
-    if (cluster.programs().find("redis-cli").isEmpty()) {
+    if (cluster.programs().find("redis-cli").isEmpty() && !description.isStandalone()) {
       screen.say("");
       screen.say(
           "redis-cli is not installed here: apt-get install redis-tools, or brew install redis. Without it:");

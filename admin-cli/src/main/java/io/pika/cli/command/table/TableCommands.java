@@ -345,7 +345,7 @@ public final class TableCommands implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "set", mixinStandardHelpOptions = true, description = "Change a table's replicas and acks, or a serverless table's idle time and retention, while it is in use.", footer = {
+  @Command(name = "set", mixinStandardHelpOptions = true, description = "Change a table's replicas and acks, or a serverless table's idle time, retention and compute class, while it is in use.", footer = {
       "", "Examples:", "  ./pika table set shop --replicas 3 --acks majority",
       "  ./pika table set shop --acks 1", "  ./pika table set app --suspend-after never", "",
       "A new replica acknowledges writes after its full sync. Surplus replicas are removed once they are no"
@@ -356,6 +356,7 @@ public final class TableCommands implements Runnable {
       @Option(names = "--acks", paramLabel = "N", description = SET_ACKS_HELP) String acks,
       @Option(names = "--suspend-after", paramLabel = "DURATION", description = SUSPEND_AFTER_HELP) String suspendAfter,
       @Option(names = "--retention", paramLabel = "DURATION", description = RETENTION_HELP) String retention,
+      @Option(names = "--compute", paramLabel = "shared|dedicated|auto", description = "Compute class of a table of the default tenant. Other tables have their tenant's.") String compute,
       @Option(names = "--dry-run", description = "Show which nodes would gain or lose replicas, without changing them.") boolean dryRun)
       throws Exception {
     Map<String, Object> body = new LinkedHashMap<>();
@@ -365,17 +366,17 @@ public final class TableCommands implements Runnable {
     if (acks != null) {
       body.put("acks", acks);
     }
-    if (suspendAfter != null || retention != null) {
+    if (suspendAfter != null || retention != null || compute != null) {
       if (dryRun || !body.isEmpty()) {
         throw new ParameterException(spec.subcommands().get("set"),
-            "--suspend-after and --retention cannot be combined with --replicas, --acks or --dry-run");
+            "--compute, --suspend-after and --retention cannot be combined with --replicas, --acks or --dry-run");
       }
-      return setServerless(manager.api(surroundings), output.screen(surroundings), name, suspendAfter,
-          retention);
+      return setServerless(manager.api(surroundings), output.screen(surroundings), name, compute,
+          suspendAfter, retention);
     }
     if (body.isEmpty()) {
       throw new ParameterException(spec.commandLine(),
-          "nothing to set: give --replicas or --acks, or --suspend-after or --retention");
+          "nothing to set: give --replicas or --acks, or --suspend-after, --retention or --compute");
     }
     ManagerApi api = manager.api(surroundings);
     if (dryRun) {
@@ -390,11 +391,16 @@ public final class TableCommands implements Runnable {
   }
 
   /** Retention goes last: shortening it discards history, so it should not be the half of a command that succeeds. */
-  private static int setServerless(ManagerApi api, Screen screen, String name, @Nullable String suspendAfter,
+  private static int setServerless(ManagerApi api, Screen screen, String name, @Nullable String compute,
+      @Nullable String suspendAfter,
       @Nullable String retention)
       throws ApiException, InterruptedException {
     JsonNode table = JsonMapper.shared().missingNode();
     List<String> changes = new ArrayList<>();
+    if (compute != null) {
+      table = api.order("PUT", path(name) + "/compute", Map.of("compute", compute));
+      changes.add("compute " + compute);
+    }
     if (suspendAfter != null) {
       table = api.order("PUT", path(name) + "/suspend-after", Map.of("suspendAfter", suspendAfter));
       changes.add("suspend-after " + ServerlessTable.serverless(table).suspendAfter());

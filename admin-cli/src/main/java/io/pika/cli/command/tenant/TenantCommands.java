@@ -32,6 +32,8 @@ import tools.jackson.databind.JsonNode;
 public final class TenantCommands implements Runnable {
   private static final String NAME_HELP = "Name of the tenant.";
   private static final String GENERATE_HELP = "Generate a strong password and print it once. Logins with it need no slow hash.";
+  private static final String COMPUTE_LABEL = "shared|dedicated|auto";
+  private static final String COMPUTE_HELP = "Run on a process with other tenants, on its own process, or on its own while it is busy.";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final Surroundings surroundings;
@@ -57,11 +59,16 @@ public final class TenantCommands implements Runnable {
   int create(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin PasswordOptions password,
       @Option(names = "--generate-password", description = GENERATE_HELP) boolean generate,
       @Mixin TenantLimitOptions limits,
+      @Option(names = "--compute", paramLabel = COMPUTE_LABEL, description = COMPUTE_HELP
+          + " Default: that of the tenant default.") @Nullable String compute,
       @Parameters(paramLabel = "NAME", description = "Name of the tenant: lower-case letters, digits and hyphens.") String name)
       throws Exception {
     Screen screen = output.screen(surroundings);
     Map<String, Object> body = limits.body();
     body.put("name", name);
+    if (compute != null) {
+      body.put("compute", compute);
+    }
     if (generate) {
       password.refuseBeside("--generate-password");
       body.put("generatePassword", true);
@@ -110,23 +117,29 @@ public final class TenantCommands implements Runnable {
   }
 
   @Command(name = "set", mixinStandardHelpOptions = true, description = {
-      "Change a tenant's limits, budget or allow list.",
+      "Change a tenant's limits, budget, compute class or allow list.",
       "Omitted options stay unchanged, and 0 removes a limit. A tenant's own token can change only the allow list."}, footer = {
           "", "Examples:",
           "  ./pika tenant set acme --rate 5000 --burst 20000",
           "  ./pika tenant set acme --monthly-units 50000000 --spend-limit 25",
+          "  ./pika tenant set acme --compute dedicated",
           "  ./pika tenant set acme --allow 10.0.0.0/8,192.0.2.7"})
   int set(@Mixin ManagerOptions manager, @Mixin OutputOptions output, @Mixin TenantLimitOptions limits,
       @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+      @Option(names = "--compute", paramLabel = COMPUTE_LABEL, description = COMPUTE_HELP
+          + " For the tenant default: the class that new tenants and its new tables start with.") @Nullable String compute,
       @Option(names = "--allow-any", description = "Remove the allow list.") boolean allowAny)
       throws Exception {
     Map<String, Object> body = limits.body();
+    if (compute != null) {
+      body.put("compute", compute);
+    }
     if (allowAny && body.put("allowList", List.of()) != null) {
       throw new ParameterException(output.command.commandLine(), "give either --allow or --allow-any");
     }
     if (body.isEmpty()) {
       throw new ParameterException(output.command.commandLine(),
-          "nothing to set: give a limit, --allow or --allow-any");
+          "nothing to set: give a limit, --compute, --allow or --allow-any");
     }
     output.screen(surroundings).card(manager.api(surroundings).order("PUT", path(name), body),
         TenantOutput.DETAILS);
