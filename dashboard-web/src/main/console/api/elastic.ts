@@ -2,6 +2,9 @@
 
 export type ReadConsistency = 'strong' | 'session' | 'eventual';
 
+export type ComputeClass = 'auto' | 'shared' | 'dedicated';
+export type Promotion = 'none' | 'load' | 'crash';
+
 export interface ComputeAssignment {
   node: number;
   name: string;
@@ -15,9 +18,11 @@ export interface ComputeAssignment {
   lagMs?: number;
 }
 
-/** Tenants get only the read consistency. */
+/** Tenants get only the read consistency and the compute class. */
 export interface Layout {
   readConsistency?: ReadConsistency;
+  computeClass?: ComputeClass;
+  promotion?: Promotion;
   compute?: ComputeAssignment[];
   handover?: { reason: string };
   layoutWaiting?: string;

@@ -1,5 +1,5 @@
 /** Every route that the console uses, and the only place that knows their paths. */
-import type { Bounds, RaftGroup, ReadConsistency, Regions, Rollout, RolloutScope, Scaling } from './elastic';
+import type { Bounds, ComputeClass, RaftGroup, ReadConsistency, Regions, Rollout, RolloutScope, Scaling } from './elastic';
 import type { KeyRange } from './ranges';
 import { path, request, type Query } from './request';
 import type { Backup, BackupPolicy, BackupStatus, Branch, NewBranch, Recovery, Restore, Timeline } from './restore';
@@ -87,6 +87,7 @@ export const serverless = {
   setSuspendAfter: (table: string, suspendAfter: string, seen?: Seen) => put<Table>(`/tables${path(table)}/suspend-after`, { suspendAfter }, seen),
   scaling: (table: string) => get<Scaling>(`/tables${path(table)}/scaling`),
   setScaling: (table: string, bounds: Bounds) => put<Scaling>(`/tables${path(table)}/scaling`, bounds),
+  setCompute: (table: string, compute: ComputeClass) => put<Table>(`/tables${path(table)}/compute`, { compute }),
   setReadConsistency: (table: string, readConsistency: ReadConsistency) => put<Table>(`/tables${path(table)}/read-consistency`, { readConsistency }),
   relocate: (table: string, move: { from?: number; to?: number }) => post<Activation>(`/tables${path(table)}/relocate`, move, WAIT),
 };
@@ -135,7 +136,7 @@ export const tenants = {
   one: (tenant: string) => get<Tenant>(`/tenants${path(tenant)}`),
   create: (name: string, password?: string) => post<Tenant>('/tenants', { name, password }),
   createWithGeneratedPassword: (name: string) => post<Tenant>('/tenants', { name, generatePassword: true }),
-  change: (tenant: string, changes: { limits?: Limits; allowList?: string[] }, seen?: Seen) => put<Tenant>(`/tenants${path(tenant)}`, changes, seen),
+  change: (tenant: string, changes: { limits?: Limits; allowList?: string[]; compute?: ComputeClass }, seen?: Seen) => put<Tenant>(`/tenants${path(tenant)}`, changes, seen),
   setPassword: (tenant: string, password: string) => put<Tenant>(`/tenants${path(tenant)}/password`, { password }),
   generatePassword: (tenant: string) => put<Tenant>(`/tenants${path(tenant)}/password`, { generatePassword: true }),
   removePassword: (tenant: string) => remove<Tenant>(`/tenants${path(tenant)}/password`),

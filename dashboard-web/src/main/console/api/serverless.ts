@@ -44,7 +44,7 @@ export interface Pool extends Record<ComputeState, number> {
   target: number;
   max: number;
   error: string;
-  nodes: { id: number; name: string; state: ComputeState; table?: string; tables?: string[]; revision?: string }[];
+  nodes: { id: number; name: string; state: ComputeState; table?: string; tables?: string[]; revision?: string; tenants?: number; maxTenants?: number }[];
 }
 
 export interface WalGroup {

@@ -1,4 +1,5 @@
 /** Types for tenants, limits, usage and encryption. The OpenAPI document describes the fields. */
+import type { ComputeClass, Promotion } from './elastic';
 
 export type LimitName = 'requestUnitsPerSecond' | 'burstRequestUnits' | 'connections' | 'storedBytes' | 'tables' | 'monthlyRequestUnits' | 'spendLimitCents';
 
@@ -15,6 +16,8 @@ export interface Tenant {
   generatedPassword?: string;
   limits: Limits;
   allowList: string[];
+  compute?: ComputeClass;
+  promotion?: Promotion;
   tables: number;
   createdAt: string;
   url?: string;

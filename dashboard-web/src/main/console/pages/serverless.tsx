@@ -78,9 +78,9 @@ function PoolCard({ pool }: { pool: Pool }) {
           { title: t('node'), cell: nodeCell },
           { title: t('state'), cell: (node) => <Badge tone={TONES[node.state]}>{t(`compute.${node.state}`)}</Badge> },
           { title: t('revision'), wide: true, cell: (node) => node.revision ?? '–' },
-          { title: t('table'), cell: ({ table, tables = [] }) => (table
+          { title: t('table'), cell: ({ table, tables = [], tenants = 0, maxTenants }) => (table
             ? <><Link to={to.table(table)}>{table}</Link> {tables.length > 1 && <small title={tables.join(', ')}>+{tables.length - 1}</small>}</>
-            : '–') },
+            : maxTenants === undefined ? '–' : t('pool.shared', { count: tenants, max: maxTenants })) },
         ]} />
       )}
     </Card>

@@ -7,6 +7,7 @@ import type { Table } from '../api/types';
 import { DIMENSIONS, editedBounds, parseRange, rangeText } from '../derive/elastic';
 import { useAsked } from '../live/asked';
 import { useStore } from '../live/store';
+import { ComputeClassCard } from '../ui/compute-class';
 import { ComputeNodes } from '../ui/compute-nodes';
 import { Histories } from '../ui/history';
 import { note, useOrder } from '../ui/orders';
@@ -35,6 +36,8 @@ export function TableScaling({ table, serverless }: { table: Table; serverless: 
         </Card>
         <Consistency table={table.name} level={serverless.readConsistency ?? 'strong'} />
       </div>
+      {serverless.computeClass && <ComputeClassCard value={serverless.computeClass} promotion={serverless.promotion}
+        save={table.name.includes('/') ? undefined : (compute) => api.setCompute(table.name, compute)} />}
     </>
   );
 }

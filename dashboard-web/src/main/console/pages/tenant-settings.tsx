@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks';
 import { tenants as api } from '../api/manager';
 import type { Limits, Tenant } from '../api/tenants';
+import { ComputeClassCard } from '../ui/compute-class';
 import { Confirm, Dialog } from '../ui/dialog';
 import { KeyringCard } from '../ui/encryption';
 import { LimitsCard, TABLE_LIMITS } from '../ui/limits';
@@ -24,6 +25,7 @@ export function TenantSettings({ tenant, onChanged }: Props) {
     <div class="settings">
       <LimitsCard title={t('limits')} hint={t('limits.tenantHint')} names={[...TABLE_LIMITS, 'tables']} limits={tenant.limits} save={save} />
       <LimitsCard title={t('budget')} hint={t('budget.hint')} names={['monthlyRequestUnits', 'spendLimitCents']} limits={tenant.limits} save={save} />
+      {tenant.compute && <ComputeClassCard value={tenant.compute} promotion={tenant.promotion} save={(compute) => api.change(tenant.name, { compute }).finally(onChanged)} />}
       <For role="operator">
         <Password tenant={tenant} onChanged={onChanged} />
         <AllowList key={tenant.allowList.join()} tenant={tenant} onChanged={onChanged} />
