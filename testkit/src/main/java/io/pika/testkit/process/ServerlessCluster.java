@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A {@link TestCluster} with the serverless roles and a pool that refills itself. Objects go to a directory unless {@link #useS3} is called.
- * Each active table occupies one compute process, so tests that share a cluster drop or suspend their tables.
+ * Compute is dedicated unless a test sets a class, so tests that share a cluster drop or suspend their tables.
  */
 public final class ServerlessCluster implements AutoCloseable {
   /** For anything that must happen eventually, on a loaded machine too. */
@@ -191,9 +191,35 @@ public final class ServerlessCluster implements AutoCloseable {
     await("the gateway knows table " + name, () -> TestCluster.serves(gateway(), name, password));
   }
 
+  /** Creates a tenant of a compute class, with {@link TestCluster#passwordOf its password}. */
+  public void createTenant(String name, String compute) {
+    api().post("/tenants", Map.of("name", name, "password", TestCluster.passwordOf(name), "compute", compute))
+        .good();
+  }
+
+  /** Sets the compute class of the table's tenant. */
+  public void setCompute(String table, String compute) {
+    api().put("/tenants/" + table.substring(0, table.indexOf('/')), Map.of("compute", compute)).good();
+  }
+
+  /** Waits until the table is active on a node that is shared, or dedicated. */
+  public void awaitRunsOn(String table, String kind) {
+    await("table " + table + " runs on a " + kind + " node", () -> {
+      JsonNode view = view(table);
+      return view.get("state").asString().equals("active") && view.path("runsOn").asString("").equals(kind);
+    });
+  }
+
+  /** Makes any steady load enough to promote a tenant of the class auto. Call it before the start. */
+  public ServerlessCluster withQuickPromotions() {
+    processes.managers().forEach(manager -> manager.set("promote-after", "1s"));
+    nodes(NodeRole.COMPUTE).forEach(node -> node.set("unit-millicores", "1"));
+    return this;
+  }
+
   /** Returns when the data is deleted. */
   public void dropTable(String name) {
-    awaitJob(api().delete("/tables/" + name));
+    awaitJob(api().delete(TestCluster.path(name)));
   }
 
   /** Waits until the job that a request has started is done. */
@@ -225,7 +251,7 @@ public final class ServerlessCluster implements AutoCloseable {
 
   /** Suspends a table that no client is using, and waits until the pool could wake it again. */
   public void suspend(String table) {
-    api().post("/tables/" + table + "/suspend", Map.of()).good();
+    api().post(TestCluster.path(table) + "/suspend", Map.of()).good();
     awaitState(table, "suspended");
     awaitIdleCompute();
   }
@@ -260,7 +286,7 @@ public final class ServerlessCluster implements AutoCloseable {
   public void suspendUnderLoad(String table) {
     awaitIdleCompute();
     long before = epoch(table);
-    api().post("/tables/" + table + "/suspend", Map.of()).good();
+    api().post(TestCluster.path(table) + "/suspend", Map.of()).good();
     await("the table has suspended", () -> state(table).equals("suspended") || epoch(table) > before);
   }
 

@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 public final class TestCluster implements AutoCloseable {
   private static final String SECRET = "secret-of-a-cluster-under-test";
   private static final long MIB = 1 << 20;
-  private static final String MANAGER = "io.pika.manager.ManagerMain";
+  static final String MANAGER = "io.pika.manager.ManagerMain";
   private static final String NODE = "io.pika.node.NodeMain";
 
   private final Path dir;
@@ -364,7 +364,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public JsonNode table(String name) {
-    return api().get("/tables/" + name).good();
+    return api().get(path(name)).good();
   }
 
   /** Waits until every running node serves the table, except compute nodes, which learn only their own tables. */
@@ -405,7 +405,7 @@ public final class TestCluster implements AutoCloseable {
       if (!password.isEmpty()) {
         client.call("AUTH", password);
       }
-      RespValue answer = client.call("SELECT", table);
+      RespValue answer = password.isEmpty() ? enter(client, table) : client.call("SELECT", table);
       if (!answer.equals(RespValue.OK)) {
         throw new IllegalStateException("SELECT " + table + " on " + node.name() + ": " + answer);
       }
@@ -414,6 +414,24 @@ public final class TestCluster implements AutoCloseable {
       client.close();
       throw trouble;
     }
+  }
+
+  /** Selects an open table of the default tenant, or logs in to a tenant's table with {@link #passwordOf}. */
+  public static RespValue enter(RespConnection client, String table) throws IOException {
+    int slash = table.indexOf('/');
+    return slash < 0
+        ? client.call("SELECT", table)
+        : client.call("AUTH", table, passwordOf(table.substring(0, slash)));
+  }
+
+  /** The password that tests give to a tenant. */
+  public static String passwordOf(String tenant) {
+    return "password-of-" + tenant;
+  }
+
+  /** The REST path of a table. */
+  public static String path(String table) {
+    return "/tables/" + table.replace("/", "%2F");
   }
 
   /** Looks again and again until it is so. */

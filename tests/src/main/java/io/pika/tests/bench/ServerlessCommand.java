@@ -10,6 +10,7 @@ import io.pika.tests.bench.apps.TableKind;
 import io.pika.tests.bench.run.Activations;
 import io.pika.tests.bench.run.Latencies;
 import io.pika.tests.bench.server.Builds;
+import io.pika.tests.bench.server.Deployment;
 import io.pika.tests.bench.server.ProcessFigures;
 import io.pika.tests.bench.server.Target;
 import io.pika.tests.bench.server.Workplace;
@@ -32,7 +33,8 @@ import picocli.CommandLine.Option;
     "The load goes to a tenant's encrypted database that was suspended and woken, beside a baseline build and Valkey 9.1 with appendfsync always.",
     "The parts set, get and hset use 50 clients with pipelines of 16, set-p1 and get-p1 no pipelining, and set-single one client."}, footer = {
         "", "Examples:", "  ./pika bench serverless",
-        "  ./pika bench serverless --parts wake --wakes 100 --no-baseline",
+        "  ./pika bench serverless --on shared --parts wake --wakes 100 --no-baseline",
+        "  ./pika bench serverless --on standalone --parts idle,set,get --no-baseline",
         "  ./pika bench serverless --parts set-single,set --warm-up 40 --no-baseline --threads"})
 final class ServerlessCommand extends MeasuringCommand {
   private static final int CREATIONS = 5;
@@ -42,6 +44,8 @@ final class ServerlessCommand extends MeasuringCommand {
 
   @Option(names = "--parts", paramLabel = "PART", split = ",", defaultValue = "idle,create,failover,wake,set-single,set-p1,set,get-p1,get,hset,bullmq,bulk,uncached,after-wake", description = "What to measure. Default: ${DEFAULT-VALUE}.") private List<Part> parts = List
       .of();
+
+  @Option(names = "--on", paramLabel = "KIND", defaultValue = "dedicated", description = "dedicated, which is where auto runs a busy tenant; shared; or standalone. Default: ${DEFAULT-VALUE}.") private Deployment deployment = Deployment.DEDICATED;
 
   @Option(names = "--idle", paramLabel = "SECONDS", defaultValue = "10", description = "How long the idle stack is watched. Default: ${DEFAULT-VALUE}.") private int idleSeconds;
 
@@ -85,12 +89,13 @@ final class ServerlessCommand extends MeasuringCommand {
     try (Workplace workplace = Workplace.in(surroundings.root())) {
       progress("starting a serverless cluster");
       List<TenantCluster> clusters = new ArrayList<>();
-      clusters.add(TenantCluster.start("pika", surroundings.root(), workplace));
+      clusters.add(TenantCluster.start("pika", surroundings.root(), deployment, workplace));
       if (!parts.stream().allMatch(Part::isLoad)) {
         lifeCycle(clusters.getFirst());
       }
       if (baselineBuild.isPresent()) {
-        TenantCluster old = TenantCluster.start(DataPath.BASELINE, baselineBuild.get(), workplace);
+        TenantCluster old = TenantCluster.start(DataPath.BASELINE, baselineBuild.get(), Deployment.DEDICATED,
+            workplace);
         clusters.add(old);
         if (parts.contains(Part.WAKE)) {
           results.row("the same wake on the baseline",
@@ -106,6 +111,7 @@ final class ServerlessCommand extends MeasuringCommand {
   }
 
   private void checkOptions() {
+    check(deployment != Deployment.AUTO, "--on must be dedicated, shared or standalone");
     check(idleSeconds >= 1 && idleSeconds <= 3600, "--idle must be from 1 to 3600");
     check(wakes >= 1 && wakes <= 10_000, "--wakes must be from 1 to 10000");
     check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
@@ -126,6 +132,10 @@ final class ServerlessCommand extends MeasuringCommand {
     cluster.settle();
     results.header();
     if (parts.contains(Part.IDLE)) {
+      if (deployment == Deployment.STANDALONE) {
+        results.row("./pika up, after ./pika down", format("%.1f s", cluster.restartSeconds()), "3 s");
+        cluster.settle();
+      }
       idle(cluster.processes());
     }
     if (parts.contains(Part.CREATE)) {
@@ -134,13 +144,15 @@ final class ServerlessCommand extends MeasuringCommand {
       results.row("connect and AUTH, first for the table", percentiles(times.firstAuth()), "");
       results.row("connect and AUTH, later", percentiles(times.laterAuth()), "");
     }
-    if (parts.contains(Part.FAILOVER)) {
+    if (parts.contains(Part.FAILOVER) && deployment != Deployment.STANDALONE) {
       results.row("compute failover", percentiles(activations.failovers(FAILOVERS)), "3,000 ms");
     }
     if (parts.contains(Part.WAKE)) {
       Latencies times = new Latencies(activations.wakes(wakes));
+      int p50 = deployment == Deployment.DEDICATED ? 50 : 10;
+      int p99 = deployment == Deployment.DEDICATED ? 100 : 50;
       results.verdict(new Verdict("wake a 1 MB table, to the first reply", times.toString(),
-          "p50 50 ms, p99 100 ms", times.p50() <= 50 && times.p99() <= 100));
+          format("p50 %d ms, p99 %d ms", p50, p99), times.p50() <= p50 && times.p99() <= p99));
     }
   }
 
@@ -150,9 +162,10 @@ final class ServerlessCommand extends MeasuringCommand {
     ProcessFigures after = stack.figures();
     results.row("idle memory",
         format("%,d MB resident in %d processes", after.rssBytes() >> 20, stack.pids().size()),
-        "2,048 MB");
+        deployment == Deployment.STANDALONE ? "300 MB" : "2,048 MB");
     results.row("idle CPU",
-        format("%.1f %% of a core", 100 * (after.cpuSeconds() - before.cpuSeconds()) / idleSeconds), "15 %");
+        format("%.1f %% of a core", 100 * (after.cpuSeconds() - before.cpuSeconds()) / idleSeconds),
+        deployment == Deployment.STANDALONE ? "2 %" : "8 %");
   }
 
   private void dataPath(List<TenantCluster> clusters, Workplace workplace)

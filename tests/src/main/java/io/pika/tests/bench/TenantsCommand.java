@@ -4,22 +4,29 @@ import static io.pika.tests.bench.AimTable.format;
 import static io.pika.tests.bench.AimTable.percentiles;
 
 import io.pika.testkit.etcd.EtcdCluster;
+import io.pika.testkit.process.AdminApi;
 import io.pika.testkit.s3.MinioServer;
 import io.pika.tests.bench.load.Distribution;
+import io.pika.tests.bench.run.Activations;
+import io.pika.tests.bench.run.AwakeTenants;
 import io.pika.tests.bench.run.Comparison;
 import io.pika.tests.bench.run.NoisyNeighbor;
 import io.pika.tests.bench.run.RunPlan;
 import io.pika.tests.bench.run.Tenants;
 import io.pika.tests.bench.run.Workload;
+import io.pika.tests.bench.server.Deployment;
 import io.pika.tests.bench.server.PikaServers;
 import io.pika.tests.bench.server.ProcessFigures;
 import io.pika.tests.bench.server.Rival;
+import io.pika.tests.bench.server.Target;
 import io.pika.tests.bench.server.Workplace;
+import io.pika.tests.bench.serverless.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -27,17 +34,31 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "tenants", mixinStandardHelpOptions = true, sortOptions = false, description = "Measure isolation between tenants, their idle cost, and the cost of metering.", footer = {
-    "", "Examples:", "  ./pika bench tenants", "  ./pika bench tenants --parts scale --tenants 10000"})
+    "", "Examples:", "  ./pika bench tenants", "  ./pika bench tenants --parts awake --on standalone",
+    "  ./pika bench tenants --parts scale --tenants 10000"})
 final class TenantsCommand extends MeasuringCommand {
   private static final int FEW_TENANTS = 100;
+  /** The longest upload interval of a shared node's tables, and a little more. */
+  private static final Duration UPLOADS_END = Duration.ofSeconds(100);
+  private static final Duration IDLE_WINDOW = Duration.ofSeconds(15);
 
   /** In the order in which they run. */
   enum Part {
-    CONNECTIONS, NOISE, METERING, SCALE
+    AWAKE, CONNECTIONS, NOISE, METERING, SCALE
   }
 
-  @Option(names = "--parts", paramLabel = "PART", split = ",", defaultValue = "connections,noise,metering,scale", description = "What to measure. Default: ${DEFAULT-VALUE}.") private List<Part> parts = List
+  @Option(names = "--parts", paramLabel = "PART", split = ",", defaultValue = "awake,connections,noise,metering,scale", description = "What to measure. Default: ${DEFAULT-VALUE}.") private List<Part> parts = List
       .of();
+
+  @Option(names = "--on", paramLabel = "KIND", defaultValue = "auto", description = "The tenants' compute class: auto, shared or dedicated. Or standalone, except for scale. Default: ${DEFAULT-VALUE}.") private Deployment deployment = Deployment.AUTO;
+
+  @Option(names = "--awake", paramLabel = "N", defaultValue = "300", description = "Tenants that stay awake. Default: ${DEFAULT-VALUE}.") private int awakeCount;
+
+  @Option(names = "--arrivals", paramLabel = "N", defaultValue = "5", description = "How many of them arrive each second. Default: ${DEFAULT-VALUE}.") private int arrivals;
+
+  @Option(names = "--interval", paramLabel = "SECONDS", defaultValue = "2", description = "How often each sends a SET and a GET. Default: ${DEFAULT-VALUE}.") private int intervalSeconds;
+
+  @Option(names = "--duration", paramLabel = "SECONDS", defaultValue = "120", description = "How long they go on after the last has arrived. Default: ${DEFAULT-VALUE}.") private int awakeSeconds;
 
   @Option(names = "--tenants", paramLabel = "N", defaultValue = "100000", description = "Suspended tenants, on etcd and MinIO. Default: ${DEFAULT-VALUE}.") private int tenantCount;
 
@@ -55,6 +76,12 @@ final class TenantsCommand extends MeasuringCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     check(tenantCount >= FEW_TENANTS && tenantCount <= 1_000_000, "--tenants must be from 100 to 1000000");
+    check(awakeCount >= 1 && awakeCount <= 10_000, "--awake must be from 1 to 10000");
+    check(arrivals >= 1 && arrivals <= 1000, "--arrivals must be from 1 to 1000");
+    check(intervalSeconds >= 1 && intervalSeconds <= 240, "--interval must be from 1 to 240");
+    check(awakeSeconds >= intervalSeconds && awakeSeconds <= 3600,
+        "--duration must be from --interval to 3600");
+    check(!parts.contains(Part.SCALE) || deployment != Deployment.STANDALONE, "scale needs a cluster");
     check(connections >= 1 && connections <= 10_000, "--connections must be from 1 to 10000");
     check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
     check(
@@ -66,6 +93,7 @@ final class TenantsCommand extends MeasuringCommand {
     for (Part part : EnumSet.copyOf(parts)) {
       try (Workplace workplace = Workplace.in(surroundings.root())) {
         switch (part) {
+          case AWAKE -> awake(workplace);
           case CONNECTIONS -> idleConnections(serverless(workplace));
           case NOISE -> noise(serverless(workplace));
           case METERING -> metering(workplace);
@@ -78,8 +106,56 @@ final class TenantsCommand extends MeasuringCommand {
 
   private Tenants serverless(Workplace workplace) throws IOException, InterruptedException {
     PikaServers pika = PikaServers.prepare(surroundings.root(), workplace);
-    pika.upServerless(workplace, Map.of());
+    pika.up(deployment, workplace, Map.of());
     return new Tenants(pika, workplace.keep(pika.api()));
+  }
+
+  /** Memory is the growth of all processes, including new ones and garbage. */
+  private void awake(Workplace workplace) throws IOException, InterruptedException {
+    PikaServers pika = PikaServers.prepare(surroundings.root(), workplace);
+    pika.up(deployment, workplace, Map.of());
+    AdminApi api = workplace.keep(pika.api());
+    new Activations(pika, api).settle(Duration.ofMinutes(1));
+    Target before = pika.gateway("");
+    long residentBefore = before.figures().rssBytes();
+    try (AwakeTenants tenants = new AwakeTenants(api, before.port(), Duration.ofSeconds(intervalSeconds))) {
+      tenants.arrive(awakeCount, arrivals);
+      tenants.takeLaterReplies();
+      String cpu = cpuDuring(pika, Duration.ofSeconds(awakeSeconds));
+      long resident = pika.gateway("").figures().rssBytes();
+      tenants.stopSending();
+      results.verdict(new Verdict(format("%,d tenants arrive at %d a second, errors", awakeCount, arrivals),
+          tenants.errors().isEmpty() ? "none" : tenants.errors().toString(), "none",
+          tenants.errors().isEmpty()));
+      results.row("connect to the first reply", percentiles(tenants.firstReplies()), "");
+      results.row("later SETs", percentiles(tenants.takeLaterReplies()), "");
+      results.row("memory",
+          format("%.2f MB each; %,d MB in all", (resident - residentBefore) / 1048576.0 / awakeCount,
+              resident >> 20),
+          "5 MB required, 1 MB");
+      results.row(format("CPU, a SET and a GET each %d s", intervalSeconds), cpu, "");
+      Thread.sleep(UPLOADS_END);
+      results.row(
+          format("CPU, %,d awake and idle", api.get("/serverless").good().at("/tables/active").asInt()),
+          cpuDuring(pika, IDLE_WINDOW), "10 % with 1,000");
+    }
+  }
+
+  private static String cpuDuring(PikaServers pika, Duration window)
+      throws IOException, InterruptedException {
+    Map<Long, Double> before = cpuSeconds(pika);
+    Thread.sleep(window);
+    double seconds = cpuSeconds(pika).entrySet().stream()
+        .mapToDouble(now -> now.getValue() - before.getOrDefault(now.getKey(), 0.0)).sum();
+    return format("%.1f %% of a core", 100 * seconds / window.toSeconds());
+  }
+
+  private static Map<Long, Double> cpuSeconds(PikaServers pika) throws IOException {
+    Map<Long, Double> seconds = new HashMap<>();
+    for (long pid : pika.gateway("").pids()) {
+      seconds.put(pid, ProcessFigures.of(List.of(pid)).cpuSeconds());
+    }
+    return seconds;
   }
 
   private void idleConnections(Tenants tenants) throws IOException, InterruptedException {
@@ -123,7 +199,7 @@ final class TenantsCommand extends MeasuringCommand {
     EtcdCluster etcd = workplace.keep(EtcdCluster.start(etcdDirectory, 1));
     MinioServer minio = workplace.keep(MinioServer.start(workplace.directory("minio")));
     PikaServers pika = PikaServers.prepare(surroundings.root(), workplace);
-    pika.upServerless(workplace, minio.environment(), "--etcd", etcd.endpoints(), "--managers", "1",
+    pika.up(deployment, workplace, minio.environment(), "--etcd", etcd.endpoints(), "--managers", "1",
         "--object-store", minio.createBucket("bench"), "--s3-endpoint", "http://127.0.0.1:" + minio.port());
     Tenants tenants = new Tenants(pika, workplace.keep(pika.api()));
     tenants.create("waking", Map.of());
@@ -132,7 +208,7 @@ final class TenantsCommand extends MeasuringCommand {
     long started = System.nanoTime();
     tenants.addSuspended(FEW_TENANTS, tenantCount);
     results.row(format("create %,d tenants and tables", tenantCount),
-        format("%,.0f s", (System.nanoTime() - started) / 1e9), "");
+        format("%,.0f s", (System.nanoTime() - started) / 1e9), "300 s");
     results.row("S3 requests in 30 s", format("%,d", tenants.objectRequestsDuring(Duration.ofSeconds(30))),
         "0");
     results.row("manager, resident",

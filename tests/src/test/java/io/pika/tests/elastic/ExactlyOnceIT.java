@@ -3,6 +3,7 @@ package io.pika.tests.elastic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pika.core.model.TenantNames;
 import io.pika.testkit.process.ClusterNetwork;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -25,9 +27,9 @@ class ExactlyOnceIT {
   @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(
       () -> ServerlessCluster.prepare(TestCluster.of(0).node("node-1", "data,wal,storage")
           .node("node-2", "wal").node("node-3", "wal").node("gateway-1", "gateway")
-          .node("compute-1", "compute").node("compute-2", "compute")
+          .node("compute-1", "compute").node("compute-2", "compute").node("compute-3", "compute")
           .nodeSetting("upload-interval", "1s").nodeSetting("wake-timeout", "100s")
-          .nodeSetting("request-timeout", "30s").breakableNetwork()).withEncryption());
+          .nodeSetting("request-timeout", "30s").breakableNetwork()).withEncryption().withQuickPromotions());
 
   private enum Fault {
     RELOCATE, KILL, PAUSE, DISCONNECT
@@ -53,6 +55,43 @@ class ExactlyOnceIT {
       }
       ServerlessCluster.await("the gateway reports replays", () -> replays() > 0);
       System.out.println(faults.size() + " faults, " + load.rounds() + " rounds, " + replays() + " replays");
+    }
+  }
+
+  @Test
+  void tenantsNoticeNoPromotionDemotionOrLossOfTheirSharedNode() throws Exception {
+    for (String table : List.of("acme/load", "globex/load")) {
+      cluster.createTenant(TenantNames.tenantOf(table), "shared");
+      cluster.createTable(table, Map.of("slots", 4));
+    }
+    try (ExactLoad moving = new ExactLoad(cluster, "acme/load");
+        ExactLoad neighbour = new ExactLoad(cluster, "globex/load")) {
+      Callable<Member> sharedNode = () -> {
+        moving.awaitProgress();
+        neighbour.awaitProgress();
+        cluster.awaitIdleCompute();
+        return cluster.compute("globex/load").orElseThrow();
+      };
+      for (int round = 0; round < Sizes.of(1, 15); round++) {
+        assertThat(sharedNode.call()).isEqualTo(cluster.compute("acme/load").orElseThrow());
+        cluster.setCompute("acme/load", "auto");
+        cluster.awaitRunsOn("acme/load", "dedicated");
+        assertThat(cluster.view("acme/load").get("promotion").asString()).isEqualTo("load");
+        network.disconnect(cluster.gateway(), sharedNode.call());
+        cluster.setCompute("acme/load", "shared");
+        cluster.awaitRunsOn("acme/load", "shared");
+        network.disconnect(cluster.gateway(), sharedNode.call());
+        cluster.pool().destroy(sharedNode.call());
+        sharedNode.call();
+        // A tenant that was in a script is suspected of the crash. Setting its class again ends that.
+        for (String table : List.of("acme/load", "globex/load")) {
+          cluster.setCompute(table, "shared");
+          cluster.awaitRunsOn(table, "shared");
+        }
+      }
+      sharedNode.call();
+      System.out
+          .println(moving.rounds() + " and " + neighbour.rounds() + " rounds, " + replays() + " replays");
     }
   }
 

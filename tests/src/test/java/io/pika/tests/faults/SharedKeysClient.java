@@ -1,6 +1,7 @@
 package io.pika.tests.faults;
 
 import io.pika.testkit.process.Member;
+import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import io.pika.testkit.wire.RespValue;
 import io.pika.tests.Sizes;
@@ -36,7 +37,7 @@ final class SharedKeysClient implements Runnable {
   public void run() {
     while (!stopped) {
       try (RespConnection client = RespConnection.open("127.0.0.1", node.clientPort(), PATIENCE)) {
-        if (!client.call("SELECT", table).equals(RespValue.OK)
+        if (!TestCluster.enter(client, table).equals(RespValue.OK)
             || (consistency != null && client.call("PKCONSISTENCY", consistency).isError())) {
           throw new IOException("not yet");
         }

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What a new user does with the package: the README, the quick start, rollouts, several managers and foreground servers. */
 @EnabledOnOs(OS.LINUX) // reads /proc
@@ -63,11 +64,12 @@ class PackageIT {
     Walkthrough readme = new Walkthrough("README.md", pika, base);
     readme.runThrough("table suspend");
     assertThat(pika.status().path("processes")).noneMatch(row -> row.has("table"));
+    assertThat(pika.processes()).singleElement().satisfies(this::assertUsesRuntimeAndCache);
+    consoleIsServed();
     readme.runUntil("./pika down");
     assertThat(pika.status().path("processes"))
         .anyMatch(row -> row.path("process").asString().equals("gateway-1"))
-        .anyMatch(row -> row.path("process").asString().startsWith("compute-")
-            && row.path("table").asString("").equals("shop"));
+        .anyMatch(row -> row.path("process").asString().startsWith("compute-"));
     consoleIsServed();
     for (ProcessHandle process : pika.processes()) {
       assertUsesRuntimeAndCache(process);
@@ -211,6 +213,31 @@ class PackageIT {
       assertThat(server.exitValue()).isIn(0, 143);
     }
     assertThat(List.of(ports.client(1), ports.managerRest())).allMatch(PortOwner::isFree);
+  }
+
+  @Test
+  void theImagesDefaultCommandServesTenantsOnly() throws Exception {
+    String line = Files.readAllLines(Launcher.root().resolve("etc/docker/Dockerfile")).getLast();
+    List<String> command = new ArrayList<>(List.of("./pika"));
+    // Tests listen on loopback only.
+    JsonMapper.shared().readTree(line.substring("CMD ".length())).valueStream()
+        .forEach(word -> command.add(word.asString().replace("/data/", "").replace("0.0.0.0", "127.0.0.1")));
+    command.addAll(List.of("--set", "port=" + base));
+    Path log = pika.temporary().resolve("standalone.log");
+    Process server = pika.builder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    servers.add(server);
+    await().atMost(Launcher.PATIENCE)
+        .until(() -> !server.isAlive() || Files.readString(log).contains("standalone server is ready"));
+    assertThat(server.isAlive()).as(Files.readString(log)).isTrue();
+    String created = pika.with("PIKA_DIR=standalone")
+        .succeed("tenant", "create", "acme", "--generate-password").out();
+    String url = created.lines().filter(each -> each.startsWith("redis://")).findFirst().orElseThrow();
+    assertThat(pika.execute(List.of("redis-cli", "-u", url, "incr", "n")).out()).isEqualTo("1\n");
+    assertThat(pika.execute(List.of("redis-cli", "-p", Integer.toString(base), "get", "n")).out())
+        .startsWith("NOAUTH");
+    server.destroy();
+    assertThat(server.waitFor(Launcher.PATIENCE)).isTrue();
+    assertThat(server.exitValue()).isIn(0, 143);
   }
 
   private void write(String name, String text) throws IOException {

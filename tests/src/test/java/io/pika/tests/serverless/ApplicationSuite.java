@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pika.testkit.process.AdminApi;
 import io.pika.testkit.process.FreePort;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
@@ -16,18 +17,25 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.Executable;
+import tools.jackson.databind.JsonNode;
 
 /** Client libraries, job queues and tools against a table. {@link GatewayIT} and {@link ShardedTableIT} run it for each kind of table. */
 public final class ApplicationSuite {
-  private final ServerlessCluster cluster;
+  private final AdminApi api;
+  private final int gatewayPort;
+  private final Runnable awaitIdleCompute;
   private final String table;
   private final String password;
   private final Path logs;
   private final String url;
   private final boolean serverless;
+
+  /** How a test reaches a cluster or a standalone server. Applications connect to the entry port. */
+  public record Server(AdminApi api, int gatewayPort, int entryPort, Runnable awaitIdleCompute) {}
 
   ApplicationSuite(ServerlessCluster cluster, String table, String password, Path logs) {
     this(cluster, cluster.gateway(), table, password, logs);
@@ -35,12 +43,34 @@ public final class ApplicationSuite {
 
   /** @param entry the node that the applications connect to */
   ApplicationSuite(ServerlessCluster cluster, Member entry, String table, String password, Path logs) {
-    this.cluster = cluster;
+    this(new Server(cluster.api(), cluster.gateway().clientPort(), entry.clientPort(),
+        cluster::awaitIdleCompute), table, password, logs);
+  }
+
+  public ApplicationSuite(Server server, String table, String password, Path logs) {
+    this.api = server.api;
+    this.gatewayPort = server.gatewayPort;
+    this.awaitIdleCompute = server.awaitIdleCompute;
     this.table = table;
     this.password = password;
     this.logs = logs;
-    this.url = "redis://" + table + ":" + password + "@127.0.0.1:" + entry.clientPort();
-    this.serverless = cluster.processes().table(table).hasNonNull("serverless");
+    this.url = "redis://" + table + ":" + password + "@127.0.0.1:" + server.entryPort;
+    this.serverless = view().hasNonNull("serverless");
+  }
+
+  private JsonNode view() {
+    return api.get(TestCluster.path(table)).good();
+  }
+
+  private boolean isSuspended() { return view().at("/serverless/state").asString().equals("suspended"); }
+
+  /** An application may wake the table again at once. */
+  private void suspend() {
+    awaitIdleCompute.run();
+    long epoch = view().at("/ranges/0/epoch").asLong();
+    api.post(TestCluster.path(table) + "/suspend", Map.of()).good();
+    ServerlessCluster.await("the table has suspended",
+        () -> isSuspended() || view().at("/ranges/0/epoch").asLong() > epoch);
   }
 
   /** These use transactions or scripts over keys without a common hash tag. */
@@ -52,7 +82,7 @@ public final class ApplicationSuite {
         test("django-redis", this::djangoCachesManyKeys));
   }
 
-  Stream<DynamicTest> tests() {
+  public Stream<DynamicTest> tests() {
     return Stream.concat(frameworks(), clientsAndTools());
   }
 
@@ -73,8 +103,8 @@ public final class ApplicationSuite {
   }
 
   private RespValue call(String command) throws IOException {
-    try (RespConnection client = TestCluster.connect(cluster.gateway(), table, password)) {
-      client.timeout(ServerlessCluster.TIMEOUT);
+    try (RespConnection client = RespConnection.open("127.0.0.1", gatewayPort, ServerlessCluster.TIMEOUT)) {
+      assertThat(client.call("AUTH", table, password)).isEqualTo(RespValue.OK);
       return client.call(command.split(" ", -1));
     }
   }
@@ -93,7 +123,7 @@ public final class ApplicationSuite {
   private void runJobsAcrossASuspend(Application app) throws IOException {
     app.assertSquares(3);
     if (serverless) {
-      cluster.suspendUnderLoad(table);
+      suspend();
     }
     app.assertSquares(4);
   }
@@ -171,12 +201,12 @@ public final class ApplicationSuite {
       app.send("read");
       app.awaitOutput("cached 2\n");
       if (serverless) {
-        cluster.suspend(table);
+        suspend();
         app.awaitOutput("cached 2\ninvalidated null\n");
         assertThat(
             Stream.of(call("MONITOR"), call("CLIENT TRACKING on"), call("CLUSTER SLOTS"), call("ROLE")))
             .noneMatch(RespValue::isError);
-        assertThat(cluster.state(table)).isEqualTo("suspended");
+        assertThat(isSuspended()).isTrue();
         call("SET price 3");
         app.send("read");
         app.awaitOutput("cached 3\n");
@@ -212,7 +242,7 @@ public final class ApplicationSuite {
     String address = "127.0.0.1:" + FreePort.any();
     try (Application exporter = start("prometheus-redis-exporter", "-web.listen-address", address,
         "-redis.addr",
-        "redis://127.0.0.1:" + cluster.gateway().clientPort(), "-redis.user", table, "-redis.password",
+        "redis://127.0.0.1:" + gatewayPort, "-redis.user", table, "-redis.password",
         password)) {
       await().atMost(ServerlessCluster.TIMEOUT).ignoreExceptionsInstanceOf(IOException.class)
           .untilAsserted(() -> {

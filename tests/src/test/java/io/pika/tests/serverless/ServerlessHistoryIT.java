@@ -2,6 +2,7 @@ package io.pika.tests.serverless;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.core.model.TenantNames;
 import io.pika.testkit.process.Member;
 import io.pika.testkit.process.Pause;
 import io.pika.testkit.process.ServerlessCluster;
@@ -32,17 +33,19 @@ class ServerlessHistoryIT {
   private static final int FAULTS = Integer.getInteger("pika.faults",
       Boolean.getBoolean("pika.soak") ? 100 : Sizes.of(4, 100));
   private static final String TABLE = "shop";
+  private static final String MOVING = "acme/shop";
+  private static final String NEIGHBOUR = "globex/shop";
+  private static final int MAX_MOVE_HEAD_START_MS = 2500;
   private static final int MAX_BRIEF_FAULT_MS = 1500;
   private static final int MAX_SUSPEND_HEAD_START_MS = 60;
 
   @RegisterExtension static final ClusterPerClass CLUSTER = new ClusterPerClass(
-      () -> ServerlessFaults.prepareCluster().withEncryption());
+      () -> ServerlessFaults.prepareCluster().withEncryption().withQuickPromotions());
 
   private final ServerlessCluster cluster = CLUSTER.get();
   private final TestCluster processes = cluster.processes();
   private final long seed = Sizes.seed("ServerlessHistoryIT");
   private final Random random = new Random(seed);
-  private final ServerlessFaults faults = new ServerlessFaults(cluster, TABLE, random);
 
   @Test
   void faultsLoseNoWriteAndAllowNoStaleRead() throws Exception {
@@ -55,8 +58,8 @@ class ServerlessHistoryIT {
       assertThat(cluster.isEncrypting()).isTrue();
       for (Fault fault : schedule()) {
         long started = System.nanoTime();
-        run(fault, load);
-        awaitRecovery(entries);
+        run(fault, TABLE, load);
+        awaitRecovery(entries, TABLE);
         load.awaitWork();
         tally.add(fault, (System.nanoTime() - started) / 1e9);
       }
@@ -64,13 +67,53 @@ class ServerlessHistoryIT {
       load.refusals().forEach((error, times) -> System.out.println(times + " x " + error));
     }
     try {
-      // The final reads come from storage and the WAL, not from the node that took the writes.
-      cluster.api().post("/tables/" + TABLE + "/suspend?wait=15", Map.of()).good();
-      awaitRecovery(entries);
-      load.checkHistories("ServerlessHistoryIT, " + FAULTS + " faults, seed " + seed);
+      checkAfterASuspend(entries, TABLE, load, FAULTS + " faults, seed " + seed);
     } finally {
       tally.write(Path.of("target/serverless-faults.md"), load.found());
     }
+  }
+
+  /** Before every other fault one tenant starts to be promoted or demoted, so that the fault races the move. */
+  @Test
+  void tenantsThatShareANodeOrChangeTheirClassLoseNoWrite() throws Exception {
+    for (String table : List.of(MOVING, NEIGHBOUR)) {
+      cluster.createTenant(TenantNames.tenantOf(table), "shared");
+      cluster.createTable(table, Map.of("slots", 4));
+    }
+    List<Member> entries = List.of(cluster.gateway(), processes.node(1));
+    HistoryLoad moving = new HistoryLoad(processes, entries, MOVING, random);
+    HistoryLoad neighbour = new HistoryLoad(processes, List.of(cluster.gateway()), NEIGHBOUR, random);
+    int moves = 0;
+    try (moving; neighbour) {
+      moving.awaitWork();
+      neighbour.awaitWork();
+      assertThat(cluster.compute(MOVING)).isEqualTo(cluster.compute(NEIGHBOUR));
+      int round = 0;
+      for (Fault fault : schedule()) {
+        boolean promoted = round / 2 % 2 == 0;
+        if (round++ % 2 == 0) {
+          cluster.setCompute(MOVING, promoted ? "auto" : "shared");
+          Pause.millis(random.nextInt(MAX_MOVE_HEAD_START_MS));
+          moves++;
+        }
+        boolean onNeighbour = random.nextBoolean();
+        run(fault, onNeighbour ? NEIGHBOUR : MOVING, onNeighbour ? neighbour : moving);
+        awaitRecovery(entries, NEIGHBOUR);
+        awaitRecovery(entries, MOVING);
+        cluster.awaitRunsOn(MOVING, promoted ? "dedicated" : "shared");
+      }
+    }
+    String why = FAULTS + " faults, " + moves + " promotions and demotions, seed " + seed;
+    checkAfterASuspend(entries, MOVING, moving, why);
+    checkAfterASuspend(entries, NEIGHBOUR, neighbour, why);
+  }
+
+  /** The final reads come from storage and the WAL, not from the node that took the writes. */
+  private void checkAfterASuspend(List<Member> entries, String table, HistoryLoad load, String why)
+      throws IOException {
+    cluster.api().post(TestCluster.path(table) + "/suspend?wait=15", Map.of()).good();
+    awaitRecovery(entries, table);
+    load.checkHistories("ServerlessHistoryIT, " + table + ", " + why);
   }
 
   /** Under load a deposed node is stuck behind uncommitted writes. An idle one has only its read lease to stop it. */
@@ -103,8 +146,9 @@ class ServerlessHistoryIT {
   }
 
   /** Most faults stay in place until writes succeed despite them. The others end at a random point of the failover. */
-  private void run(Fault fault, HistoryLoad load) {
-    cluster.awaitState(TABLE, "active");
+  private void run(Fault fault, String table, HistoryLoad load) {
+    cluster.awaitState(table, "active");
+    ServerlessFaults faults = new ServerlessFaults(cluster, table, random);
     Member victim = faults.victim(fault);
     boolean suspend = random.nextBoolean();
     // A table cannot wake without the manager.
@@ -112,7 +156,7 @@ class ServerlessHistoryIT {
     System.out.printf("%s %s of %s, suspend: %s, brief: %s%n", Instant.now(), fault, victim.name(), suspend,
         brief);
     if (suspend) {
-      cluster.api().post("/tables/" + TABLE + "/suspend", Map.of()).good();
+      cluster.api().post(TestCluster.path(table) + "/suspend", Map.of()).good();
       Pause.millis(random.nextInt(MAX_SUSPEND_HEAD_START_MS));
     }
     Runnable repair = faults.inject(fault, victim);
@@ -123,10 +167,10 @@ class ServerlessHistoryIT {
     repair.run();
   }
 
-  private void awaitRecovery(List<Member> entries) throws IOException {
+  private void awaitRecovery(List<Member> entries, String table) throws IOException {
     cluster.awaitHealthyWal();
     for (Member entry : entries) {
-      try (RespConnection client = TestCluster.connect(entry, TABLE, "")) {
+      try (RespConnection client = TestCluster.connect(entry, table, "")) {
         Replies.awaitSuccess(client, "SET", "probe", entry.name());
       }
     }

@@ -16,11 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the clients of tenant acme can do through the gateway, and that none of it reaches the tenant next to it. */
 class TenantAccessIT {
@@ -35,14 +41,30 @@ class TenantAccessIT {
 
   private final SoftAssertions matrix = new SoftAssertions();
 
-  @BeforeAll
-  static void createTenants() {
-    CLUSTER.createTenant(OTHER);
-    CLUSTER.createTenant("acme");
+  /** Where the two tenants run. */
+  enum Placement {
+    DEDICATED, SHARED,
+    /** Acme moves between its neighbour's shared node and a dedicated one. */
+    MOVING
+  }
+
+  private static void createTenants(Placement placement) {
+    for (String tenant : List.of(OTHER, "acme")) {
+      CLUSTER.get().createTenant(tenant, placement == Placement.DEDICATED ? "dedicated" : "shared");
+    }
+  }
+
+  @AfterEach
+  void deleteTenants() {
+    for (String path : List.of("/tenants/" + OTHER, "/tenants/acme")) {
+      ServerlessCluster.await(path + " is deleted",
+          () -> CLUSTER.get().api().delete(path + "?force=true").status() == 404);
+    }
   }
 
   @Test
   void aJobQueueRunsOnADatabaseThatDidNotExist(@TempDir Path logs) throws IOException {
+    createTenants(Placement.SHARED);
     RespConnection client = CLUSTER.connect("acme");
     ApplicationSuite.runBullMq(
         "redis://acme:" + TenantCluster.password("acme") + "@127.0.0.1:" + client.port() + "/3", logs);
@@ -51,8 +73,10 @@ class TenantAccessIT {
     assertThat(call(client, "FLUSHALL", "SELECT 3", "DBSIZE").number()).isZero();
   }
 
-  @Test
-  void noCommandReadsChangesOrRevealsAnotherTenant() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void noCommandReadsChangesOrRevealsAnotherTenant(Placement placement) throws Exception {
+    createTenants(placement);
     RespConnection monitor = CLUSTER.connect("acme");
     RespConnection listener = CLUSTER.connect("acme");
     RespConnection client = CLUSTER.connect("acme");
@@ -64,6 +88,33 @@ class TenantAccessIT {
     assertThat(readUntil(monitor, "end-of-setup") + readUntil(listener, "end-of-setup"))
         .doesNotContain(OTHER);
 
+    call(client, "GET wakes");
+    ServerlessCluster cluster = CLUSTER.get();
+    assertThat(cluster.compute("acme/db0").equals(cluster.compute(OTHER + "/db0")))
+        .isEqualTo(placement != Placement.DEDICATED);
+    try (ExecutorService mover = Executors.newVirtualThreadPerTaskExecutor()) {
+      AtomicBoolean done = new AtomicBoolean(placement != Placement.MOVING);
+      Future<?> moves = mover.submit(() -> {
+        while (!done.get()) {
+          for (String compute : List.of("dedicated", "shared")) {
+            cluster.setCompute("acme/db0", compute);
+            cluster.awaitRunsOn("acme/db0", compute);
+          }
+        }
+      });
+      try {
+        runMatrix(client, other);
+      } finally {
+        done.set(true);
+      }
+      moves.get();
+    }
+    matrix.assertAll();
+    assertThat(other.state()).isEqualTo(before);
+    other.assertUndisturbed();
+  }
+
+  private void runMatrix(RespConnection client, Neighbour other) throws IOException {
     for (String line : CommandMatrix.lines()) {
       for (String wildcard : line.contains("?") ? List.of("*", "everything") : List.of("")) {
         matrix.assertThat(probe(client, line, wildcard)).as(line).doesNotContain(other.decoys.keySet());
@@ -82,9 +133,6 @@ class TenantAccessIT {
       }
     }
     assertSameReply(client, "auth ? " + TenantCluster.password("acme"), OTHER, "nobody");
-    matrix.assertAll();
-    assertThat(other.state()).isEqualTo(before);
-    other.assertUndisturbed();
   }
 
   private void assertSameReply(RespConnection client, String line, String real, String decoy)

@@ -51,7 +51,7 @@ final class TenantCluster implements AfterEachCallback, AfterAllCallback {
   }
 
   static String password(String tenant) {
-    return "password-of-" + tenant;
+    return TestCluster.passwordOf(tenant);
   }
 
   void createTenant(String name) {

@@ -166,14 +166,19 @@ public final class Activations {
     }
   }
 
-  /** Suspends all the active tables of one compute node, and waits until the pool has replaced it. */
+  /** Suspends all the active tables of one compute node. Waits until the pool has replaced it, unless it is shared. */
   public void suspend(String... tables) throws IOException, InterruptedException {
     ProcessHandle compute = compute(tables[0]);
+    boolean shared = view(tables[0]).path("runsOn").asString("").equals("shared");
     for (String table : tables) {
       api.post(path(table) + "/suspend?wait=15", Map.of()).good();
     }
-    await("the released compute node has exited", () -> !compute.isAlive());
-    settle();
+    if (shared) {
+      Quiet.await(pika.gateway(""), MAX_SETTLING, 1);
+    } else {
+      await("the released compute node has exited", () -> !compute.isAlive());
+      settle();
+    }
   }
 
   private ProcessHandle compute(String table) throws IOException {

@@ -47,6 +47,7 @@ public final class PikaServers implements AutoCloseable {
   private final Path root;
   private final Path dir;
   private final Ports ports;
+  private boolean standalone;
 
   private PikaServers(Path root, Path dir, Ports ports) {
     this.root = root;
@@ -86,20 +87,42 @@ public final class PikaServers implements AutoCloseable {
         Integer.toString(ports.base()));
   }
 
-  /** Starts the serverless roles, and fails unless the cluster encrypts its data. */
+  /** Starts the serverless roles with dedicated compute. */
   public void upServerless(Workplace workplace, Map<String, String> environment, String... options)
       throws IOException, InterruptedException {
+    up(Deployment.DEDICATED, workplace, environment, options);
+  }
+
+  /** Fails unless the data is encrypted. */
+  public void up(Deployment deployment, Workplace workplace, Map<String, String> environment,
+      String... options)
+      throws IOException, InterruptedException {
+    standalone = deployment == Deployment.STANDALONE;
     // The launcher knows how to stop a pool that the manager keeps refilling.
     workplace.keep(() -> launcher("down", "--dir", dir.toString()));
     launcher(environment, Stream.concat(
-        Stream.of("up", "--serverless", "--dir", dir.toString(), "--base-port",
+        Stream.of("up", standalone ? "--standalone" : "--serverless", "--dir", dir.toString(), "--base-port",
             Integer.toString(ports.base())),
         Stream.of(options)).toArray(String[]::new));
     try (AdminApi api = api()) {
       if (!api.get("/encryption").good().get("enabled").asBoolean()) {
         throw new IOException("the cluster of " + root + " does not encrypt its data");
       }
+      // A released build has no compute classes, and is dedicated.
+      if (!standalone && api.get("/tenants/default").good().has("compute")) {
+        api.put("/tenants/default", Map.of("compute", deployment.toString())).good();
+      }
     }
+  }
+
+  public boolean isStandalone() { return standalone; }
+
+  /** Stops a standalone server, and returns the seconds that {@code ./pika up} then takes. */
+  public double restartSeconds() throws IOException, InterruptedException {
+    launcher("down", "--dir", dir.toString());
+    long started = System.nanoTime();
+    launcher("up", "--dir", dir.toString());
+    return (System.nanoTime() - started) / 1e9;
   }
 
   /** The load goes to a table through the gateway; every process that runs now is counted. */
@@ -118,7 +141,8 @@ public final class PikaServers implements AutoCloseable {
 
   /** @param member as {@code ./pika status} names it */
   public ProcessHandle process(String member) throws IOException {
-    return running(member).orElseThrow(() -> new IOException(member + " does not run"));
+    return running(standalone ? "standalone" : member)
+        .orElseThrow(() -> new IOException(member + " does not run"));
   }
 
   /** Ends a node in good order; its data stays. */
@@ -174,7 +198,7 @@ public final class PikaServers implements AutoCloseable {
 
   /** The sum of these series, with their labels, over the three nodes of the serverless stack. */
   public long total(String... series) {
-    return IntStream.rangeClosed(1, 3).mapToObj(this::metrics)
+    return (standalone ? IntStream.of(0) : IntStream.rangeClosed(1, 3)).mapToObj(this::metrics)
         .flatMapToLong(page -> Stream.of(series).mapToLong(each -> metric(page, each))).sum();
   }
 

@@ -7,6 +7,7 @@ import io.pika.tests.bench.apps.Side;
 import io.pika.tests.bench.load.Extent;
 import io.pika.tests.bench.load.SequentialDraw;
 import io.pika.tests.bench.run.Activations;
+import io.pika.tests.bench.server.Deployment;
 import io.pika.tests.bench.server.PikaServers;
 import io.pika.tests.bench.server.Target;
 import io.pika.tests.bench.server.Workplace;
@@ -57,10 +58,10 @@ public final class TenantCluster {
   }
 
   /** Returns when the pool is full. The workplace stops it. */
-  public static TenantCluster start(String name, Path checkout, Workplace workplace)
+  public static TenantCluster start(String name, Path checkout, Deployment deployment, Workplace workplace)
       throws IOException, InterruptedException {
     PikaServers pika = PikaServers.prepare(checkout, workplace);
-    pika.upServerless(workplace, Map.of());
+    pika.up(deployment, workplace, Map.of());
     TenantCluster cluster = new TenantCluster(name, pika, workplace.keep(pika.api()));
     cluster.settle();
     return cluster;
@@ -72,6 +73,10 @@ public final class TenantCluster {
 
   public Activations activations() {
     return activations;
+  }
+
+  public double restartSeconds() throws IOException, InterruptedException {
+    return pika.restartSeconds();
   }
 
   /** The processes that run now. */
@@ -148,6 +153,9 @@ public final class TenantCluster {
 
   /** What each process does for an active database, by process id. The manager and the pool are left out. */
   Map<Long, String> roles(Database database) throws IOException {
+    if (pika.isStandalone()) {
+      return Map.of(pika.process("standalone").pid(), "standalone");
+    }
     JsonNode table = activations.view(database.table());
     int leader = api.get("/serverless").good().get("walGroups").valueStream()
         .filter(group -> group.get("id").asInt() == table.get("walGroup").asInt()).findFirst().orElseThrow()
