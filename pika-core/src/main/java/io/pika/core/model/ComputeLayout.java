@@ -74,6 +74,9 @@ public record ComputeLayout(List<Reader> readers, List<Integer> pending, @Nullab
 
   /** The nodes of all roles, writers first. */
   public List<Integer> nodes(List<SlotRange> writers) {
+    if (readers.isEmpty() && handover == null && departing.isEmpty()) {
+      return SlotRange.leaders(writers);
+    }
     return Stream.of(SlotRange.leaders(writers), followers(), SlotRange.leaders(departing))
         .flatMap(List::stream).toList();
   }

@@ -34,6 +34,9 @@ import org.slf4j.event.Level;
 final class Assignment implements TableRole {
   private static final Logger LOG = LoggerFactory.getLogger(Assignment.class);
   static final Duration TICK = Duration.ofMillis(200);
+  /** A shared node can have thousands of idle tables, so these are checked less often. */
+  private static final long RESTING_AFTER_MS = 10_000;
+  private static final int TICKS_PER_CHECK_AT_REST = 5;
   /** Clients hear of an outage only if it outlasts a raft election or a storage takeover. */
   private static final Duration OUTAGE_GRACE = Duration.ofSeconds(10);
   private static final Duration BROKEN_RETRY = Duration.ofSeconds(1);
@@ -93,6 +96,7 @@ final class Assignment implements TableRole {
 
   /** The id of the last handover for which the hot set was saved. */
   private long preparedHandover = -1;
+  private long ticksAtRest;
   private long pinRefreshedNanos = System.nanoTime();
 
   private record Attached(AttachedTable table, CommitQueue commits, WalShipper shipper,
@@ -368,6 +372,9 @@ final class Assignment implements TableRole {
 
   @Override
   public boolean tick() {
+    if (idle.idleMs() > RESTING_AFTER_MS && ++ticksAtRest % TICKS_PER_CHECK_AT_REST != 0) {
+      return false;
+    }
     Attached open = Objects.requireNonNull(attached);
     Serverless state = current;
     if (state == null || !isSettled(state) || failure() != null) {

@@ -41,6 +41,8 @@ final class TableScheduler implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TableScheduler.class);
   private static final long BUSY_POLL_MS = 250;
   private static final long IDLE_POLL_MS = 3000;
+  /** How long an active table of a shared node is left out of the polls while it has no work. */
+  private static final long SHARED_REST_MS = 10_000;
   private static final int UPLOAD_THREADS = 4;
   private static final int FOLD_THREADS = 2;
   private static final int MERGE_THREADS = 3;
@@ -198,7 +200,7 @@ final class TableScheduler implements AutoCloseable {
       if (!probe.passedOnce() && !probe.refusesWrites()) {
         return BUSY_POLL_MS;
       }
-      boolean busy = false;
+      boolean busy = pace.hasShared();
       for (PollSet.Due due : group.tables.due(System.currentTimeMillis())) {
         busy |= visit(group, due);
       }
@@ -241,6 +243,10 @@ final class TableScheduler implements AutoCloseable {
     }
     if (mayPark && worker.isIdle(table)) {
       group.tables.park(due, worker.nextCollectionMs(serverless(table).retentionMs()));
+    }
+    // New WAL records and changes of the table end this rest early.
+    if (active && table.state() == TableState.READY && pace.isShared(table.id()) && worker.isIdle(table)) {
+      group.tables.park(due, System.currentTimeMillis() + SHARED_REST_MS);
     }
     return active || worker.isBusy();
   }

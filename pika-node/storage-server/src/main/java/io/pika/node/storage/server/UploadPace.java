@@ -29,8 +29,16 @@ final class UploadPace {
     shared.remove(table);
   }
 
+  boolean isShared(int table) {
+    return shared.contains(table);
+  }
+
+  boolean hasShared() {
+    return !shared.isEmpty();
+  }
+
   Duration intervalOf(int table) {
-    if (!shared.contains(table)) {
+    if (!isShared(table)) {
       return interval;
     }
     Duration stretched = interval.multipliedBy(shared.size()).dividedBy(SHARED_UPLOADS_PER_INTERVAL);

@@ -42,10 +42,15 @@ final class RaftSettings {
 
   private RaftSettings() {}
 
-  static RaftProperties of(Path directory) {
+  /** A group with a single founder elects it sooner after a start, because it usually has no rival. */
+  static RaftProperties of(Path directory, int founders) {
     RaftProperties properties = new RaftProperties();
     for (String[] setting : SETTINGS) {
       properties.set("raft.server." + setting[0], setting[1]);
+    }
+    if (founders == 1) {
+      properties.set(RaftServerConfigKeys.Rpc.FIRST_ELECTION_TIMEOUT_MIN_KEY, "50ms");
+      properties.set(RaftServerConfigKeys.Rpc.FIRST_ELECTION_TIMEOUT_MAX_KEY, "100ms");
     }
     properties.set(RaftServerConfigKeys.LeaderElection.LEADER_STEP_DOWN_WAIT_TIME_KEY, "1s");
     // Members are added one at a time, but Ratis counts the step from one to two as a majority.

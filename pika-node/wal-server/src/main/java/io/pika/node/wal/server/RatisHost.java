@@ -73,7 +73,7 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
     machine.reinitialize();
     // A configuration in the log overrides this one. Without any, a member waits until a leader adds it.
     List<MemberId> initial = id.isFounder() ? founders.stream().map(MemberId::founder).toList() : List.of();
-    server = rpc.serverBuilder(RaftSettings.of(directory.path()))
+    server = rpc.serverBuilder(RaftSettings.of(directory.path(), founders.size()))
         .setServerId(RaftPeerId.valueOf(id.toString()))
         .setGroup(RaftGroup.valueOf(group, peers(initial))).setStateMachine(machine)
         .setOption(
