@@ -7,6 +7,8 @@ import io.pika.manager.plan.serverless.LayoutPlanner;
 import io.pika.manager.plan.serverless.LayoutTimers;
 import io.pika.manager.plan.serverless.LayoutTimers.Attempt;
 import io.pika.manager.plan.serverless.NodeStatus;
+import io.pika.manager.plan.serverless.UnsettledTables;
+import io.pika.manager.state.Change;
 import io.pika.manager.state.StateView;
 import io.pika.manager.state.request.LayoutStep;
 import io.pika.manager.state.request.Request;
@@ -28,6 +30,7 @@ public final class LayoutControl {
 
   private final StateView state;
   private final IntFunction<NodeStatus> statuses;
+  private final UnsettledTables unsettled;
   private final LayoutTimers timers = new LayoutTimers();
   private final Map<Integer, String> errors = new ConcurrentHashMap<>();
   private final AtomicLong completed = new AtomicLong();
@@ -37,6 +40,11 @@ public final class LayoutControl {
   LayoutControl(StateView state, IntFunction<NodeStatus> statuses) {
     this.state = state;
     this.statuses = statuses;
+    this.unsettled = new UnsettledTables(state, statuses);
+  }
+
+  void beforeApplying(Change change) {
+    unsettled.beforeApplying(change);
   }
 
   /** By table: why a reader or handover that it needs cannot start. */
@@ -64,7 +72,7 @@ public final class LayoutControl {
 
   List<Request> plan(LayoutPlanner.Supply supply, long nowMs) {
     timers.advanceTo(nowMs);
-    latest = new LayoutPlanner(state, statuses, timers, supply).plan();
+    latest = new LayoutPlanner(state, statuses, timers, supply).plan(unsettled.find());
     return latest.steps();
   }
 

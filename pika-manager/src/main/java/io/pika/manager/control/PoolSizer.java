@@ -135,10 +135,7 @@ final class PoolSizer {
             target.getOrDefault(revision.name(), 0))).toList());
   }
 
-  private boolean isAnyWaking() {
-    return state.serverless().assigned().stream()
-        .anyMatch(table -> table.asServerless().phase() == Phase.WAKING);
-  }
+  private boolean isAnyWaking() { return state.serverless().countByPhase().containsKey(Phase.WAKING); }
 
   /** A wake takes any revision. While processes fail to start, it asks every pool. */
   private Map<String, Integer> demand(SortedMap<String, Integer> awaited) {

@@ -258,6 +258,7 @@ public final class ServerlessControl {
   }
 
   void beforeApplying(Change change) {
+    layouts.beforeApplying(change);
     if (change instanceof Change.TablePut put && put.table().isServerless()) {
       TableRecord before = state.table(put.table().id());
       if (before != null) {

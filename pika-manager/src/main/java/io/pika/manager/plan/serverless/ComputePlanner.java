@@ -111,7 +111,8 @@ public final class ComputePlanner {
       List<TableRecord> stuck = tables.stream()
           .filter(table -> isStuck(table, id, phaseAgeMs)).toList();
       boolean leaving = evacuations.isForced(node, wallClockMs);
-      boolean lost = isLost(status, timeoutMs * timeouts(node, tables, pool));
+      boolean lost = status.contact() != NodeStatus.Contact.CURRENT
+          && isLost(status, timeoutMs * timeouts(node, tables, pool));
       boolean remove = (leaving && tables.stream().allMatch(ComputePlanner::isWaking)) || lost
           || (!tables.isEmpty() && status.hasFailedDisk() && hasWorkingDisk(pool.spares()))
           || (!node.isShared()

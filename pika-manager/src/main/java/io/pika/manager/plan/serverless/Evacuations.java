@@ -10,14 +10,12 @@ import io.pika.manager.state.job.JobStatus;
 import io.pika.manager.state.table.TableRecord;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
-/** Finds why a table has to leave a compute node. An instance serves one planning pass. */
+/** Finds why a table has to leave a compute node. */
 final class Evacuations {
   /** Leaves a minute to suspend the tables that could not move, so that a drain ends within ten. */
   private static final long DRAIN_TIMEOUT_MS = Duration.ofMinutes(9).toMillis();
@@ -31,8 +29,6 @@ final class Evacuations {
 
   private final StateView state;
   private final IntFunction<NodeStatus> statuses;
-  /** By id; empty for a node that has to be emptied. */
-  private final Map<Integer, Optional<NodeRecord>> soundNodes = new HashMap<>();
 
   Evacuations(StateView state, IntFunction<NodeStatus> statuses) {
     this.state = state;
@@ -72,16 +68,6 @@ final class Evacuations {
     return ComputeClasses.mayShare(state, table)
         ? "it is busy, and moves to dedicated compute"
         : "it moves to dedicated compute";
-  }
-
-  /** Whether a table with one writer and no other role has no reason to leave it. Cheap, because a shared node has thousands. */
-  boolean stays(TableRecord table) {
-    NodeRecord node = soundNodes
-        .computeIfAbsent(table.computeNode(), id -> Optional.ofNullable(state.node(id))
-            .filter(each -> each.stays() && !statuses.apply(id).heartbeat().getStopping()))
-        .orElse(null);
-    return node != null && node.isShared() == ComputeClasses.wantsShared(state, table)
-        && Revisions.fits(state, table, node);
   }
 
   /** Whether the node gives up its tables without waiting for successors. The job's start is durable, so a new manager keeps the deadline. */

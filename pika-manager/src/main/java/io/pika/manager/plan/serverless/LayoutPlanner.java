@@ -1,10 +1,8 @@
 package io.pika.manager.plan.serverless;
 
-import io.pika.core.model.ComputeLayout;
 import io.pika.core.model.ComputeLayout.Reader;
 import io.pika.core.model.ComputeSize;
 import io.pika.core.model.Handover;
-import io.pika.core.model.Serverless.Phase;
 import io.pika.core.model.SlotRange;
 import io.pika.manager.plan.serverless.Evacuations.Cause;
 import io.pika.manager.plan.serverless.Evacuations.Evacuation;
@@ -87,9 +85,8 @@ public final class LayoutPlanner {
     this.supply = supply;
   }
 
-  public Outcome plan() {
-    List<TableRecord> active = state.serverless().assigned().stream()
-        .filter(table -> table.asServerless().phase() == Phase.ACTIVE && !isSettled(table)).toList();
+  /** Takes the {@link UnsettledTables}. */
+  public Outcome plan(List<TableRecord> active) {
     active.stream().filter(table -> table.layout().followers().size() > table.layout().readyReaders().size())
         .forEach(table -> warming.add(table.id()));
     for (TableRecord table : active) {
@@ -104,12 +101,6 @@ public final class LayoutPlanner {
     }
     active.forEach(this::planReaders);
     return new Outcome(steps, allocator.missing(), waiting);
-  }
-
-  private boolean isSettled(TableRecord table) {
-    return table.ranges().size() == 1 && !ComputeClasses.scales(table)
-        && table.layout().equals(ComputeLayout.EMPTY)
-        && evacuations.stays(table);
   }
 
   private void expire(TableRecord table) {

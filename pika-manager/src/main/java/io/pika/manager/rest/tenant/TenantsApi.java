@@ -1,5 +1,6 @@
 package io.pika.manager.rest.tenant;
 
+import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenant;
 import io.pika.core.net.Cidr;
@@ -96,8 +97,8 @@ public final class TenantsApi {
     String hash = generated != null ? generated.hash() : password == null ? "" : passwords.hash(password);
     StateChanges.decide(call,
         new Request.CreateTenant(new Tenant(0, name, hash, limits, allowList), 0, compute));
-    // Without a password no client can log in yet, and bulk creation need not wait for the nodes.
-    if (!hash.isEmpty()) {
+    // A gateway catches up before it refuses a login, unless it runs an earlier release.
+    if (!hash.isEmpty() && call.term().state().config().featureLevel() < FeatureLevel.SAFEGUARDS) {
       awaitNodes(call);
     }
     answer(call, 201, Lookup.tenant(call, name), generated);
