@@ -60,7 +60,9 @@ final class TenantsCommand extends MeasuringCommand {
 
   @Option(names = "--duration", paramLabel = "SECONDS", defaultValue = "120", description = "How long they go on after the last has arrived. Default: ${DEFAULT-VALUE}.") private int awakeSeconds;
 
-  @Option(names = "--tenants", paramLabel = "N", defaultValue = "100000", description = "Suspended tenants, on etcd and MinIO. Default: ${DEFAULT-VALUE}.") private int tenantCount;
+  @Option(names = "--tenants", paramLabel = "N", defaultValue = "100000", description = "Unused tenants, on etcd and MinIO. Default: ${DEFAULT-VALUE}.") private int tenantCount;
+
+  @Option(names = "--tables", paramLabel = "N", defaultValue = "1000", description = "How many of them get a suspended table. Default: ${DEFAULT-VALUE}.") private int tableCount;
 
   @Option(names = "--connections", paramLabel = "N", defaultValue = "10000", description = "Idle connections. Default: ${DEFAULT-VALUE}.") private int connections;
 
@@ -82,6 +84,7 @@ final class TenantsCommand extends MeasuringCommand {
     check(awakeSeconds >= intervalSeconds && awakeSeconds <= 3600,
         "--duration must be from --interval to 3600");
     check(!parts.contains(Part.SCALE) || deployment != Deployment.STANDALONE, "scale needs a cluster");
+    check(tableCount >= 0, "--tables must not be negative");
     check(connections >= 1 && connections <= 10_000, "--connections must be from 1 to 10000");
     check(rounds >= 1 && rounds <= 1000, "--rounds must be from 1 to 1000");
     check(
@@ -199,16 +202,23 @@ final class TenantsCommand extends MeasuringCommand {
     EtcdCluster etcd = workplace.keep(EtcdCluster.start(etcdDirectory, 1));
     MinioServer minio = workplace.keep(MinioServer.start(workplace.directory("minio")));
     PikaServers pika = PikaServers.prepare(surroundings.root(), workplace);
-    pika.up(deployment, workplace, minio.environment(), "--etcd", etcd.endpoints(), "--managers", "1",
+    // The metadata budget of the default heap ends at 60,000 tenants.
+    Map<String, String> environment = new HashMap<>(minio.environment());
+    environment.put("_JAVA_OPTIONS", "-Xmx640m");
+    pika.up(deployment, workplace, environment, "--etcd", etcd.endpoints(), "--managers", "1",
         "--object-store", minio.createBucket("bench"), "--s3-endpoint", "http://127.0.0.1:" + minio.port());
     Tenants tenants = new Tenants(pika, workplace.keep(pika.api()));
     tenants.create("waking", Map.of());
-    tenants.addSuspended(0, FEW_TENANTS);
+    tenants.addUnused(0, FEW_TENANTS);
     results.row("wake among 100 tenants", percentiles(tenants.wakes("waking", rounds)), "");
     long started = System.nanoTime();
-    tenants.addSuspended(FEW_TENANTS, tenantCount);
-    results.row(format("create %,d tenants and tables", tenantCount),
+    tenants.addUnused(FEW_TENANTS, tenantCount);
+    results.row(format("create %,d tenants", tenantCount),
         format("%,.0f s", (System.nanoTime() - started) / 1e9), "300 s");
+    started = System.nanoTime();
+    tenants.addTables(Math.min(tableCount, tenantCount));
+    results.row(format("create %,d tables", Math.min(tableCount, tenantCount)),
+        format("%,.0f s", (System.nanoTime() - started) / 1e9), "");
     results.row("S3 requests in 30 s", format("%,d", tenants.objectRequestsDuring(Duration.ofSeconds(30))),
         "0");
     results.row("manager, resident",

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,13 +48,20 @@ public final class Tenants {
     activations.settle();
   }
 
-  /** Adds tenants with one empty, suspended table each. They have no passwords, whose hashes would take hours. */
-  public void addSuspended(int from, int to) throws IOException, InterruptedException {
+  /** Adds tenants with generated passwords. Their databases do not exist yet. */
+  public void addUnused(int from, int to) {
+    postEach("/tenants", from, to, name -> Map.of("name", name, "generatePassword", true));
+  }
+
+  private void postEach(String path, int from, int to, Function<String, Map<String, ?>> body) {
     IntStream.range(from, to).mapToObj(number -> "idle-" + number)
-        .gather(Gatherers.mapConcurrent(CONCURRENT_REQUESTS, name -> {
-          api.post("/tenants", Map.of("name", name)).good();
-          return api.post("/tables", Map.of("name", name + "/data", "serverless", true));
-        })).forEach(AdminApi.Answer::good);
+        .gather(Gatherers.mapConcurrent(CONCURRENT_REQUESTS, name -> api.post(path, body.apply(name))))
+        .forEach(AdminApi.Answer::good);
+  }
+
+  /** Gives each of the first tenants an empty, suspended table, and waits until the cluster is idle. */
+  public void addTables(int count) throws IOException, InterruptedException {
+    postEach("/tables", 0, count, name -> Map.of("name", name + "/data", "serverless", true));
     long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
     while (api.get("/cluster").good().get("runningJobs").asInt() > 0
         || objectRequestsDuring(Duration.ofSeconds(2)) > 0) {
