@@ -136,9 +136,10 @@ class RoutesPageTest {
         needed.add(value(parameter.type()));
       }
     }
-    // --suspend-after and --retention exclude the options of classic tables.
+    // --suspend-after, --retention and --compute exclude the options of classic tables.
     further.add(further.stream()
-        .filter(option -> !option.contains("--suspend-after") && !option.contains("--retention"))
+        .filter(option -> !option.contains("--suspend-after") && !option.contains("--retention")
+            && !option.contains("--compute"))
         .flatMap(List::stream)
         .toList());
     return further.stream().map(more -> {

@@ -47,6 +47,8 @@ final class ManagerSettingsTest {
         Map.entry("grafana-url", ""), Map.entry("pool-size", "2"), Map.entry("max-pool-size", "0"),
         Map.entry("autoscale-window", "5m"),
         Map.entry("max-compute-nodes", "16"),
+        Map.entry("default-compute", "auto"), Map.entry("shared-node-tenants", "1000"),
+        Map.entry("promote-units", "1"), Map.entry("promote-after", "30s"), Map.entry("demote-after", "10m"),
         Map.entry("wal-groups", "2"), Map.entry("wal-mode", "raft"), Map.entry("compute-timeout", "1500ms"),
         Map.entry("usage-interval", "10s"), Map.entry("usage-retention", "35d"),
         Map.entry("baseline-request-units", "100"), Map.entry("price-million-request-units", "0.20"),

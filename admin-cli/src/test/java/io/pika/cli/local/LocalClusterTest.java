@@ -80,7 +80,7 @@ class LocalClusterTest {
   void descriptionOfANewerVersionIsRefused() throws Exception {
     prepare();
     Files.writeString(dir.root().resolve("cluster.json"),
-        "{\"formatVersion\": 4, \"nodes\": 3, \"basePort\": 9220}");
+        "{\"formatVersion\": 5, \"nodes\": 3, \"basePort\": 9220}");
     assertThatThrownBy(dir::description).hasMessageContaining("newer version");
     Files.writeString(dir.root().resolve("cluster.json"), "{");
     assertThatThrownBy(dir::description).hasMessageContaining("is damaged");
@@ -267,5 +267,14 @@ class LocalClusterTest {
     assertThat(follower.next()).containsExactly("three");
     Files.writeString(log, "new\n");
     assertThat(follower.next()).containsExactly("new");
+  }
+
+  @Test
+  void descriptionOfAStandaloneServerIsRead() throws Exception {
+    prepare();
+    Files.writeString(dir.root().resolve("cluster.json"),
+        """
+            {"formatVersion": 4, "nodes": 0, "basePort": 9220, "serverless": {"objectStore": "objects", "s3Endpoint": "", "pool": 2}}""");
+    assertThat(dir.description()).contains(ClusterDir.Description.standalone(9220, ServerlessSetup.DEFAULT));
   }
 }

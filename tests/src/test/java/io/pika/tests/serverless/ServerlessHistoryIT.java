@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Clients record what they see while every role is killed, paused and partitioned, and suspends race their writes. The histories must show
@@ -82,7 +83,7 @@ class ServerlessHistoryIT {
     }
     List<Member> entries = List.of(cluster.gateway(), processes.node(1));
     HistoryLoad moving = new HistoryLoad(processes, entries, MOVING, random);
-    HistoryLoad neighbour = new HistoryLoad(processes, List.of(cluster.gateway()), NEIGHBOUR, random);
+    HistoryLoad neighbour = new HistoryLoad(processes, entries, NEIGHBOUR, random);
     int moves = 0;
     try (moving; neighbour) {
       moving.awaitWork();
@@ -98,14 +99,27 @@ class ServerlessHistoryIT {
         }
         boolean onNeighbour = random.nextBoolean();
         run(fault, onNeighbour ? NEIGHBOUR : MOVING, onNeighbour ? neighbour : moving);
+        awaitPlacement(NEIGHBOUR, "shared");
+        awaitPlacement(MOVING, promoted ? "auto" : "shared");
         awaitRecovery(entries, NEIGHBOUR);
         awaitRecovery(entries, MOVING);
-        cluster.awaitRunsOn(MOVING, promoted ? "dedicated" : "shared");
       }
     }
     String why = FAULTS + " faults, " + moves + " promotions and demotions, seed " + seed;
     checkAfterASuspend(entries, MOVING, moving, why);
     checkAfterASuspend(entries, NEIGHBOUR, neighbour, why);
+  }
+
+  /** Under this load, auto means dedicated. A tenant that had a slow command when its node was lost is isolated until its class is set again. */
+  private void awaitPlacement(String table, String compute) {
+    ServerlessCluster.await(table + " runs where " + compute + " puts it", () -> {
+      JsonNode view = cluster.view(table);
+      if (view.get("promotion").asString().equals("crash")) {
+        cluster.setCompute(table, compute);
+        return false;
+      }
+      return view.path("runsOn").asString("").equals(compute.equals("auto") ? "dedicated" : "shared");
+    });
   }
 
   /** The final reads come from storage and the WAL, not from the node that took the writes. */

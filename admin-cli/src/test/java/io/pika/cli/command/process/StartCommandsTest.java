@@ -89,7 +89,7 @@ class StartCommandsTest {
 
   @Test
   void invalidServerArgumentsAreRefused() {
-    assertMisuse("node or manager", "server --print-command gateway");
+    assertMisuse("node, manager or standalone", "server --print-command gateway");
     assertMisuse("absent.yaml is missing", "server --print-command node --config absent.yaml");
     assertMisuse("line break", "server --print-command node --set name=a\nb");
   }
