@@ -58,6 +58,11 @@ class KubernetesIT {
     chart.eventually(
         () -> assertThat(chart.status("Table/shop").path("state").asString()).isEqualTo("active"));
 
+    assertThat(chart.get("/tables/acme%2Fshop").at("/serverless/runsOn").asString()).isEqualTo("shared");
+    chart.apply("Tenant/acme", "compute: dedicated");
+    chart.eventually(() -> assertThat(chart.get("/tables/acme%2Fshop").at("/serverless/runsOn").asString(""))
+        .isEqualTo("dedicated"));
+
     String used = chart.get("/tables/acme%2Fshop").at("/serverless/computeName").asString();
     assertThat(kubernetes.pods().withName(used).require().getSpec().getVolumes())
         .filteredOn(volume -> volume.getEmptyDir() == null)

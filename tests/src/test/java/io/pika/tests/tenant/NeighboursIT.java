@@ -36,6 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class NeighboursIT {
   @RegisterExtension static final TenantCluster CLUSTER = new TenantCluster(() -> ServerlessCluster
       .prepare(ServerlessCluster.smallLayout().node("compute-3", "compute")
+          .nodeSetting("request-timeout", Sizes.of(15, 5) + "s")
           .nodeOptions(Path.of("../etc/jvm/pika-node.options")))
       .withEncryption());
 
