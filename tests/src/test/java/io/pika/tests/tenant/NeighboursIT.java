@@ -179,14 +179,18 @@ class NeighboursIT {
 
   @Test
   void tenantsCostNoThread() throws Exception {
-    long pid = cluster.compute(NOISY + "/db0").orElseThrow().process().pid();
-    int before = ThreadFigures.of(pid).size();
+    Member node = cluster.compute(QUIET.getFirst() + "/db0").orElseThrow();
+    int before = ThreadFigures.of(node.process().pid()).size();
     for (int i = 0; i < 40; i++) {
-      cluster.createTenant("small-" + i, "auto");
-      call(CLUSTER.connect("small-" + i), "SET k v");
+      String password = cluster.api()
+          .post("/tenants", Map.of("name", "small-" + i, "generatePassword", true, "compute", "auto"))
+          .good().get("generatedPassword").asString();
+      try (RespConnection client = cluster.gateway().connect()) {
+        call(client, "AUTH small-" + i + " " + password, "SET k v");
+      }
     }
-    assertThat(cluster.compute("small-39/db0")).isEqualTo(cluster.compute(NOISY + "/db0"));
-    assertThat(ThreadFigures.of(pid).size() - before).isLessThan(20);
+    assertThat(cluster.compute("small-39/db0")).contains(node);
+    assertThat(ThreadFigures.of(node.process().pid()).size() - before).isLessThan(20);
   }
 
   private void assertHarmless(Runnable start) throws Exception {
