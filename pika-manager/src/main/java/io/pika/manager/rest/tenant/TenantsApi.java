@@ -1,6 +1,5 @@
 package io.pika.manager.rest.tenant;
 
-import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.Limits;
 import io.pika.core.model.Tenant;
 import io.pika.core.net.Cidr;
@@ -97,8 +96,8 @@ public final class TenantsApi {
     String hash = generated != null ? generated.hash() : password == null ? "" : passwords.hash(password);
     StateChanges.decide(call,
         new Request.CreateTenant(new Tenant(0, name, hash, limits, allowList), 0, compute));
-    // A gateway catches up before it refuses a login, unless it runs an earlier release.
-    if (!hash.isEmpty() && call.term().state().config().featureLevel() < FeatureLevel.SAFEGUARDS) {
+    // A gateway that does not know the tenant yet would spend a slow hash on its first login. Without a password there is none.
+    if (!hash.isEmpty()) {
       awaitNodes(call);
     }
     answer(call, 201, Lookup.tenant(call, name), generated);

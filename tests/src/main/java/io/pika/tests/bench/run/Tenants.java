@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 /** Creates tenants and measures what they cost while they are idle. */
 public final class Tenants {
   private static final String PASSWORD = "bench-secret";
-  private static final int CONCURRENT_REQUESTS = 64;
+  /** A creation waits for the next heartbeat of every node, so the rate follows from this. */
+  private static final int CONCURRENT_REQUESTS = 256;
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
 
   private final PikaServers pika;
