@@ -22,4 +22,4 @@ WORKDIR /data
 VOLUME /data
 ENTRYPOINT ["/opt/pika/bin/pika"]
 EXPOSE 9220 9300
-CMD ["server", "standalone", "--set", "dir=/data/standalone", "--set", "bind=0.0.0.0", "--set", "require-password=yes", "--set", "allow-plain-http=yes"]
+CMD ["server", "standalone", "--set", "dir=/data/standalone", "--set", "bind=0.0.0.0", "--set", "advertise-host=127.0.0.1", "--set", "require-password=yes", "--set", "allow-plain-http=yes"]
