@@ -156,11 +156,6 @@ public final class ServerlessIndex {
     return byTenant.get(tenant);
   }
 
-  /** The number of compute nodes that have tables. */
-  public int assignedNodes() {
-    return byCompute.byKey.size();
-  }
-
   /** Omits phases without tables, and tables that are being dropped. */
   public Map<Phase, Integer> countByPhase() {
     return new TreeMap<>(countByPhase);

@@ -73,7 +73,7 @@ final class LayoutSimTest {
         sim.accepted(new Request.DropTable(table, Origin.MANAGER));
       }
       assertThat(owners.keySet()).allMatch(node -> sim.state().node(node) == null);
-      assertThat(sim.state().serverless().assignedNodes()).isZero();
+      assertThat(sim.state().assignedNodes()).isEmpty();
     }
   }
 

@@ -71,7 +71,6 @@ final class ServerlessSim implements AutoCloseable {
   /** Takes effect when the manager restarts. */
   int maxComputeNodes = 3;
   boolean hasProvisioner = true;
-  WalMode walMode = WalMode.RAFT;
   SharingOptions sharing = SharingOptions.DEDICATED;
   PoolDemand.Bounds poolSize = PoolDemand.Bounds.fixed(2);
   private long nowMs = 1;
@@ -157,7 +156,7 @@ final class ServerlessSim implements AutoCloseable {
     Controller controller = new Controller(state, states,
         new Controller.Nodes(feed, reports, orders, new Overrides(this::nanos)),
         new Planner.Rules(1, Planner.DefaultTable.UNWANTED),
-        new ServerlessControl.Options(poolSize, maxComputeNodes, 1, walMode, Duration.ofMillis(1500),
+        new ServerlessControl.Options(poolSize, maxComputeNodes, 1, WalMode.RAFT, Duration.ofMillis(1500),
             Duration.ofMillis(500),
             hasProvisioner ? provisioner : new Provisioner.None(), sharing),
         () -> nowMs);

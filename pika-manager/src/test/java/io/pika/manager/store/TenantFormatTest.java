@@ -25,6 +25,7 @@ import io.pika.manager.state.table.TableRecord;
 import io.pika.manager.task.Descriptors;
 import io.pika.manager.transfer.MetadataTransfer;
 import io.pika.testkit.disk.FakeDisk;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,9 +42,7 @@ final class TenantFormatTest {
 
   @Test
   void tenantsAreImportedReadWrittenAndExportedUnchanged() throws Exception {
-    List<Write.Put> fixture = Files.readAllLines(FIXTURES.resolve("tenants.txt")).stream()
-        .map(line -> line.split(" ", 2))
-        .map(parts -> new Write.Put(Bytes.of(parts[0]), Bytes.of(parts[1]))).toList();
+    List<Write.Put> fixture = entries("tenants.txt");
     try (MetadataStore store = EmbeddedMetadataStore.open(new FakeDisk(),
         EmbeddedMetadataStore.Bounds.DEFAULT, () -> 1)) {
       MetadataTransfer.Place place = new MetadataTransfer.Place(store, "test");
@@ -77,9 +76,7 @@ final class TenantFormatTest {
 
   @Test
   void computeClassesAreReadAndWrittenUnchanged() throws Exception {
-    List<Write.Put> fixture = Files.readAllLines(FIXTURES.resolve("compute-classes.txt")).stream()
-        .map(line -> line.split(" ", 2))
-        .map(parts -> new Write.Put(Bytes.of(parts[0]), Bytes.of(parts[1]))).toList();
+    List<Write.Put> fixture = entries("compute-classes.txt");
     try (MetadataStore store = EmbeddedMetadataStore.open(new FakeDisk(),
         EmbeddedMetadataStore.Bounds.DEFAULT, () -> 1)) {
       MetadataTransfer.fill(new MetadataTransfer.Place(store, "test"), fixture);
@@ -98,5 +95,10 @@ final class TenantFormatTest {
           new Change.TablePut(table),
           new Change.TenantPut(tenant)).map(Layout::write)).isSubsetOf(fixture);
     }
+  }
+
+  private static List<Write.Put> entries(String fixture) throws IOException {
+    return Files.readAllLines(FIXTURES.resolve(fixture)).stream().map(line -> line.split(" ", 2))
+        .map(parts -> new Write.Put(Bytes.of(parts[0]), Bytes.of(parts[1]))).toList();
   }
 }
