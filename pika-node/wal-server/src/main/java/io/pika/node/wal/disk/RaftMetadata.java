@@ -2,9 +2,11 @@ package io.pika.node.wal.disk;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
@@ -16,6 +18,9 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  * is kept under a second name, which takes no space. Thread-safe.
  */
 public final class RaftMetadata {
+  private static final Duration MAX_WRITE_WAIT = Duration.ofSeconds(2);
+  private static final Duration WRITE_POLL = Duration.ofMillis(5);
+
   private final MemberDirectory member;
   private final Path vote;
   private final Path configuration;
@@ -51,11 +56,28 @@ public final class RaftMetadata {
 
   /** Returns when the vote of this term, or of a later one, is durable. */
   public void confirmVote(long term) throws IOException {
-    confirm(vote, content -> {
-      Properties stored = new Properties();
-      stored.load(new ByteArrayInputStream(content));
-      return stored.containsKey("votedFor") && Long.parseLong(stored.getProperty("term", "-1")) >= term;
-    });
+    awaitWrite(term);
+    confirm(vote, content -> termOf(content) >= term);
+  }
+
+  /** A candidate raises its term before it writes it, under a lock that Ratis does not expose. */
+  private void awaitWrite(long term) throws IOException {
+    long deadline = System.nanoTime() + MAX_WRITE_WAIT.toNanos();
+    try {
+      while (!isEmpty(vote) && termOf(Files.readAllBytes(vote)) < term && System.nanoTime() - deadline < 0) {
+        Thread.sleep(WRITE_POLL);
+      }
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for " + vote);
+    }
+  }
+
+  /** -1 if the content is incomplete. */
+  private static long termOf(byte[] content) throws IOException {
+    Properties stored = new Properties();
+    stored.load(new ByteArrayInputStream(content));
+    return stored.containsKey("votedFor") ? Long.parseLong(stored.getProperty("term", "-1")) : -1;
   }
 
   /** Returns when the configuration of this log index, or a later one, is durable. */

@@ -179,7 +179,7 @@ public abstract class RatisHost<M extends HostedStateMachine> implements RaftRpc
   @Override
   public void syncVote() throws IOException {
     long term;
-    // Ratis changes the term and writes it under this lock.
+    // Ratis adopts the term of another member and writes it under this lock.
     synchronized (division) {
       term = info().getCurrentTerm();
     }
