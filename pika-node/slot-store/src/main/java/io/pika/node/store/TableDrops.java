@@ -5,6 +5,7 @@ import io.pika.node.log.RecordBuffer;
 import io.pika.node.store.engine.EngineBatch;
 import io.pika.node.store.engine.EngineRange;
 import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.StripedLocks;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,13 +47,20 @@ final class TableDrops {
   private void log(int table) throws LogException {
     RecordBuffer record = new RecordBuffer();
     record.dropTable(table, store.nowMs());
-    store.locks().lockTable(table);
+    int[] stripes = WorkingSet.isNeeded(store) ? attachedStripes(table) : StripedLocks.stripesOf(table);
+    store.locks().lockAll(stripes);
     try {
       underWay.put(table, store.log().append(record));
       store.forgetTable(table);
     } finally {
-      store.locks().unlockTable(table);
+      store.locks().unlock(stripes);
     }
+  }
+
+  /** A remote store refuses the slots that it has not loaded. Their locks may be those of another tenant's long command. */
+  private int[] attachedStripes(int table) {
+    return store.slots().loadedSlots(table).map(slot -> store.locks().stripe(table, slot)).distinct().sorted()
+        .toArray();
   }
 
   /** Under the lock of rounds, and before each round: recovery must not be told to begin behind effects that went with a drop which then failed. */

@@ -29,4 +29,11 @@ class StripeSetTest {
         .flatMap(table -> IntStream.range(0, 1024).map(slot -> locks.stripe(table, slot))).distinct().count())
         .isEqualTo(256 * 1024);
   }
+
+  @Test
+  void tablesOfOneSlotShareNoLock() {
+    assertThat(
+        IntStream.range(1000, 1000 + 256 * 1024).map(table -> locks.stripe(table, 0)).distinct().count())
+        .isEqualTo(256 * 1024);
+  }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -236,6 +237,16 @@ public final class SlotRegistry implements AutoCloseable {
 
   public int loadedTables() {
     return tables.size();
+  }
+
+  /** The numbers of a table's slots that are in memory. */
+  public IntStream loadedSlots(int table) {
+    IntStream.Builder numbers = IntStream.builder();
+    TableSlots slots = tables.get(table);
+    if (slots != null) {
+      slots.forEach(slot -> numbers.add(slot.slot()));
+    }
+    return numbers.build();
   }
 
   public int loadedSlots() {

@@ -20,10 +20,12 @@ public final class StripedLocks {
 
   private final StripeArray<ReentrantLock> locks = new StripeArray<>(ReentrantLock::new);
 
-  /** The number of a slot's lock. Neighbouring slots have different ones. */
+  /** The number of a slot's lock. Neighbouring slots have different ones, and the tables of a group begin as far apart as possible. */
   public int stripe(int table, int slot) {
+    int first = Integer.reverse(table / StripeArray.GROUPS) >>> Integer
+        .numberOfLeadingZeros(StripeArray.GROUP_SIZE - 1);
     return (table & StripeArray.GROUPS - 1) * StripeArray.GROUP_SIZE
-        + ((table * 0x9E3779B1 >>> 16) + slot & StripeArray.GROUP_SIZE - 1);
+        + (first + slot & StripeArray.GROUP_SIZE - 1);
   }
 
   /** Waits only so long. False: it is not taken. */
@@ -64,14 +66,20 @@ public final class StripedLocks {
   }
 
   public void lockTable(int table) {
-    lock(groupOf(table), PATIENT_TRIES_FOR_ALL);
+    lockAll(stripesOf(table));
+  }
+
+  /** Like {@link #lock(int[])}, for a caller that nobody waits for. */
+  public void lockAll(int[] stripes) {
+    lock(stripes, PATIENT_TRIES_FOR_ALL);
   }
 
   public void unlockTable(int table) {
-    unlock(groupOf(table));
+    unlock(stripesOf(table));
   }
 
-  private static int[] groupOf(int table) {
+  /** All that a table can use, ascending. */
+  public static int[] stripesOf(int table) {
     int first = (table & StripeArray.GROUPS - 1) * StripeArray.GROUP_SIZE;
     return IntStream.range(first, first + StripeArray.GROUP_SIZE).toArray();
   }

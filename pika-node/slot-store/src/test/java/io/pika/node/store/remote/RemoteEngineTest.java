@@ -9,11 +9,14 @@ import io.pika.node.store.api.TableGoneException;
 import io.pika.node.store.engine.EngineIterator;
 import io.pika.node.store.engine.EngineSnapshot;
 import io.pika.node.store.format.Layout;
+import io.pika.node.store.slot.StripeArray;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +48,21 @@ class RemoteEngineTest {
       assertThat(node.fetches()).isZero();
       assertThatThrownBy(() -> node.store.images().take(Activation.TABLE + 1, 0))
           .isInstanceOf(TableGoneException.class);
+    }
+  }
+
+  @Test
+  void aTableLeavesWhileANeighbourInItsLockGroupRunsALongCommand() throws Exception {
+    try (Activation node = wakeWith(10)) {
+      int neighbour = node.store.locks().stripe(Activation.TABLE + StripeArray.GROUPS, 0);
+      node.table.close();
+      node.store.locks().lock(neighbour);
+      try {
+        CompletableFuture.runAsync(() -> node.store.dropTable(Activation.TABLE)).get(1, TimeUnit.MINUTES);
+      } finally {
+        node.store.locks().unlock(neighbour);
+      }
+      assertThat(node.store.tables()).isEmpty();
     }
   }
 
