@@ -21,6 +21,8 @@ public final class PatternBudgets {
   /** A step takes about 2 ns. */
   static final long STEPS_PER_MS = 16_384;
   static final long BURST_STEPS = 1 << 21;
+  /** For a request that is refused after half a burst. Its repeats would otherwise hold up an event loop several times a second. */
+  private static final long PENALTY_STEPS = 2000 * STEPS_PER_MS;
   /** An ordinary request stays below this and never touches the bucket. */
   private static final int FREE_STEPS = 2048;
   private static final long DEFAULT_TENANT_STEPS = 1 << 26;
@@ -59,25 +61,41 @@ public final class PatternBudgets {
     if (tenant == 0) {
       return ofDefaultTenant();
     }
-    long[] unpaid = {0};
-    return steps -> {
-      unpaid[0] += steps;
-      if (unpaid[0] > FREE_STEPS) {
-        if (!take(tenant, unpaid[0])) {
-          unpaid[0] = BURST_STEPS + 1;
-          throw new RefusalException(EXHAUSTED);
-        }
-        unpaid[0] = 0;
-      }
-    };
+    return new RequestBudget(tenant);
   }
 
-  private boolean take(int tenant, long steps) {
-    TokenBucket bucket = buckets.get(tenant,
-        _ -> new TokenBucket(STEPS_PER_MS, BURST_STEPS, nowMs.getAsLong()));
-    synchronized (bucket) {
-      bucket.refill(nowMs.getAsLong());
-      return bucket.tryTake((double) steps);
+  private final class RequestBudget implements IntConsumer {
+    private final int tenant;
+    private long paid;
+    private long unpaid;
+    private boolean refused;
+
+    RequestBudget(int tenant) {
+      this.tenant = tenant;
+    }
+
+    @Override
+    public void accept(int steps) {
+      unpaid += steps;
+      refused = refused || (unpaid > FREE_STEPS && !pay());
+      if (refused) {
+        throw new RefusalException(EXHAUSTED);
+      }
+    }
+
+    private boolean pay() {
+      TokenBucket bucket = buckets.get(tenant,
+          _ -> new TokenBucket(STEPS_PER_MS, BURST_STEPS, nowMs.getAsLong()));
+      synchronized (bucket) {
+        bucket.refill(nowMs.getAsLong());
+        if (!bucket.tryTake((double) unpaid)) {
+          bucket.take(paid >= BURST_STEPS / 2 ? (double) PENALTY_STEPS : 0);
+          return false;
+        }
+      }
+      paid += unpaid;
+      unpaid = 0;
+      return true;
     }
   }
 }

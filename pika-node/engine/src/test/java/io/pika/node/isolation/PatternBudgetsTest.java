@@ -43,6 +43,18 @@ class PatternBudgetsTest {
   }
 
   @Test
+  void aRequestThatWastesABurstBlocksCostlyMatchesForTwoSeconds() {
+    assertThatThrownBy(() -> match(PATTERN, "a".repeat(20_000), budgets.forRequest(NOISY)))
+        .isInstanceOf(RefusalException.class);
+    nowMs += 1900;
+    assertThatThrownBy(() -> match(PATTERN, NAME, budgets.forRequest(NOISY)))
+        .isInstanceOf(RefusalException.class);
+    assertThat(match("news.*", "news.sport", budgets.forRequest(NOISY))).isTrue();
+    nowMs += 200;
+    assertThat(match(PATTERN, NAME, budgets.forRequest(NOISY))).isTrue();
+  }
+
+  @Test
   void theDefaultTenantIsLimitedPerRequestOnly() {
     assertThat(IntStream.range(0, 100).allMatch(_ -> match(PATTERN, NAME, budgets.forRequest(0)))).isTrue();
 

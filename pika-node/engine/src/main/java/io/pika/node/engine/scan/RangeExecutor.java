@@ -372,7 +372,7 @@ public final class RangeExecutor {
   private ScanPage page(RangeTask task, int slot, byte @Nullable [] after, KeyFilter filter, int limit) {
     executor.oneSlot().confirmInherited(task.table(), slot, task.epoch());
     return executor.oneSlot().run(task.table(), slot, task.epoch(),
-        (batch, keys) -> keys.scan(after, filter, limit));
+        (_, keys) -> new UnfilteredPage(keys, after, filter, limit)).filtered();
   }
 
   private SlotWalk walk(RangeTask task, int from) {

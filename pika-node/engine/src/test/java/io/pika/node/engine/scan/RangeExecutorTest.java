@@ -10,6 +10,7 @@ import io.pika.node.engine.task.RangeTask;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeyFilter;
+import io.pika.node.store.slot.StripedLocks;
 import io.pika.proxy.protocol.Reply;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -180,6 +182,22 @@ class RangeExecutorTest {
     engine.bench.store().log().fsync(FsyncMode.NO);
     engine.run(engine.set(3, "again", "1"));
     assertThat(run(ranges::count)).isEqualTo(":1");
+  }
+
+  @Test
+  void keysAreMatchedWithoutTheSlotsLock() {
+    engine.run(engine.set(3, "a", "v"), engine.set(3, "b", "v"));
+    StripedLocks locks = engine.bench.store().locks();
+    int stripe = locks.stripe(1, 3);
+    KeyFilter aWhileUnlocked = (key, _) -> key[0] == 'a' && CompletableFuture.supplyAsync(() -> {
+      boolean isFree = locks.tryLock(stripe, 0);
+      if (isFree) {
+        locks.unlock(stripe);
+      }
+      return isFree;
+    }).join();
+    assertThat(words("[0, " + run(task -> ranges.keys(task, aWhileUnlocked)) + "]")).hasSize(1)
+        .allMatch(key -> key.endsWith("a"));
   }
 
   @Test
