@@ -78,6 +78,9 @@ public record SlotRange(int from, int to, long epoch, int leader, List<Integer> 
 
   /** Omits {@link #NO_LEADER}. */
   public static List<Integer> leaders(List<SlotRange> ranges) {
+    if (ranges.size() == 1) {
+      return ranges.getFirst().leader == NO_LEADER ? List.of() : List.of(ranges.getFirst().leader);
+    }
     return ranges.stream().map(SlotRange::leader).filter(node -> node != NO_LEADER).toList();
   }
 

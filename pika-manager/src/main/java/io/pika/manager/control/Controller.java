@@ -8,6 +8,7 @@ import io.pika.manager.plan.NodeLifecycle;
 import io.pika.manager.plan.Plan;
 import io.pika.manager.plan.Planner;
 import io.pika.manager.plan.RaftReports;
+import io.pika.manager.plan.serverless.NodeStatus;
 import io.pika.manager.state.Change;
 import io.pika.manager.state.ClusterState;
 import io.pika.manager.state.Draft;
@@ -54,6 +55,10 @@ public final class Controller {
   /** Steps of one plan; the rest is planned again, so that requests do not wait for long. */
   private static final int STEPS_A_PASS = 256;
   private static final long TICK_MS = 100;
+  /** Shorter than the silence that the failure detector accepts beyond {@link #PUNCTUAL_MS}, so that no failover starts later. */
+  private static final long RESTING_TICK_MS = 500;
+  private static final long PUNCTUAL_MS = 750;
+  private static final long REST_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long TROUBLE_PAUSE_MS = 1000;
 
   private final ClusterState state;
@@ -216,6 +221,7 @@ public final class Controller {
 
   /** Until it is stopped, or somebody else leads. */
   void run() throws StateStore.Deposed, InterruptedException {
+    long changedNanos = System.nanoTime();
     try {
       while (!stopped) {
         boolean calm;
@@ -229,14 +235,25 @@ public final class Controller {
           work.tryAcquire(TROUBLE_PAUSE_MS, TimeUnit.MILLISECONDS);
           continue;
         }
+        changedNanos = calm ? changedNanos : System.nanoTime();
         if (calm && queue.isEmpty()) {
-          work.tryAcquire(TICK_MS, TimeUnit.MILLISECONDS);
+          boolean rests = System.nanoTime() - changedNanos > REST_AFTER_NANOS && expectsNothing();
+          work.tryAcquire(rests ? RESTING_TICK_MS : TICK_MS, TimeUnit.MILLISECONDS);
           work.drainPermits();
         }
       }
     } finally {
       stop();
     }
+  }
+
+  /** Whether no job runs, no table has followers, and no compute node is late. */
+  private boolean expectsNothing() {
+    return state.runningJobs().isEmpty() && state.replicatedTables().isEmpty()
+        && state.nodes().stream().filter(node -> node.has(NodeRole.COMPUTE))
+            .map(node -> serverless.status(node.id()))
+            .allMatch(
+                status -> status.contact() == NodeStatus.Contact.CURRENT && status.silentMs() < PUNCTUAL_MS);
   }
 
   private static void endUnlessPassing(MetadataException trouble) {

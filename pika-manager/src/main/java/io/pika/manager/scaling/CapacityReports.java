@@ -80,7 +80,13 @@ public record CapacityReports(Term term) {
     return new Host(name,
         nodes.stream().mapToDouble(node -> report(node).getHostUnits()).filter(CapacityReports::isSize).max()
             .orElse(0),
-        nodes.stream().flatMap(this::reservations).toList());
+        nodes.stream().filter(node -> !isShared(node)).flatMap(this::reservations).toList());
+  }
+
+  /** Its tables have no capacity units. */
+  private boolean isShared(int id) {
+    NodeRecord node = term.state().node(id);
+    return node != null && node.isShared();
   }
 
   private Stream<Reservation> reservations(int node) {

@@ -2,6 +2,7 @@ package io.pika.node.control;
 
 import io.pika.core.model.FeatureLevel;
 import io.pika.core.model.NodeProfile;
+import io.pika.core.model.NodeRole;
 import io.pika.core.rate.Backoff;
 import io.pika.core.rpc.CompareOrder;
 import io.pika.core.rpc.HeartbeatReply;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -139,6 +141,11 @@ public final class Membership implements AutoCloseable {
   }
 
   private boolean isClassic() { return address.profile().roles().equals(NodeProfile.CLASSIC.roles()); }
+
+  /** The other roles report state that {@link HeartbeatPace} does not compare. */
+  private boolean mayRest() {
+    return isClassic() || address.profile().roles().equals(Set.of(NodeRole.GATEWAY));
+  }
 
   void reporting(Consumer<HeartbeatRequest.Builder> status) {
     roleStatus = roleStatus.andThen(status);
@@ -268,7 +275,7 @@ public final class Membership implements AutoCloseable {
       announcedVersion = reply.getTopologyVersion();
       lifecycle.answered(sent, reply.getWaitFor());
       pauseMs = pace.after(sent, heartbeatMs, reply.getLeaseMs(),
-          isClassic() && !facts.hasFollowers() && announcedVersion == sent.getAppliedVersion());
+          mayRest() && !facts.hasFollowers() && announcedVersion == sent.getAppliedVersion());
       comparing.accept(reply.getCompareList().stream()
           .collect(Collectors.toMap(CompareOrder::getTable, CompareOrder::getNumber)));
       if (trouble != null) {

@@ -11,14 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The background work of all open tables: each second, one call per storage server with their pins, and the warming of followers. It has a
  * thread only while a table is open. Thread-safe.
  */
 final class OpenReads {
+  private static final Logger LOG = LoggerFactory.getLogger(OpenReads.class);
   private static final Duration ROUND = Duration.ofSeconds(1);
-  /** A pin also goes to the servers that did not answer a table, as a probe. */
+  /** Only such a round repeats unchanged pins. It also sends them to the servers that did not answer a table, as a probe. */
   private static final int ROUNDS_PER_PROBE = 3;
 
   private final Topology topology;
@@ -52,7 +55,11 @@ final class OpenReads {
     try {
       for (long round = 1; keepsRunning(); round++) {
         Thread.sleep(ROUND);
-        runRound(round);
+        try {
+          runRound(round);
+        } catch (RuntimeException bug) {
+          LOG.error("Cannot send the pins of the open tables", bug);
+        }
       }
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
@@ -62,13 +69,16 @@ final class OpenReads {
   private void runRound(long round) {
     Map<Integer, List<RemoteTable>> byServer = new HashMap<>();
     for (RemoteTable table : tables) {
+      table.warmFollowers();
+      if (!table.hasNewPin() && round % ROUNDS_PER_PROBE != 0) {
+        continue;
+      }
       int owner = table.router().owner();
       byServer.computeIfAbsent(owner, _ -> new ArrayList<>()).add(table);
       if (round % ROUNDS_PER_PROBE == 0) {
         table.router().suspects().stream().filter(node -> node != owner)
             .forEach(node -> byServer.computeIfAbsent(node, _ -> new ArrayList<>()).add(table));
       }
-      table.warmFollowers();
     }
     byServer.forEach((node, pinned) -> {
       if (called.add(node)) {

@@ -33,6 +33,7 @@ final class RemoteTable implements TableReads {
   private final FollowerWarmer warmer;
   private final OpenReads open;
   private volatile @Nullable Thread warming;
+  private long seenPin = -1;
 
   RemoteTable(int table, ReadRouter router, LongSupplier pin, OpenReads open) {
     this.open = open;
@@ -48,6 +49,13 @@ final class RemoteTable implements TableReads {
 
   long pin() {
     return pin.getAsLong();
+  }
+
+  /** Whether the pin has changed since the last call. One thread. */
+  boolean hasNewPin() {
+    long before = seenPin;
+    seenPin = pin();
+    return seenPin != before;
   }
 
   ReadRouter router() {

@@ -3,6 +3,7 @@ package io.pika.node.server.stats;
 import io.pika.core.rpc.Load;
 import io.pika.core.rpc.TableLoad;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,9 @@ public final class LoadMeter {
         .setIntervalMs((int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(now - askedNanos)));
     askedNanos = now;
     long[] here = statistics.node().latency();
+    if (Arrays.equals(node, here)) {
+      return load.build();
+    }
     addCounts(since(node, here), load::addLatency);
     node = here;
     busiest().forEach(busy -> {

@@ -174,7 +174,9 @@ public final class TableReader implements AutoCloseable {
 
   /** Frees unused parts of the tail. Call it about once a second. */
   public void sweep() {
-    tail.sweep(table.get().cachedManifest().map(manifest -> manifest.getImage().getWalEnd()).orElse(0L));
+    if (!tail.isEmpty()) {
+      tail.sweep(table.get().cachedManifest().map(manifest -> manifest.getImage().getWalEnd()).orElse(0L));
+    }
   }
 
   /** No read may be running. */

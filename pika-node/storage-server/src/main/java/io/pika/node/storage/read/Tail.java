@@ -131,6 +131,8 @@ final class Tail {
     segment.release();
   }
 
+  synchronized boolean isEmpty() { return segments.isEmpty(); }
+
   /** Drops idle segments that an image has replaced, and other idle ones if space is short. */
   void sweep(long imageEnd) {
     removeIf(segment -> {

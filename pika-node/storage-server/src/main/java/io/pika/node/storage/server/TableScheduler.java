@@ -105,10 +105,16 @@ final class TableScheduler implements AutoCloseable {
       Group group = groups.computeIfAbsent(serverless(table).walGroup(), this::startPolling);
       group.tables.touch(table.id());
       // A waking table has nothing new to upload, and its client is waiting for the same WAL servers.
-      if (serverless(table).phase() != Serverless.Phase.WAKING) {
+      // The next poll is soon enough for one that has just woken on a shared node.
+      if (serverless(table).phase() != Serverless.Phase.WAKING && !isServedByShared(table)) {
         group.wakeUp.release();
       }
     }
+  }
+
+  private boolean isServedByShared(Table table) {
+    return table.state() == TableState.READY && serverless(table).phase() == Serverless.Phase.ACTIVE
+        && pace.isShared(table.id());
   }
 
   private void retireIfMoved(int id) {

@@ -6,7 +6,6 @@ import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * locks they wait for. None of these uses the network, so the call is on a file. CPU time tells a long computation from a blocked call.
  */
 final class BlockedThreads {
-  private static final Pattern WATCHED = Pattern
-      .compile(".*-(StateMachineUpdater|FollowerState|LeaderStateImpl|LeaderElection\\d+)");
   private static final int MAX_LOCK_CHAIN = 8;
 
   private BlockedThreads() {}
@@ -25,8 +22,14 @@ final class BlockedThreads {
     Thread[] threads = new Thread[member.activeCount() + 1];
     return Arrays.stream(threads, 0, member.enumerate(threads))
         .filter(thread -> thread.getState() != Thread.State.TIMED_WAITING
-            && WATCHED.matcher(thread.getName()).matches())
+            && isWatched(thread.getName()))
         .map(BlockedThreads::cpuTimeOfCaller).filter(Objects::nonNull).toList();
+  }
+
+  /** Runs for each thread four times a second, where a regular expression is a visible part of an idle server's CPU time. */
+  private static boolean isWatched(String name) {
+    return name.endsWith("-StateMachineUpdater") || name.endsWith("-FollowerState")
+        || name.endsWith("-LeaderStateImpl") || name.contains("-LeaderElection");
   }
 
   private static @Nullable Long cpuTimeOfCaller(Thread thread) {
