@@ -1,5 +1,6 @@
 package io.pika.cli;
 
+import io.pika.cli.api.HttpClients;
 import io.pika.cli.command.Surroundings;
 import io.pika.cli.show.Screen;
 import io.pika.cli.show.Screen.TerminalTraits;
@@ -33,7 +34,9 @@ public final class PikaMain {
     Surroundings surroundings = new Surroundings(screen, environment, home, java, System.in, System.out,
         PikaMain::ask,
         version());
-    System.exit(PikaCommand.execute(surroundings, arguments));
+    int exitCode = PikaCommand.execute(surroundings, arguments);
+    HttpClients.shutDownAll();
+    System.exit(exitCode);
   }
 
   private static Charset charset() {

@@ -61,9 +61,8 @@ public final class ManagerApi {
    * @param trust whose certificates are believed, for https; null: those that the JDK believes
    */
   public ManagerApi(List<URI> managers, @Nullable String token, @Nullable SSLContext trust) {
-    HttpClient.Builder client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(CONNECT);
-    this.http = trust == null ? client.build() : client.sslContext(trust).build();
+    HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(CONNECT);
+    this.http = HttpClients.build(trust == null ? client : client.sslContext(trust));
     this.managers = List.copyOf(managers);
     this.current = managers.getFirst();
     this.token = token;

@@ -1,5 +1,6 @@
 package io.pika.cli.local;
 
+import io.pika.cli.api.HttpClients;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -19,8 +20,7 @@ public final class Probe {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
   private static final int MAX_REPLY_BYTES = 4096;
 
-  private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-      .connectTimeout(PATIENCE).build();
+  private final HttpClient http = HttpClients.build(HttpClient.newBuilder().connectTimeout(PATIENCE));
 
   /** What a GET was answered with, whatever the status. */
   public record Answer(int status, String body) {
