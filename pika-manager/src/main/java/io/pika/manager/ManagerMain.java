@@ -91,9 +91,10 @@ public final class ManagerMain {
    * The process that the manager runs in.
    *
    * @param end stops the manager, which also counts it down when it has to stop
-   * @param serving called once the manager leads and listens
+   * @param admitting called once the manager leads and admits nodes
+   * @param serving called once it also serves the REST API
    */
-  public record Host(RpcTransport transport, CountDownLatch end, Runnable serving) {}
+  public record Host(RpcTransport transport, CountDownLatch end, Runnable admitting, Runnable serving) {}
 
   /** Until the process is asked to end; gives its exit code. */
   private static int run(Settings settings, AdminToken.When newToken) {
@@ -108,7 +109,7 @@ public final class ManagerMain {
       awaitQuietly(ended);
     }));
     try {
-      return run(settings, newToken, new Host(RpcTransport.TCP, end, () -> {}));
+      return run(settings, newToken, new Host(RpcTransport.TCP, end, () -> {}, () -> {}));
     } finally {
       ended.countDown();
     }
@@ -171,11 +172,11 @@ public final class ManagerMain {
       } else {
         token.start(); // leading may take years
       }
-      try (RpcServer rpc = new RpcServer(
+      try (RpcServer rpc = admitting(host, new RpcServer(
           new RpcServer.Options(new InetSocketAddress(address, settings.get(ManagerSettings.RPC_PORT)),
               identity, cluster, secret, settings.get(ManagerSettings.HEARTBEAT), silence(settings),
               host.transport),
-          leader::term, leader::rival);
+          leader::term, leader::rival));
           Recorder recorder = new Recorder(disk, leader::term, System::currentTimeMillis);
           DiskProbe probe = DiskProbe.start(settings.get(ManagerSettings.DIR));
           NodeChannels channels = new NodeChannels(host.transport, secret,
@@ -208,6 +209,11 @@ public final class ManagerMain {
     }
     log.info(exitCode.get() == RESTART ? "stopped for a restart" : "stopped");
     return exitCode.get();
+  }
+
+  private static RpcServer admitting(Host host, RpcServer started) {
+    host.admitting.run();
+    return started;
   }
 
   private static Thread adminTokenThread(DirectoryDisk disk, Leader leader,

@@ -80,16 +80,19 @@ public final class StandaloneMain {
     Settings ofManager = settings.manager();
     Colocation colocation = Colocation.inOneProcess();
     CountDownLatch stopManager = new CountDownLatch(1);
+    CompletableFuture<Boolean> admitting = new CompletableFuture<>();
     CompletableFuture<Boolean> serving = new CompletableFuture<>();
     Thread manager = Thread.ofPlatform().name("manager").start(() -> end
         .complete(ManagerMain.runColocated(ofManager,
-            new ManagerMain.Host(colocation.rpc(), stopManager, () -> serving.complete(true)))));
+            new ManagerMain.Host(colocation.rpc(), stopManager, () -> admitting.complete(true),
+                () -> serving.complete(true)))));
     try {
-      CompletableFuture.anyOf(serving, end).join();
+      CompletableFuture.anyOf(admitting, end).join();
       if (!end.isDone()) {
-        try (ColocatedNode _ = ColocatedNode.start(node, colocation, end::complete)) {
+        try (ColocatedNode first = ColocatedNode.start(node, colocation, end::complete)) {
+          CompletableFuture.anyOf(serving, end).join();
           while (!end.isDone()) {
-            runCompute(colocation);
+            runCompute(colocation, first);
           }
         }
       }
@@ -101,7 +104,8 @@ public final class StandaloneMain {
   }
 
   /** A ticket admits one node, so each gets a new one. */
-  private void runCompute(Colocation colocation) throws SettingsException, IOException, InterruptedException {
+  private void runCompute(Colocation colocation, ColocatedNode first)
+      throws SettingsException, IOException, InterruptedException {
     Path ticket = settings.dir().root().resolve("run").resolve("compute.ticket");
     Files.deleteIfExists(ticket);
     ClusterDir.writePrivate(ticket,
@@ -109,6 +113,8 @@ public final class StandaloneMain {
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     try (ColocatedNode _ = ColocatedNode.start(settings.compute(ticket), colocation, ended::complete)) {
       Files.delete(ticket);
+      // The compute node has just reached the WAL, so there is a leader to report.
+      first.heartbeatNow();
       LOG.info("the standalone server is ready; the console's token is in {}", settings.dir().adminToken());
       CompletableFuture.anyOf(ended, end).join();
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Waits until the manager reports that a part of the serverless stack is usable. */
 final class ServerlessReadiness {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(150);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   /** Longer than the retry intervals of the provisioner and the storage servers, so that the error is not a stale one. */
   private static final Duration LASTING_ERROR = Duration.ofSeconds(30);
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,10 +35,18 @@ final class BackgroundThreads implements AutoCloseable {
   /** Clients wait for them. But they are more than there are processors, and hold up the event loop that brings their work and takes what they have read. */
   private static final String READERS = "disk-reader-";
   static final int READERS_NICENESS = 5;
+  /** On a shared node they yield to the event loops, which serve the neighbours and never wait for them. */
+  private static final List<String> LONG_COMMANDS = List.of("long-command", "script-");
   private static final int PRIO_PROCESS = 0;
 
   private final Set<String> known = new HashSet<>();
   private final Thread thread = Thread.ofPlatform().daemon().name("background-threads").unstarted(this::run);
+
+  private final BooleanSupplier isShared;
+
+  BackgroundThreads(BooleanSupplier isShared) {
+    this.isShared = isShared;
+  }
 
   void start() {
     if (Files.isDirectory(THREADS)) {
@@ -85,10 +94,11 @@ final class BackgroundThreads implements AutoCloseable {
     known.retainAll(here);
   }
 
-  private static int nicenessOf(Path thread) {
+  private int nicenessOf(Path thread) {
     try {
       String name = Files.readString(thread.resolve("comm"));
-      if (name.startsWith(READERS)) {
+      if (name.startsWith(READERS)
+          || (isShared.getAsBoolean() && LONG_COMMANDS.stream().anyMatch(name::startsWith))) {
         return READERS_NICENESS;
       }
       return NAMES.stream().anyMatch(name::startsWith) ? NICENESS : 0;

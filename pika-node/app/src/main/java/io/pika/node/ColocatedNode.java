@@ -39,6 +39,11 @@ public final class ColocatedNode implements AutoCloseable {
     }
   }
 
+  /** Reports to the manager without waiting for the next heartbeat. */
+  public void heartbeatNow() {
+    node.heartbeatNow();
+  }
+
   /** Hands nothing over, because there is no other node. What was acknowledged is in the WAL. */
   @Override
   public void close() {

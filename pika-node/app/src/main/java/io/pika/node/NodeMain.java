@@ -107,6 +107,7 @@ public final class NodeMain implements AutoCloseable {
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final Colocation colocation;
+  private Runnable heartbeatNow = () -> {};
 
   NodeMain(Colocation colocation) {
     this.colocation = colocation;
@@ -153,7 +154,8 @@ public final class NodeMain implements AutoCloseable {
     }
     // Before the manager is waited for, who is being connected to meanwhile.
     PeerTransport transport = transport(settings, certificates, end);
-    TopologyCache cache = closing(TopologyCache.open(directory.resolve("topology")));
+    TopologyCache cache = closing(
+        roles.isCompute() ? TopologyCache.none() : TopologyCache.open(directory.resolve("topology")));
     Lease lease = new Lease(System::nanoTime);
     NodeFacts facts = new NodeFacts(local.store, directory, closing(DiskProbe.start(directory)), topology,
         manager.join()::heartbeatStream,
@@ -163,6 +165,7 @@ public final class NodeMain implements AutoCloseable {
         manager.join(), address(settings, listeners, roles), local.identity, topology, cache,
         local.tables, local.positions, promises, lease, facts::report,
         startedAtMs, System::nanoTime));
+    heartbeatNow = control::heartbeatNow;
     control.reporting(facts::reportDisk);
     control.ending(how -> endByOrder(how, roles, end));
     NodeAdmin admin = closing(listenForAdmin(listeners, secrets));
@@ -175,6 +178,10 @@ public final class NodeMain implements AutoCloseable {
         new Joined(settings, listeners, roles, secrets, certificates, memory, directory, local, transport,
             topology, lease, promises, facts, control, admin),
         clock, end);
+  }
+
+  void heartbeatNow() {
+    heartbeatNow.run();
   }
 
   /** The node's directory as the control plane uses it. @param store null if the node's roles need none */
@@ -229,7 +236,7 @@ public final class NodeMain implements AutoCloseable {
     PeerService peerService = server.peerService(control.backing());
     PeerServer peerServer = closing(
         new PeerServer(self, secret, PeerOptions.DEFAULTS, node.transport, timer, random,
-            node.roles.throttled(peerService, self, topology, engine, control, timer),
+            node.roles.throttled(peerService, server, topology, engine, control, timer),
             raftNetwork.acceptor(data == null ? RefusedStream::new : data.replication)));
     peerServer.serveCompute(
         new ComputePeers(peerService, new Relay(topology, peers), topology, timer, node.roles.refusals()));
@@ -242,7 +249,7 @@ public final class NodeMain implements AutoCloseable {
     if (!(node.roles.isCompute() && colocation.rpc().isInProcess())) {
       listenForClients(node.listeners, server, node.certificates.clients());
     }
-    closing(new BackgroundThreads()).start();
+    closing(new BackgroundThreads(() -> topology.isShared(self))).start();
     server.start();
     if (data != null) {
       startDataPlane(node, data, server, peers, clock);

@@ -192,7 +192,8 @@ final class Roles implements AutoCloseable {
   }
 
   /** On a compute node, measures the load of the tables and holds them to their capacity units. */
-  PeerService throttled(PeerService service, int self, Topology topology, Engine engine, ControlPlane control,
+  PeerService throttled(PeerService service, NodeServer server, Topology topology, Engine engine,
+      ControlPlane control,
       PeerTimer timer) {
     if (!isCompute()) {
       return service;
@@ -201,12 +202,13 @@ final class Roles implements AutoCloseable {
     CapacityUnit unit = new CapacityUnit(settings.get(NodeSettings.UNIT_MILLICORES) / 1000.0,
         settings.get(NodeSettings.UNIT_CACHE));
     NodeCapacity capacity = new NodeCapacity(
-        new NodeCapacity.Options(self, unit, Runtime.getRuntime().availableProcessors(),
+        new NodeCapacity.Options(server.self(), unit, Runtime.getRuntime().availableProcessors(),
             settings.get(NodeSettings.HOST_UNITS)),
         executor.store().pageCaches(), new ThreadCpu(), System::nanoTime);
     capacity.follow(topology);
     capacity.announceSuspectsBy(control::heartbeatNow);
     executor.workers().observe(capacity::longCommandStarted);
+    server.observeScans(capacity::scanStarted);
     control.reporting(heartbeat -> heartbeat.setCapacity(capacity.report()));
     metrics.add(capacity);
     return new Throttle(service, capacity, timer);

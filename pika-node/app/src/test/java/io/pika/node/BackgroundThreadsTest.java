@@ -20,19 +20,25 @@ class BackgroundThreadsTest {
     Thread search = start("big-key-search", end);
     Thread reader = start("disk-reader-999", end);
     Thread loop = start("loop-test", end);
+    Thread script = start("script-test", end);
     try {
       int usual = niceness("loop-test");
-      BackgroundThreads threads = new BackgroundThreads();
+      BackgroundThreads threads = new BackgroundThreads(() -> false);
       threads.lower(BackgroundThreads.setPriority());
       assertThat(niceness("copy-test")).isEqualTo(BackgroundThreads.NICENESS);
       assertThat(niceness("disk-reader-999")).isEqualTo(BackgroundThreads.READERS_NICENESS);
       assertThat(niceness("loop-test")).isEqualTo(usual);
       assertThat(niceness("big-key-search")).as("who holds the locks of slots").isEqualTo(usual);
+      assertThat(niceness("script-test")).isEqualTo(usual);
+      new BackgroundThreads(() -> true).lower(BackgroundThreads.setPriority());
+      assertThat(niceness("script-test")).as("on a shared node")
+          .isEqualTo(BackgroundThreads.READERS_NICENESS);
     } finally {
       end.countDown();
       copier.join();
       reader.join();
       loop.join();
+      script.join();
       search.join();
     }
   }

@@ -1,5 +1,7 @@
 package io.pika.node.control;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.pika.core.bytes.Bytes;
 import io.pika.core.journal.DirectoryDisk;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,13 +33,20 @@ public final class TopologyCache implements Closeable {
   private static final JournalFormat FORMAT = new JournalFormat("topology", 1);
   private static final int TABLES_PER_RECORD = 500;
 
-  private final Journal journal;
+  private final @Nullable Journal journal;
   private final List<TopologyChange> found;
 
-  private TopologyCache(Journal journal, List<TopologyChange> found) {
+  private TopologyCache(@Nullable Journal journal, List<TopologyChange> found) {
     this.journal = journal;
     this.found = found;
   }
+
+  /** Stores nothing. For a compute node, which never starts from an old directory. */
+  public static TopologyCache none() {
+    return new TopologyCache(null, new ArrayList<>());
+  }
+
+  boolean isPersistent() { return journal != null; }
 
   /** @param directory its own; made when it is not there */
   public static TopologyCache open(Path directory) throws IOException {
@@ -99,18 +109,19 @@ public final class TopologyCache implements Closeable {
 
   /** Returns when the change is safe. */
   void append(TopologyChange change) throws IOException {
-    journal.append(List.of(Bytes.of(TopologyCodec.encode(change).toByteArray())));
+    requireNonNull(journal).append(List.of(Bytes.of(TopologyCodec.encode(change).toByteArray())));
   }
 
   boolean wantsSnapshot() {
-    return journal.compactionDue();
+    return requireNonNull(journal).compactionDue();
   }
 
   /** Returns when the snapshot has taken the place of all before it. */
   void replace(TopologyChange snapshot) throws IOException {
     List<TopologyUpdate> records = chunks(snapshot);
     // The messages share the attachments' bytes with the topology, and are serialized one at a time.
-    journal.compact(() -> records.stream().map(update -> Bytes.of(update.toByteArray())).iterator());
+    requireNonNull(journal)
+        .compact(() -> records.stream().map(update -> Bytes.of(update.toByteArray())).iterator());
   }
 
   /** Splits a snapshot into updates of bounded size. Only the last is complete. */
@@ -138,6 +149,8 @@ public final class TopologyCache implements Closeable {
 
   @Override
   public void close() throws IOException {
-    journal.close();
+    if (journal != null) {
+      journal.close();
+    }
   }
 }

@@ -54,7 +54,9 @@ final class TopologyKeeper {
   void forget() throws IOException {
     seen = Seen.getDefaultInstance();
     cache.release();
-    cache.replace(snapshot());
+    if (cache.isPersistent()) {
+      cache.replace(snapshot());
+    }
   }
 
   /** The newest that was applied, or is on disk. Any thread. */
@@ -91,6 +93,10 @@ final class TopologyKeeper {
   }
 
   private void write(TopologyChange change) {
+    if (!cache.isPersistent()) {
+      durableVersion = topology.version();
+      return;
+    }
     if (writer.isStalled()) {
       behind = true;
       return;

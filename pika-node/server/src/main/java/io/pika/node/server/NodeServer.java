@@ -20,6 +20,7 @@ import io.pika.node.control.Questions;
 import io.pika.node.control.lease.PeerLeaseGrants;
 import io.pika.node.copy.CopyThrottle;
 import io.pika.node.engine.executor.SlotExecutor;
+import io.pika.node.engine.executor.Workers;
 import io.pika.node.engine.scan.RangeExecutor;
 import io.pika.node.gateway.GatewayMetrics;
 import io.pika.node.gateway.KeyCountProbe;
@@ -176,7 +177,7 @@ public final class NodeServer implements AutoCloseable {
         settings.get(NodeSettings.THROTTLE_MAX_DELAY)), parts.nanoTime());
     this.pauses = new ClientPauses(parts.nanoTime());
     this.users = new TableUsers(parts.topology());
-    pools.shareBy(new WorkerShares(parts.topology())::shareOf);
+    pools.shareBy(new WorkerShares(parts.topology(), parts.self())::shareOf);
     this.accessLog = new AclLog(parts.clock());
     this.slowLog = new SlowLog(settings.get(NodeSettings.SLOWLOG_LOG_SLOWER_THAN),
         settings.get(NodeSettings.SLOWLOG_MAX_LEN));
@@ -588,5 +589,10 @@ public final class NodeServer implements AutoCloseable {
     crossSlot.close();
     parts.engine().executor().ifPresent(executor -> executor.locks().stop());
     pools.close();
+  }
+
+  /** The observer hears of the commands over whole tables. */
+  public void observeScans(Workers.Observer observer) {
+    pools.ranges.observe(observer);
   }
 }

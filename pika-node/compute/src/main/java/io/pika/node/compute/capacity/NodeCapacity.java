@@ -155,23 +155,26 @@ public final class NodeCapacity implements MeterBinder {
 
   /** A script or another long command of the table has started. Returns what to call at its end. */
   public Runnable longCommandStarted(int id) {
+    Runnable charged = scanStarted(id);
+    if (shared == null || find(id) == null) {
+      return charged;
+    }
+    long startedNanos = nanoTime.getAsLong();
+    suspects.started(id);
+    return () -> {
+      charged.run();
+      suspects.ended(id, nanoTime.getAsLong() - startedNanos);
+    };
+  }
+
+  /** The same for a command over the whole table. Its memory is bounded, so it makes no crash suspect. */
+  public Runnable scanStarted(int id) {
     TableCapacity table = find(id);
     if (table == null) {
       return () -> {};
     }
-    long startedNanos = nanoTime.getAsLong();
-    boolean isShared = shared != null;
-    table.workload.longCommandStarted(startedNanos);
-    if (isShared) {
-      suspects.started(id);
-    }
-    return () -> {
-      long nowNanos = nanoTime.getAsLong();
-      table.workload.longCommandEnded(nowNanos);
-      if (isShared) {
-        suspects.ended(id, nowNanos - startedNanos);
-      }
-    };
+    table.workload.longCommandStarted(nanoTime.getAsLong());
+    return () -> table.workload.longCommandEnded(nanoTime.getAsLong());
   }
 
   void chargeIfDue() {
