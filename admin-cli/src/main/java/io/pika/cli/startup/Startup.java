@@ -16,7 +16,9 @@ import io.pika.core.model.FeatureLevel;
 import io.pika.manager.rest.body.ClusterBody;
 import io.pika.manager.rest.body.TableBody;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,8 +94,18 @@ public final class Startup {
       if (warnings.isEmpty()) {
         bringup.awaitDefaultTable();
       }
-      return warnings;
+      return grows ? Stream.concat(warnings.stream(), unusedSettings()).toList() : warnings;
     }
+  }
+
+  private Stream<String> unusedSettings() throws IOException {
+    Path file = cluster.dir().settings(new Member.Standalone());
+    boolean hasSettings = Files.exists(file) && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+        .anyMatch(line -> !line.isBlank() && !line.strip().startsWith("#"));
+    return hasSettings
+        ? Stream.of("the cluster does not read " + file
+            + "; copy its settings to the files beside it, and run ./pika restart")
+        : Stream.empty();
   }
 
   /** Only once the ports that the cluster needs besides the server's own are known to be free. */

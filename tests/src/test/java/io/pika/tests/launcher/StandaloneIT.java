@@ -18,6 +18,7 @@ import io.pika.testkit.differential.Target;
 import io.pika.testkit.differential.TransactionGrammar;
 import io.pika.testkit.differential.Vocabulary;
 import io.pika.testkit.process.AdminApi;
+import io.pika.cli.local.Member;
 import io.pika.testkit.process.Pause;
 import io.pika.testkit.process.ServerlessCluster;
 import io.pika.testkit.process.TestCluster;
@@ -217,7 +218,9 @@ class StandaloneIT {
       MixedDataset.pipeline(client, List.of(List.of("SELECT", "1"), List.of("SET", "last", "write")));
     }
 
-    pika.succeed("up", "--serverless");
+    Files.writeString(new ClusterDir(pika.dir()).settings(new Member.Standalone()), "maxclients: 500\n");
+    assertThat(pika.succeed("up", "--serverless").err()).contains("the cluster does not read",
+        "standalone.yaml");
     ServerlessCluster.await("the WAL has three voters",
         () -> api.get("/serverless").good().get("walGroups").valueStream()
             .allMatch(
