@@ -5,6 +5,9 @@ import io.pika.testkit.process.Member;
 import io.pika.testkit.process.ServerlessCluster;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -58,7 +61,7 @@ public record ServerlessFaults(ServerlessCluster cluster, String table, Random r
     return switch (fault) {
       case KILL_COMPUTE -> {
         victim.kill();
-        yield cluster::awaitIdleCompute;
+        yield () -> awaitSpare(cluster);
       }
       case KILL_WAL_LEADER, KILL_STORAGE, KILL_GATEWAY, KILL_MANAGER -> {
         victim.kill();
@@ -72,6 +75,31 @@ public record ServerlessFaults(ServerlessCluster cluster, String table, Random r
         yield cluster.processes().network()::heal;
       }
     };
+  }
+
+  /** Returns when the next compute fault finds an idle node. */
+  static void awaitSpare(ServerlessCluster cluster) {
+    ServerlessCluster.await("the pool has an idle node", () -> hasOrFreesSpare(cluster));
+  }
+
+  /**
+   * A failover can leave a second shared node, which the manager keeps for {@code demote-after}. This cluster has no further process to
+   * start, so an empty pool gets that one back by a drain.
+   */
+  static boolean hasOrFreesSpare(ServerlessCluster cluster) {
+    JsonNode pool = cluster.status().get("pool");
+    if (pool.get("idle").asInt() > 0) {
+      return true;
+    }
+    List<JsonNode> shared = pool.get("nodes").valueStream().filter(node -> node.hasNonNull("maxTenants"))
+        .toList();
+    if (shared.size() > 1 && shared.stream().noneMatch(node -> node.path("draining").asBoolean(false)
+        || node.get("state").asString().equals("silent"))) {
+      JsonNode emptiest = shared.stream().min(Comparator.comparingInt(node -> node.get("tenants").asInt()))
+          .orElseThrow();
+      var _ = cluster.api().post("/nodes/" + emptiest.get("id").asInt() + "/drain", Map.of());
+    }
+    return false;
   }
 
   private static Runnable pause(JavaProcess process) {

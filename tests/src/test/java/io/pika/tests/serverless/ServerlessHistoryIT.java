@@ -118,7 +118,12 @@ class ServerlessHistoryIT {
         cluster.setCompute(table, compute);
         return false;
       }
-      return view.path("runsOn").asString("").equals(compute.equals("auto") ? "dedicated" : "shared");
+      boolean isPlaced = view.path("runsOn").asString("")
+          .equals(compute.equals("auto") ? "dedicated" : "shared");
+      if (!isPlaced) {
+        var _ = ServerlessFaults.hasOrFreesSpare(cluster);
+      }
+      return isPlaced;
     });
   }
 
@@ -188,6 +193,6 @@ class ServerlessHistoryIT {
         Replies.awaitSuccess(client, "SET", "probe", entry.name());
       }
     }
-    cluster.awaitIdleCompute();
+    ServerlessFaults.awaitSpare(cluster);
   }
 }
