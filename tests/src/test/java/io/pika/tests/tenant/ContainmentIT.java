@@ -7,6 +7,7 @@ import static io.pika.tests.tenant.TenantCluster.call;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -208,20 +209,25 @@ class ContainmentIT {
         "PUBLISH bravo-corp-news hello", "CLIENT TRACKING ON BCAST PREFIX bravo-corp",
         "SET bravo-corp-key value", "MONITOR");
     call(client, "ACL SETUSER alpha-user on >password ~* +@all");
-    TopologyChange seen = TopologyCodec.decode(watch(manager, self).next());
+    TopologyUpdate sent = watch(manager, self).next();
+    TopologyChange seen = TopologyCodec.decode(sent);
     assertThat(seen.tables()).singleElement().matches(table -> table.id() == own.id() && !table.isOpen());
     assertThat(seen.nodes()).map(NodeInfo::id).contains(self).doesNotContain(other.range(0).leader());
 
     Member compute = cluster.node(self).orElseThrow();
-    ServerlessCluster.await("the compute node knows the user",
-        () -> content(compute.dir()).contains("alpha-user"));
     String pid = Long.toString(compute.process().pid());
     Path heap = scratch.resolve("heap");
-    assertThat(new ProcessBuilder(System.getProperty("java.home") + "/bin/jcmd", pid, "GC.heap_dump", "-all",
-        heap.toString())
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor()).isZero();
+    await("the compute node knows the user").atMost(ServerlessCluster.TIMEOUT).until(() -> {
+      assertThat(
+          new ProcessBuilder(System.getProperty("java.home") + "/bin/jcmd", pid, "GC.heap_dump", "-all",
+              "-overwrite", heap.toString()).redirectOutput(ProcessBuilder.Redirect.DISCARD).start()
+              .waitFor())
+          .isZero();
+      return content(heap).contains("alpha-user");
+    });
     assertThat(content(heap).contains(OWN)).isTrue();
-    assertThat(content(compute.dir())).as("hashes of users")
+    assertThat(sent.toByteString().toString(StandardCharsets.ISO_8859_1) + content(compute.dir()))
+        .as("hashes of users").contains("alpha-user")
         .doesNotContain("pbkdf2-sha512$" + PasswordHash.ITERATIONS,
             "pbkdf2-sha512$" + PasswordHash.iterations());
     for (Path place : List.of(compute.dir(), heap, Path.of("/proc", pid, "cmdline"),
