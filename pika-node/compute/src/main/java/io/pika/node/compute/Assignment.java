@@ -207,6 +207,9 @@ final class Assignment implements TableRole {
     open.shipper.start();
     if (start == Start.HANDOVER) {
       WatchHandover.load(parts.store(), writer.table(), writer.fromSlot(), writer.toSlot(), writer.epoch());
+    } else {
+      WatchHandover.loadAtWake(parts.store(), writer.table(), writer.fromSlot(), writer.toSlot(),
+          writer.epoch());
     }
     parts.admission().open(writer);
     if (start == Start.WAKE) {
@@ -235,6 +238,9 @@ final class Assignment implements TableRole {
   }
 
   private ComputeReport.Builder suspend(Attached open) throws EndedException, InterruptedException {
+    if (!sharesTable) {
+      WatchHandover.saveAtSuspend(parts.store(), writer.table(), writer.toSlot(), writer.epoch());
+    }
     drain(open);
     pauseWhile(this::hasOpenRequests, MAX_STREAMING_AT_SUSPEND);
     ComputeReport.Builder released = Reports.of(ComputeEvent.COMPUTE_RELEASED)

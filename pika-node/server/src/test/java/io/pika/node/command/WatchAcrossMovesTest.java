@@ -2,15 +2,21 @@ package io.pika.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pika.node.engine.executor.SingleSlotRunner;
 import io.pika.node.engine.task.Transaction;
+import io.pika.node.store.InternalKeys;
 import io.pika.node.store.WatchHandover;
+import io.pika.node.store.api.Entry;
+import io.pika.node.store.api.WatchStamp;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,5 +100,90 @@ class WatchAcrossMovesTest {
     takeOver();
 
     assertThat(commits(watched)).isFalse();
+  }
+
+  /** Returns how many records the suspend has logged in slot 0. */
+  private long suspendAndWake(int lastSlot) {
+    long before = slot.store.slots().state(RemoteSlot.TABLE, 0).index();
+    WatchHandover.saveAtSuspend(slot.store, RemoteSlot.TABLE, lastSlot, slot.bench.epoch);
+    slot.store.flush();
+    WatchHandover.loadAtWake(slot.store, RemoteSlot.TABLE, 0, lastSlot, ++slot.bench.epoch);
+    return slot.store.slots().state(RemoteSlot.TABLE, 0).index() - before;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"string", "hash", "absent"})
+  void watchSurvivesSuspendsUntilItsKeyIsWritten(String key) {
+    byte[] watched = watch(key);
+    for (int suspends = 0; suspends < 2; suspends++) {
+      assertThat(suspendAndWake(0)).isOne();
+      slot.call("INCR other");
+    }
+    assertThat(commits(watched)).isTrue();
+
+    slot.call("SET " + key + " 1");
+    suspendAndWake(0);
+    assertThat(commits(watched)).isFalse();
+  }
+
+  @Test
+  void suspendLogsNothingUnlessAWatchMayBeOpenAndUnsaved() {
+    slot.call("INCR other");
+    assertThat(suspendAndWake(0)).as("nothing was watched").isZero();
+
+    slot.pipeline(List.of("WATCH string", "SET string 2"));
+    assertThat(suspendAndWake(0)).as("the watched key was written").isZero();
+
+    slot.call("WATCH string");
+    assertThat(suspendAndWake(0)).isOne();
+    assertThat(suspendAndWake(0)).as("the newest record still holds it").isZero();
+
+    slot.bench.bench.nowMs += WatchHandover.RETENTION.toMillis();
+    slot.call("INCR other");
+    assertThat(suspendAndWake(0)).isOne();
+    slot.bench.bench.nowMs++;
+    slot.call("INCR other");
+    assertThat(suspendAndWake(0)).as("the watch is too old").isZero();
+  }
+
+  @Test
+  void watchOfMoreKeysThanAreTrackedSurvivesASuspendWithoutWrites() {
+    byte[] watched = watch("string");
+    slot.pipeline(IntStream.range(0, 1100).mapToObj(i -> "WATCH key" + i).toList());
+    suspendAndWake(0);
+    assertThat(commits(watched)).isTrue();
+
+    slot.call("SET string 2");
+    assertThat(commits(watched)).isFalse();
+  }
+
+  @Test
+  void wakeFindsTheWatchesOfLaterSlots() {
+    byte[] key = {'k'};
+    WatchStamp stamp = inSlotTwo((batch, _) -> batch.watch(key));
+    assertThat(suspendAndWake(3)).isOne();
+    inSlotTwo((_, keys) -> {
+      keys.put(new byte[]{'o'}, Entry.string(key, 0));
+      return true;
+    });
+
+    assertThat(this.<Boolean>inSlotTwo((batch, _) -> batch.isTouched(key, stamp))).isFalse();
+  }
+
+  private <T> T inSlotTwo(SingleSlotRunner.SlotWork<T> work) {
+    return slot.executor.oneSlot().run(RemoteSlot.TABLE, 2, slot.bench.epoch, work);
+  }
+
+  @Test
+  void rowOfASuspendEndsWithTheTimeOfTheLastWatch() {
+    slot.bench.bench.nowMs = 0x1122334455L;
+    slot.pipeline(List.of("INCR n", "WATCH a"));
+    suspendAndWake(0);
+
+    byte[] row = slot.executor.oneSlot().run(RemoteSlot.TABLE, 0, slot.bench.epoch,
+        (batch, _) -> new InternalKeys(batch, RemoteSlot.TABLE, 0)
+            .get(new byte[]{InternalKeys.PREFIX, InternalKeys.WATCHES}));
+    assertThat(HexFormat.of().formatHex(row)).isEqualTo(
+        "01" + "0000000000000002" + "0000000000000000" + "af63dc4c8601ec8c0000000000000001" + "0000001122334455");
   }
 }

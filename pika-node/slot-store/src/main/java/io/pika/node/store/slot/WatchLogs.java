@@ -21,7 +21,7 @@ public final class WatchLogs {
   };
 
   /** The slot is being watched now; its lock is held. */
-  public void watch(SlotState slot) {
+  public WatchLog watch(SlotState slot) {
     WatchLog log = slot.watchLog();
     if (log == null) {
       log = slot.beginWatchLog();
@@ -29,5 +29,6 @@ public final class WatchLogs {
     synchronized (kept) {
       kept.put(log, Boolean.TRUE);
     }
+    return log;
   }
 }

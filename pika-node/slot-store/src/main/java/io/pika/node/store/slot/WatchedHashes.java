@@ -20,6 +20,11 @@ public final class WatchedHashes {
   /** The index of the newest record that deleted all keys. */
   private long clearedAt;
   private long newestStamp = -1;
+  /** No key at all was written after this record. Known only in a restored state. */
+  private long allUnchangedAfter = Long.MAX_VALUE;
+  /** The record that this state was restored from, or -1. */
+  private long restoredFrom = -1;
+  private long restoredWatchMs;
 
   WatchedHashes(long epoch) {
     this.epoch = epoch;
@@ -49,9 +54,10 @@ public final class WatchedHashes {
     }
   }
 
-  /** A write that is rolled back still counts. */
+  /** The key's watchers must all abort, so nothing is left to know about it. A write that is rolled back still counts. */
   void written(long hash, long index) {
-    unchangedAfter.replace(hash, index);
+    unchangedAfter.remove(hash);
+    allUnchangedAfter = Math.max(allUnchangedAfter, index);
   }
 
   void cleared(long index) {
@@ -65,7 +71,19 @@ public final class WatchedHashes {
   }
 
   private boolean isUnchanged(long hash, WatchStamp stamp) {
-    return unchangedAfter.getOrDefault(hash, Long.MAX_VALUE) <= stamp.index();
+    return unchangedAfter.getOrDefault(hash, allUnchangedAfter) <= stamp.index();
+  }
+
+  public boolean isEmpty() { return unchangedAfter.isEmpty(); }
+
+  /** Whether this record holds the state, and no key was watched since. */
+  public boolean isSavedIn(long index) {
+    return restoredFrom == index && newestStamp < 0;
+  }
+
+  /** A time at or after the last WATCH. */
+  public long lastWatchMs(long nowMs) {
+    return newestStamp < 0 ? restoredWatchMs : nowMs;
   }
 
   public byte[] encode() {
@@ -74,11 +92,18 @@ public final class WatchedHashes {
     return out.array();
   }
 
-  /** Adopts the previous writer's state. The slot must not have been written since it was encoded. */
-  public void restore(ByteBuffer in) {
+  /**
+   * Adopts the previous writer's state, and the time of its last WATCH if that follows.
+   *
+   * @param index of the slot's newest record, which holds this state and nothing else
+   */
+  public void restore(ByteBuffer in, long index, long nowMs) {
+    restoredFrom = index;
+    allUnchangedAfter = index - 1;
     clearedAt = in.getLong();
     while (in.remaining() >= 2 * Long.BYTES) {
       add(in.getLong(), in.getLong());
     }
+    restoredWatchMs = in.remaining() == Long.BYTES ? in.getLong() : nowMs;
   }
 }
