@@ -211,6 +211,8 @@ class GatewayIT {
     call(subscriber, "SUBSCRIBE news", "PSUBSCRIBE __keyspace@*");
     call(client, "MSET a 1 b 2 c 3", "ACL SETUSER ann on >ann-secret ~a +@all");
     call(watcher, "WATCH a");
+    RespConnection undisturbed = connect();
+    call(undisturbed, "WATCH b");
     List<RespValue> firstPage = call(client, "SET a 4", "SCAN 0 COUNT 1").items();
     String sha = client.call("SCRIPT", "LOAD", "redis.call('publish', 'news', 'script') return 7").text();
     cluster.suspend(table);
@@ -232,6 +234,7 @@ class GatewayIT {
     assertThat(List.of(subscriber.read(), subscriber.read()))
         .allSatisfy(message -> assertThat(message.items()).endsWith(RespValue.bulk("script")));
     assertThat(call(watcher, "MULTI", "SET a 5", "EXEC").isNull()).isTrue();
+    assertThat(call(undisturbed, "MULTI", "GET b", "EXEC").items()).containsExactly(RespValue.bulk("2"));
     assertThat(call(watcher, "AUTH ann@" + table + " ann-secret", "FCALL get 1 a").text()).isEqualTo("4");
     assertThat(call(client, "SCAN " + firstPage.getFirst().text()).items().getLast().items()).hasSize(2)
         .doesNotContainAnyElementsOf(firstPage.getLast().items());

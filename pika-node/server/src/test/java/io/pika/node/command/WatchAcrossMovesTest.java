@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -181,8 +182,8 @@ class WatchAcrossMovesTest {
     suspendAndWake(0);
 
     byte[] row = slot.executor.oneSlot().run(RemoteSlot.TABLE, 0, slot.bench.epoch,
-        (batch, _) -> new InternalKeys(batch, RemoteSlot.TABLE, 0)
-            .get(new byte[]{InternalKeys.PREFIX, InternalKeys.WATCHES}));
+        (batch, _) -> Objects.requireNonNull(new InternalKeys(batch, RemoteSlot.TABLE, 0)
+            .get(new byte[]{InternalKeys.PREFIX, InternalKeys.WATCHES})));
     assertThat(HexFormat.of().formatHex(row)).isEqualTo(
         "01" + "0000000000000002" + "0000000000000000" + "af63dc4c8601ec8c0000000000000001" + "0000001122334455");
   }
