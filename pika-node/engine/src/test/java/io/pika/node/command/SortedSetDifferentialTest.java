@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pika.node.command.args.Limits;
 import io.pika.node.command.registry.HandlerRegistry;
+import io.pika.testkit.differential.Call;
 import io.pika.testkit.differential.Compatibility;
 import io.pika.testkit.differential.Differential;
 import io.pika.testkit.differential.Differential.Difference;
@@ -16,12 +17,16 @@ import io.pika.testkit.differential.Target;
 import io.pika.testkit.differential.Vocabulary;
 import io.pika.testkit.redis.RedisServer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sorted sets against a redis-server, as {@link DifferentialTest} does it for all commands together. */
 class SortedSetDifferentialTest {
@@ -67,6 +72,28 @@ class SortedSetDifferentialTest {
     try (Target memory = new HandlersTarget(handlers); Target disk = new StoreTarget(handlers, data)) {
       assertNoDifference(memory, SortedSetGrammar.byName(words), PROGRAMS);
       assertNoDifference(disk, SortedSetGrammar.byName(words), PROGRAMS / 4);
+    }
+  }
+
+  /** Two members share each score. The larger set has a rank index, and is a skip list in Redis. */
+  @ParameterizedTest
+  @ValueSource(ints = {4, 700})
+  void rangesByNameSpanScoresThatGrowWithTheNames(int members, @TempDir Path data) {
+    List<Call> calls = new ArrayList<>();
+    for (int i = 0; i < members; i++) {
+      calls.add(Call.of("ZADD", "z", Integer.toString(i / 2 - 1), "m%03d".formatted(i)));
+    }
+    List<String> bounds = List.of("-", "+", "[", "[m000", "(m001", "[m0015", "[m002", "(m003", "[m650", "(n");
+    for (String min : bounds) {
+      for (String max : bounds) {
+        calls.addAll(List.of(Call.of("ZRANGE", "z", min, max, "BYLEX"), Call.of("ZLEXCOUNT", "z", min, max),
+            Call.of("ZREVRANGEBYLEX", "z", max, min, "LIMIT", "1", "2")));
+      }
+    }
+    calls.addAll(List.of(Call.of("ZREMRANGEBYLEX", "z", "[m001", "[m002"),
+        Call.of("ZREMRANGEBYLEX", "z", "(m100", "(m600"), Call.of("ZRANGE", "z", "0", "-1")));
+    try (Target judge = new RespTarget("127.0.0.1", redis.port()); Target disk = new StoreTarget(handlers, data)) {
+      assertThat(disk.run(2, calls)).containsExactlyElementsOf(judge.run(2, calls));
     }
   }
 

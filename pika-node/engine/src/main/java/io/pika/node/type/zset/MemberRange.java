@@ -12,7 +12,7 @@ public sealed interface MemberRange {
 
   record ByScore(ScoreBound min, ScoreBound max) implements MemberRange {}
 
-  /** Means something only where all scores are the same; else it is about the members of the lowest score. */
+  /** Means something only where the order of the members by score is also their byte order, as it is with equal scores. */
   record ByName(NameBound min, NameBound max) implements MemberRange {}
 
   /** @param score not NaN */

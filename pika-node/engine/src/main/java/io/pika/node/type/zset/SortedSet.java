@@ -459,16 +459,46 @@ public final class SortedSet implements OrderedMembers {
     return clipped(prefix(from), prefix(to));
   }
 
-  /** All scores are the same, that of the first member. */
   private Stretch stretch(ByName range) {
     try (ElementWalk walk = elements.walk(ends.from(), ends.to())) {
       if (!walk.next()) {
         return new Stretch(ORDER_FROM, ORDER_FROM);
       }
       byte[] prefix = Arrays.copyOf(walk.name(), ORDER_BYTES);
-      byte[] from = place(prefix, range.min(), true);
-      return clipped(from, place(prefix, range.max(), false));
+      return hasHigherScore(prefix)
+          ? clipped(search(range.min(), true), search(range.max(), false))
+          : clipped(place(prefix, range.min(), true), place(prefix, range.max(), false));
     }
+  }
+
+  private boolean hasHigherScore(byte[] prefix) {
+    Stretch higher = clipped(prefix(ByteBuffer.wrap(prefix).getLong(1) + 1), ORDER_TO);
+    if (higher.isEmpty()) {
+      return false;
+    }
+    try (ElementWalk walk = elements.walk(higher.from, higher.to)) {
+      return walk.next();
+    }
+  }
+
+  /** Like {@link #place}, where the bound's score is not known: a binary search by rank. */
+  private byte[] search(NameBound bound, boolean excludes) {
+    if (!(bound instanceof NameBound.At(byte[] member, boolean exclusive))) {
+      return place(ORDER_FROM, bound, excludes);
+    }
+    byte[] least = exclusive == excludes ? after(member) : member;
+    byte[] found = ORDER_TO;
+    for (long low = 0, high = size(); low < high;) {
+      long middle = (low + high) >>> 1;
+      byte[] name = ranks.nameAt(middle, size());
+      if (Arrays.compareUnsigned(memberOf(name), least) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+        found = name;
+      }
+    }
+    return found;
   }
 
   private Stretch whole() {
