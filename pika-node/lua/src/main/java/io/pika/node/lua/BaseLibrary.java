@@ -260,7 +260,7 @@ public final class BaseLibrary {
     if (from > to) {
       return LuaFunction.NOTHING;
     }
-    if (to - from >= 7998) {
+    if (!args.hasRoomFor(to - from + 1)) {
       throw state.error("too many results to unpack");
     }
     Object[] values = new Object[(int) (to - from + 1)];

@@ -2,6 +2,9 @@ package io.pika.node.lua;
 
 /** The arguments of a function that is written in Java, with the checks and messages of lauxlib.c. Counted from 1. */
 public final class LuaArgs {
+  /** LUAI_MAXCSTACK. */
+  private static final int MAX_STACK = 8000;
+
   private final LuaState state;
   private final Object[] values;
 
@@ -113,5 +116,10 @@ public final class LuaArgs {
       return state.error("calling '" + call.functionName() + "' on bad self (" + message + ")");
     }
     return state.error("bad argument #" + shown + " to '" + call.functionName() + "' (" + message + ")");
+  }
+
+  /** Whether C Lua could return this many results. They share a function's stack with its arguments. */
+  boolean hasRoomFor(long results) {
+    return size() + results <= MAX_STACK;
   }
 }

@@ -64,8 +64,8 @@ final class StringLibrary {
     if (from > to) {
       return LuaFunction.NOTHING;
     }
-    if (to - from >= 7998) {
-      throw state.error("string slice too long");
+    if (!args.hasRoomFor(to - from + 1)) {
+      throw state.error("stack overflow (string slice too long)");
     }
     Object[] values = new Object[(int) (to - from + 1)];
     state.charge(values.length * 24L);
