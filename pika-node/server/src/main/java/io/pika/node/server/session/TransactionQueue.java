@@ -15,13 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands between a session's MULTI and EXEC, as their own bytes, and the slot of their keys. */
 public final class TransactionQueue {
-  public static final int MAX_COMMANDS = 16_384;
   static final long MAX_BYTES = 128L << 20;
   /** No command so far has a key. */
   public static final int NO_SLOT = -1;
-  private static final int COMMAND_BYTES = 64;
-  private static final Reply.Err TOO_MANY = Reply
-      .error("ERR a transaction can have at most " + MAX_COMMANDS + " commands");
+  /** About the memory of a parsed command on the leader. It also keeps EXEC below the number of arguments that a request may have. */
+  private static final int COMMAND_BYTES = 256;
   private static final Reply.Err TOO_LONG = Reply
       .error("ERR the commands of a transaction can have at most " + MAX_BYTES + " bytes in total");
 
@@ -46,9 +44,6 @@ public final class TransactionQueue {
   public Reply add(Request request, boolean onSession, int inSlot, boolean mayChange) {
     if (failed) {
       return Reply.QUEUED;
-    }
-    if (commands.size() == MAX_COMMANDS) {
-      return fail(TOO_MANY);
     }
     bytes += request.rawLength() + COMMAND_BYTES;
     if (bytes > MAX_BYTES) {

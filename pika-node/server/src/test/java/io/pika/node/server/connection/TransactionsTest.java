@@ -9,7 +9,6 @@ import io.pika.core.model.Table;
 import io.pika.core.model.TableState;
 import io.pika.node.log.FsyncMode;
 import io.pika.node.server.ServedNode;
-import io.pika.node.server.session.TransactionQueue;
 import io.pika.proxy.routing.SlotHash;
 import io.pika.testkit.redis.RedisServer;
 import io.pika.testkit.wire.RespConnection;
@@ -262,20 +261,34 @@ class TransactionsTest {
   void transactionsHaveBoundsAndAreCountedAsRequests() throws Exception {
     RespConnection client = leader.connect();
     client.call("MULTI");
-    for (int i = 0; i <= TransactionQueue.MAX_COMMANDS; i++) {
-      client.send("INCR", "{t}many");
+    String megabyte = "x".repeat(1 << 20);
+    for (int i = 1; i < 128; i++) {
+      assertThat(client.call("SET", "{t}big", megabyte)).isEqualTo(new RespValue.Simple("QUEUED"));
     }
-    client.flush();
-    for (int i = 0; i < TransactionQueue.MAX_COMMANDS; i++) {
-      assertThat(client.read()).isEqualTo(new RespValue.Simple("QUEUED"));
-    }
-    assertThat(client.read().isError()).isTrue();
+    assertThat(client.call("SET", "{t}big", megabyte).text()).contains("at most 134217728 bytes");
     assertThat(client.call("EXEC").toString()).contains("EXECABORT");
     client.call("MULTI");
     client.call("SET", "{t}big", "x".repeat(1 << 20));
     assertThat(leader.server.bufferedRequestBytes()).isGreaterThan(1 << 20);
     assertThat(client.call("EXEC")).isInstanceOf(RespValue.Aggregate.class);
     await().until(() -> leader.server.bufferedRequestBytes() < 1 << 16);
+  }
+
+  @Test
+  void aTransactionHasAnyNumberOfCommandsThatFit() throws Exception {
+    for (RespConnection client : List.of(leader.connect(), other.connect())) {
+      client.call("DEL", "{t}many");
+      client.call("MULTI");
+      for (int i = 0; i < 20_000; i++) {
+        client.send("HSET", "{t}many", "field" + i, "v");
+      }
+      client.flush();
+      for (int i = 0; i < 20_000; i++) {
+        assertThat(client.read()).isEqualTo(new RespValue.Simple("QUEUED"));
+      }
+      assertThat(client.call("EXEC").items()).hasSize(20_000).containsOnly(new RespValue.Int(1));
+      assertThat(client.call("HLEN", "{t}many").number()).isEqualTo(20_000);
+    }
   }
 
   @Test
