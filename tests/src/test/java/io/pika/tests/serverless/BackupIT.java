@@ -214,7 +214,7 @@ class BackupIT {
   void retentionDeletesScheduledBackupsButNotThoseOfOtherTriggers() throws IOException {
     processes.createTable("daily", 1, "");
     try (RespConnection client = connect("daily", "")) {
-      assertThat(client.call("LASTSAVE").number()).isZero();
+      assertThat(client.call("LASTSAVE").number()).as("the node's start").isPositive();
       assertThat(client.call("BGSAVE", "NOW").text()).isEqualTo("ERR syntax error");
       assertThat(client.call("BGSAVE").text()).isEqualTo("Background saving started");
       Awaitility.await().atMost(ServerlessCluster.TIMEOUT)

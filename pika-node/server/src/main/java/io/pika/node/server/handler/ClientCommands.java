@@ -14,6 +14,7 @@ import io.pika.node.server.session.Addresses;
 import io.pika.node.server.session.ClientNames;
 import io.pika.node.server.session.ClientPauses;
 import io.pika.node.server.session.Session;
+import io.pika.node.server.session.WatchedKeys;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
@@ -28,7 +29,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CLIENT, as networking.c of Redis 7.0 answers it, but that a connection sees, kills and pauses only connections of its
+ * CLIENT, as networking.c of Redis 7.4 answers it, but that a connection sees, kills and pauses only connections of its
  * own table.
  */
 public final class ClientCommands {
@@ -249,6 +250,7 @@ public final class ClientCommands {
           long id = args.takeLong(1, Long.MAX_VALUE, BAD_ID);
           victims = victims.and(each -> each.id() == id);
         }
+        case "MAXAGE" -> victims = victims.and(olderThan(args));
         case "ADDR" -> {
           String address = args.takeText();
           victims = victims.and(each -> each.address().equals(address));
@@ -273,6 +275,15 @@ public final class ClientCommands {
     return Reply.of(kill(connection, victims, skipMe));
   }
 
+  private Predicate<ClientConnection> olderThan(Args args) {
+    long maxAge = args.takeLong(Reply.error("ERR maxage is not an integer or out of range"));
+    if (maxAge <= 0) {
+      throw new RefusalException("ERR maxage should be greater than 0");
+    }
+    long now = nanoTime.getAsLong();
+    return each -> seconds(now - each.connectedAtNanos()) >= maxAge;
+  }
+
   /** Who kills itself still gets its answer. */
   private int kill(ClientConnection killer, Predicate<ClientConnection> victims, boolean skipMe) {
     int killed = 0;
@@ -290,10 +301,11 @@ public final class ClientCommands {
     return killed;
   }
 
-  /** One line as of Redis 7.0; what has no meaning here is shown as Redis shows none of it. */
+  /** One line as of Redis 7.4; what has no meaning here is shown as Redis shows none of it. */
   public String line(ClientConnection each) {
     Session session = each.session();
     long now = nanoTime.getAsLong();
+    WatchedKeys watched = session.watched();
     return "id=" + each.id() + " addr=" + each.address() + " laddr="
         + Addresses.text(each.channel().localAddress()) + " fd=-1 name="
         + session.name() + " age=" + seconds(now - each.connectedAtNanos()) + " idle="
@@ -301,8 +313,8 @@ public final class ClientCommands {
         + " sub="
         + session.channels().size(ChannelKind.CHANNEL) + " psub="
         + session.channels().size(ChannelKind.PATTERN)
-        + " ssub=" + session.channels().size(ChannelKind.SHARD) + " multi=" + session.queued() + " qbuf="
-        + each.inputBytes()
+        + " ssub=" + session.channels().size(ChannelKind.SHARD) + " multi=" + session.queued() + " watch="
+        + (watched == null ? 0 : watched.size()) + " qbuf=" + each.inputBytes()
         + " qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0"
         + " rbp=0 obl=0 oll=0 omem=" + each.outputBytes() + " tot-mem="
         + (each.inputBytes() + each.outputBytes())

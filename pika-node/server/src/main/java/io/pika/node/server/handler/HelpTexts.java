@@ -73,6 +73,10 @@ final class HelpTexts {
             Kill connections authenticated by <username>.
           * SKIPME (YES|NO)
             Skip killing current connection (default: yes).
+          * ID <client-id>
+            Kill connections by client id.
+          * MAXAGE <maxage>
+            Kill connections older than the specified age.
       LIST [options ...]
           Return information about client connections. Options:
           * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)
@@ -98,7 +102,7 @@ final class HelpTexts {
       NO-EVICT (ON|OFF)
           Protect current client connection from eviction.
       HELP
-          Prints this help.
+          Print this help.
       """);
 
   static final Reply CONFIG = lines("""

@@ -17,6 +17,7 @@ import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -74,15 +75,20 @@ public final class SaveCommands {
   }
 
   public void lastsave(ClientConnection connection, Request request, PendingReply reply) {
-    reply.complete(Reply
-        .of(status(topology.attachments(reply.table(), AttachmentKind.BACKUP)).getFinishedMs() / 1000));
+    reply.complete(Reply.of(lastSave(status(topology.attachments(reply.table(), AttachmentKind.BACKUP)))));
+  }
+
+  /** In seconds. Until its first save, Redis reports its start. */
+  private static long lastSave(BackupStatus status) {
+    long finishedMs = status.getFinishedMs();
+    return (finishedMs == 0 ? ManagementFactory.getRuntimeMXBean().getStartTime() : finishedMs) / 1000;
   }
 
   static void addInfo(Topology topology, int table, InfoSection lines) {
     AttachmentSet backup = topology.attachments(table, AttachmentKind.BACKUP);
     BackupStatus status = status(backup);
     lines.put("rdb_bgsave_in_progress", backup.get(BackupAttachments.BGSAVE) == null ? 0 : 1)
-        .put("rdb_last_save_time", status.getFinishedMs() / 1000)
+        .put("rdb_last_save_time", lastSave(status))
         .put("rdb_last_bgsave_status", status.getBgsaveFailed() ? "err" : "ok");
   }
 
