@@ -61,6 +61,9 @@ public final class StreamDump {
 
     void consumer(Consumer consumer);
 
+    /** When the last consumer last got an entry; -1 for never. Only the formats since Redis 7.2 have it. */
+    default void active(long atMs) {}
+
     /**
      * The last consumer has this pending entry. Of all pending entries of a group, each has one consumer.
      *

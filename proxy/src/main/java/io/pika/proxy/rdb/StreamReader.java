@@ -174,7 +174,7 @@ public final class StreamReader {
       byte[] consumer = in.takeString();
       sink.consumer(new Consumer(consumer, in.takeLong()));
       if (isAtLeast(RdbType.STREAM_LISTPACKS_3)) {
-        in.takeLong(); // The active time, which XINFO does not report here.
+        sink.active(in.takeLong());
       }
       pending -= readOwned();
     }

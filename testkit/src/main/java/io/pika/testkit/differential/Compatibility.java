@@ -9,14 +9,18 @@ import java.util.stream.IntStream;
 
 /** The differences from Redis that docs/compatibility.md lists, as rules; each names its line there. */
 public final class Compatibility {
-  /** Replies must be Redis' but for these. */
-  public static final Judgement JUDGEMENT = new Judgement(Compatibility::formInMemory,
+  /** Replies must be those of Redis 7.0 but for these. For feature level 1, where that version is reported. */
+  public static final Judgement AS_REDIS_7_0 = new Judgement(Compatibility::formInMemory,
       Compatibility::idleTime, Compatibility::randomChoice, Compatibility::pageOfScan,
       Compatibility::negativeZero, Compatibility::storedDistance,
       Compatibility::shrunk, Compatibility::unsettledOrder, Compatibility::boundedByTheHeap)
       .partingIn(Compatibility::storesUnsettledOrder)
       .partingIn(Compatibility::staleError)
       .partingIn(Compatibility::newerSyntax);
+
+  /** The same at any feature level. */
+  public static final Judgement JUDGEMENT = AS_REDIS_7_0.allowing(StreamChanges::covers)
+      .partingIn(StreamChanges::refusesLastId);
 
   /** For commands of all types on a table that must behave like one server: CROSSSLOT is a difference. */
   public static final Judgement ONE_SERVER = JUDGEMENT.allowing(Compatibility::dumpOfCollection);

@@ -83,6 +83,28 @@ public final class CurrentGrammars {
         rule("XRANGE", 3, key, text("-"), text("+")), rule("XLEN", 1, key)), MISTAKE);
   }
 
+  /** What Redis 7.2 and later changed in consumer groups. For a stream {@code k} to which five entries were added. */
+  public static Grammar consumerGroups() {
+    Piece key = text("k");
+    Piece group = oneOf("g", "h");
+    Piece consumer = oneOf("c", "d", "e");
+    Piece id = oneOf("0", "1-0", "1-1", "1-2", "1-3", "1-4", "1-5", "1-7");
+    Piece position = all(oneOf(id, text("$")), maybe(30, all(word("ENTRIESREAD"), oneOf("-1", "0", "2", "5"))));
+    Piece idle = oneOf("0", "0", "1000000");
+    Piece count = maybe(60, all(word("COUNT"), oneOf("1", "2")));
+    return new Grammar(List.of(
+        rule("XADD", 4, key, text("1-*"), NAME, VALUE), rule("XDEL", 5, key, id),
+        rule("XTRIM", 2, key, word("MAXLEN"), oneOf("0", "2", "4")), rule("XSETID", 2, key, id),
+        rule("XGROUP", 4, oneOf(word("CREATE"), word("SETID")), key, group, position),
+        rule("XGROUP", 3, oneOf(word("CREATECONSUMER"), word("DELCONSUMER")), key, group, consumer),
+        rule("XREADGROUP", 10, word("GROUP"), group, consumer, count, maybe(25, word("NOACK")), word("STREAMS"),
+            key, oneOf(">", ">", ">", "0")),
+        rule("XCLAIM", 3, key, group, consumer, idle, id, options(word("FORCE"), word("JUSTID"))),
+        rule("XAUTOCLAIM", 2, key, group, consumer, idle, id, count), rule("XACK", 2, key, group, id),
+        rule("XINFO", 10, word("GROUPS"), key), rule("XINFO", 6, word("CONSUMERS"), key, group),
+        rule("XINFO", 3, word("STREAM"), key, word("FULL"))), MISTAKE);
+  }
+
   private static Piece counted(Piece item) {
     return oneOf(all(text("1"), item), all(text("2"), item, item), all(text("3"), item, item, item));
   }

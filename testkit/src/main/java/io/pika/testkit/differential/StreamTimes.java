@@ -14,7 +14,7 @@ final class StreamTimes {
   private static final String ID = "\\$\\d\\d\r\n(\\d{13})-\\d+";
   /** Of a pending entry: time and count follow each other. */
   private static final String DELIVERED = ":(\\d+)(?=\r\n:\\d+\r\n)";
-  private static final String SEEN = "(?<=(?:\r\nidle|\r\nseen-time)\r\n):(\\d+)";
+  private static final String SEEN = "(?<=(?:\r\nidle|\r\ninactive|\r\nseen-time|\r\nactive-time)\r\n):(\\d+)";
   private static final Pattern TIME = Pattern.compile(ID + '|' + DELIVERED + '|' + SEEN);
 
   private StreamTimes() {}

@@ -93,6 +93,11 @@ public final class CollectionKey {
     return keys;
   }
 
+  /** Sends a keyspace event for the key, see {@link KeySpace#announce}. */
+  public void announce(char eventClass, String event) {
+    keys.announce(eventClass, event, key);
+  }
+
   /** Writes the head. A collection without elements is no key: it goes, and its elements must have gone already. */
   public void save() {
     if (size == 0 && cleanup != null) {

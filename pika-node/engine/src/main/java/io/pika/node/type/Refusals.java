@@ -42,6 +42,8 @@ public final class Refusals {
       "ERR Elements are too large to be stored");
   public static final RefusalException STREAM_ID_BELOW_TOP = new RefusalException(
       "ERR The ID specified in XSETID is smaller than the target stream top item");
+  public static final RefusalException STREAM_ID_BELOW_DELETED = new RefusalException(
+      "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
   public static final RefusalException STREAM_ADDED_BELOW_LENGTH = new RefusalException(
       "ERR The entries_added specified in XSETID is smaller than the target stream length");
   public static final RefusalException GROUP_EXISTS = new RefusalException(

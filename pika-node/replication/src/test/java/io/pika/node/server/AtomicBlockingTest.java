@@ -84,7 +84,10 @@ class AtomicBlockingTest {
     assertThat(call(other, "XPENDING a g").items().getFirst().number()).isOne();
     assertThat(wake(read, 2, "XGROUP DESTROY b g").text()).startsWith("NOGROUP");
     call(other, "XGROUP CREATE b g $");
-    assertThat(wake(read, 2, "DEL a").text()).startsWith("UNBLOCKED");
+    assertThat(wake(read, 2, "DEL a").text()).startsWith("NOGROUP No such key 'a'");
+    call(other, "XGROUP CREATE a g $ MKSTREAM");
+    wake("XREADGROUP GROUP g newcomer BLOCK 0 STREAMS a b > >", 2, "XADD a 5-1 f new");
+    assertThat(call(other, "XINFO CONSUMERS b g").toString()).contains("newcomer");
   }
 
   @Test

@@ -92,7 +92,6 @@ class AtomicSessionTest {
       XREAD STREAMS s t 0 0
       XREAD BLOCK 0 STREAMS s t $ 0
       XREAD BLOCK 1 STREAMS s t $ $
-      XREAD BLOCK 0 STREAMS s t u 0 0
       XREAD BLOCK 0 STREAMS s t 0 x
       XREAD BLOCK 0 STREAMS s a 0 0
       XGROUP CREATE s g 0
@@ -121,6 +120,12 @@ class AtomicSessionTest {
   @AfterEach
   void stop() throws Exception {
     cluster.close();
+  }
+
+  @Test
+  void anUnbalancedReadOfSeveralSlotsFailsInTheWordsOfRedis74() throws Exception {
+    assertThat(call(client, "XREAD BLOCK 0 STREAMS s t u 0 0").text()).isEqualTo(
+        "ERR Unbalanced 'xread' list of streams: for each stream key an ID or '$' must be specified.");
   }
 
   @Test

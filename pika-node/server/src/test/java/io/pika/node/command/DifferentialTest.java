@@ -22,6 +22,7 @@ import io.pika.testkit.differential.Grammars;
 import io.pika.testkit.differential.GrowthGrammar;
 import io.pika.testkit.differential.HashGrammar;
 import io.pika.testkit.differential.HyperLogLogGrammar;
+import io.pika.testkit.differential.Judgement;
 import io.pika.testkit.differential.ListGrammar;
 import io.pika.testkit.differential.Payloads;
 import io.pika.testkit.differential.RespTarget;
@@ -167,8 +168,12 @@ class DifferentialTest {
           .and(HashGrammar.of(words)).and(SetGrammar.of(words))
           .and(ListGrammar.of(words))
           .and(StreamGrammar.of(words)).and(SortGrammar.of(words));
+      // The handlers alone run at feature level 1, and the stores at the highest.
+      Judgement judgement = tested instanceof HandlersTarget
+          ? Compatibility.AS_REDIS_7_0
+          : Compatibility.JUDGEMENT;
       Optional<Difference> difference = new Differential(judge, tested,
-          Compatibility.JUDGEMENT.allowing(DifferentialTest::isSameValue)
+          judgement.allowing(DifferentialTest::isSameValue)
               .allowing(DifferentialTest::isTooLong))
           .search(grammar, seed, programs);
       assertThat(difference.map(Difference::toString)).as("-Dpika.differential.seed=%d, %s", SEED, memory)

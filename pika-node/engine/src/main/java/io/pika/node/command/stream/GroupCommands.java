@@ -29,9 +29,7 @@ public final class GroupCommands {
       Reply.simple("DESTROY <key> <groupname>"),
       Reply.simple("    Remove the specified group."),
       Reply.simple("SETID <key> <groupname> <id|$> [ENTRIESREAD entries_read]"),
-      Reply.simple("    Set the current group ID and entries_read counter."),
-      Reply.simple("HELP"),
-      Reply.simple("    Prints this help."));
+      Reply.simple("    Set the current group ID and entries_read counter."));
   private static final RefusalException NO_KEY = new RefusalException(
       "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM "
           + "option to create an empty stream automatically.");
@@ -47,7 +45,7 @@ public final class GroupCommands {
     handlers.on(SubCommand.XGROUP_CREATECONSUMER, GroupCommands::createConsumer);
     handlers.on(SubCommand.XGROUP_DELCONSUMER, GroupCommands::deleteConsumer);
     handlers.on(SubCommand.XGROUP_DESTROY, GroupCommands::destroy);
-    handlers.on(SubCommand.XGROUP_HELP, (args, keys) -> Reply.array(HELP));
+    handlers.on(SubCommand.XGROUP_HELP, (args, keys) -> StreamReplies.help(HELP, keys));
     handlers.on(SubCommand.XGROUP_SETID, GroupCommands::setId);
   }
 

@@ -10,6 +10,7 @@ import io.pika.node.type.stream.StreamConsumer;
 import io.pika.node.type.stream.StreamEntry;
 import io.pika.node.type.stream.StreamId;
 import io.pika.node.type.stream.StreamPending;
+import io.pika.node.type.stream.StreamRules;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
@@ -18,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** XINFO: streams, groups and consumers from outside, of Redis 7.0. */
+/** XINFO: streams, groups and consumers from outside. */
 public final class StreamInfoCommands {
   private static final List<Reply> HELP = List.of(
       Reply.simple("XINFO <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"),
@@ -27,9 +28,7 @@ public final class StreamInfoCommands {
       Reply.simple("GROUPS <key>"),
       Reply.simple("    Show the stream consumer groups."),
       Reply.simple("STREAM <key> [FULL [COUNT <count>]"),
-      Reply.simple("    Show information about the stream."),
-      Reply.simple("HELP"),
-      Reply.simple("    Prints this help."));
+      Reply.simple("    Show information about the stream."));
   private static final long FULL_COUNT = 10;
   /** Most entries that Redis has in one node of its tree. */
   private static final long NODE_ENTRIES = 100;
@@ -44,7 +43,7 @@ public final class StreamInfoCommands {
   public void bind(HandlerRegistry handlers) {
     handlers.on(SubCommand.XINFO_CONSUMERS, this::consumers);
     handlers.on(SubCommand.XINFO_GROUPS, this::groups);
-    handlers.on(SubCommand.XINFO_HELP, (args, keys) -> Reply.array(HELP));
+    handlers.on(SubCommand.XINFO_HELP, (args, keys) -> StreamReplies.help(HELP, keys));
     handlers.on(SubCommand.XINFO_STREAM, this::stream);
   }
 
@@ -65,9 +64,16 @@ public final class StreamInfoCommands {
       throw StreamReplies.noGroupOfKey(name, key);
     }
     ReplyItems items = new ReplyItems(replyBytes);
-    group.eachConsumer(consumer -> items.add(new Facts(items).bulk("name", consumer.name())
-        .number("pending", consumer.pending())
-        .number("idle", Math.max(keys.nowMs() - consumer.seenMs(), 0)).map()));
+    group.eachConsumer(consumer -> {
+      Facts facts = new Facts(items).bulk("name", consumer.name()).number("pending", consumer.pending())
+          .number("idle", Math.max(keys.nowMs() - consumer.seenMs(), 0));
+      if (StreamRules.of(keys) == StreamRules.REDIS_7_4) {
+        facts.number("inactive", consumer.activeMs() == StreamConsumer.NEVER
+            ? StreamConsumer.NEVER
+            : Math.max(keys.nowMs() - consumer.activeMs(), 0));
+      }
+      items.add(facts.map());
+    });
     return items.array();
   }
 
@@ -107,7 +113,7 @@ public final class StreamInfoCommands {
     stream.range(StreamId.ZERO, StreamId.MAX, full,
         entry -> entries.add(StreamReplies.entry(entry, counted)));
     List<Reply> groups = new ArrayList<>();
-    OpenGroup.each(stream, group -> groups.add(group(group, full, counted)));
+    OpenGroup.each(stream, group -> groups.add(group(group, full, StreamRules.of(keys), counted)));
     return facts.add("entries", Reply.array(entries)).add("groups", Reply.array(groups)).map();
   }
 
@@ -139,11 +145,11 @@ public final class StreamInfoCommands {
     return entry == null ? Reply.NIL : StreamReplies.entry(entry, counted);
   }
 
-  private static Reply group(OpenGroup group, long count, ReplyItems counted) {
+  private static Reply group(OpenGroup group, long count, StreamRules rules, ReplyItems counted) {
     List<Reply> pending = new ArrayList<>();
     group.eachPending(query(count, null), each -> pending.add(pending(each, counted)));
     List<Reply> consumers = new ArrayList<>();
-    group.eachConsumer(consumer -> consumers.add(consumer(group, consumer, count, counted)));
+    group.eachConsumer(consumer -> consumers.add(consumer(group, consumer, count, rules, counted)));
     return new Facts(counted).bulk("name", group.name())
         .id("last-delivered-id", group.lastId())
         .number("entries-read", read(group))
@@ -163,17 +169,19 @@ public final class StreamInfoCommands {
         Reply.of(pending.deliveredMs()), Reply.of(pending.deliveries()));
   }
 
-  private static Reply consumer(OpenGroup group, StreamConsumer consumer, long count, ReplyItems counted) {
+  private static Reply consumer(OpenGroup group, StreamConsumer consumer, long count, StreamRules rules,
+      ReplyItems counted) {
     List<Reply> pending = new ArrayList<>();
     group.eachPending(query(count, consumer.name()), each -> {
       counted.count(StreamReplies.ID_BYTES);
       pending.add(Reply.array(StreamReplies.id(each.id()), Reply.of(each.deliveredMs()),
           Reply.of(each.deliveries())));
     });
-    return new Facts(counted).bulk("name", consumer.name())
-        .number("seen-time", consumer.seenMs())
-        .number("pel-count", consumer.pending())
-        .add("pending", Reply.array(pending)).map();
+    Facts facts = new Facts(counted).bulk("name", consumer.name()).number("seen-time", consumer.seenMs());
+    if (rules == StreamRules.REDIS_7_4) {
+      facts.number("active-time", consumer.activeMs());
+    }
+    return facts.number("pel-count", consumer.pending()).add("pending", Reply.array(pending)).map();
   }
 
   /** Named facts: a map in RESP3. */

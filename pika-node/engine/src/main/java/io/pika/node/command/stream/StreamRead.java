@@ -1,17 +1,20 @@
 package io.pika.node.command.stream;
 
 import io.pika.node.command.reply.ReplyItems;
+import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.stream.OpenGroup;
 import io.pika.node.type.stream.OpenGroup.Delivery;
 import io.pika.node.type.stream.OpenStream;
 import io.pika.node.type.stream.StreamEntry;
 import io.pika.node.type.stream.StreamId;
+import io.pika.node.type.stream.StreamRules;
 import io.pika.proxy.protocol.Args;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,9 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
           + "set.");
   private static final RefusalException NEW_OF_XREAD = new RefusalException(
       "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
+  static final RefusalException STREAM_GONE = new RefusalException("UNBLOCKED the stream key no longer exists");
+  private static final RefusalException GROUP_GONE = new RefusalException(
+      "NOGROUP the consumer group this client was blocked on no longer exists");
   private static final Reply.Err NO_TIMEOUT = Reply.error("ERR timeout is not an integer or out of range");
   private static final RefusalException NEGATIVE_TIMEOUT = new RefusalException("ERR timeout is negative");
 
@@ -79,13 +85,21 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
       }
     }
     if (args.remaining() % 2 != 0) {
-      throw UNBALANCED;
+      throw unbalanced(kind, keys);
     }
     if (grouped && group == null) {
       throw NO_GROUP_OPTION;
     }
     Reader reader = group == null || consumer == null ? null : new Reader(group, consumer, delivery);
     return new StreamRead(starts(args, reader, keys), reader, count, blockMs);
+  }
+
+  private static RefusalException unbalanced(Kind kind, KeySpace keys) {
+    return StreamRules.of(keys) == StreamRules.REDIS_7_0
+        ? UNBALANCED
+        : new RefusalException("ERR Unbalanced '" + kind.name().toLowerCase(Locale.ROOT)
+            + "' list of streams: for each stream key an ID or '" + (kind == Kind.XREAD ? '$' : '>')
+            + "' must be specified.");
   }
 
   private static <T> T ofGroup(T value, boolean grouped, RefusalException otherwise) {
@@ -111,10 +125,13 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
     List<Start> starts = new ArrayList<>(streams.size());
     for (byte[] key : streams) {
       OpenStream stream = OpenStream.find(keys, key);
-      if (reader != null) {
-        group(stream, key, reader);
+      OpenGroup group = reader == null ? null : group(stream, key, reader);
+      StreamId after = after(args.takeBytes(), stream, reader);
+      if (reader != null && group != null && after.equals(StreamId.MAX)) {
+        // Here and not in serve, which runs again for every waiting consumer whenever an entry is added.
+        group.notePoll(reader.consumer);
       }
-      starts.add(new Start(key, after(args.takeBytes(), stream, reader)));
+      starts.add(new Start(key, after));
     }
     return starts;
   }
@@ -185,19 +202,25 @@ record StreamRead(List<Start> starts, @Nullable Reader reader, long count, @Null
     if (reader != null && !start.after.equals(StreamId.MAX)) {
       return true;
     }
-    StreamId after = reader == null ? start.after : group(stream, start.key, reader).lastId();
-    StreamEntry last = stream.lastId().isAfter(after) ? stream.last() : null;
-    return last != null && last.id().isAfter(after);
+    return stream.hasAfter(reader == null ? start.after : group(stream, start.key, reader).lastId());
   }
 
-  /** Whether the group that reads is still one of all these streams; true where none reads. */
-  boolean groupIsThere(KeySpace keys, List<Start> among) {
+  /** Fails if one of these streams, or the group that reads it, has gone during the wait. Redis 7.4 answers as to a new command. */
+  void requireGroup(KeySpace keys, List<Start> among) {
     if (reader == null) {
-      return true;
+      return;
     }
-    byte[] group = reader.group;
-    return among.stream().map(start -> OpenStream.find(keys, start.key))
-        .allMatch(stream -> stream == null || OpenGroup.find(stream, group) != null);
+    for (Start start : among) {
+      if (StreamRules.of(keys) == StreamRules.REDIS_7_4) {
+        group(OpenStream.find(keys, start.key), start.key, reader);
+        continue;
+      }
+      Entry entry = keys.find(start.key);
+      OpenStream stream = entry == null || entry.type() != Entry.STREAM ? null : OpenStream.find(keys, start.key);
+      if (stream == null || OpenGroup.find(stream, reader.group) == null) {
+        throw stream == null ? STREAM_GONE : GROUP_GONE;
+      }
+    }
   }
 
   /**

@@ -1,8 +1,10 @@
 package io.pika.node.command.stream;
 
 import io.pika.node.command.reply.ReplyItems;
+import io.pika.node.store.api.KeySpace;
 import io.pika.node.type.stream.StreamEntry;
 import io.pika.node.type.stream.StreamId;
+import io.pika.node.type.stream.StreamRules;
 import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import java.io.ByteArrayOutputStream;
@@ -72,5 +74,14 @@ final class StreamReplies {
     for (int i = 0; i < word.length && word[i] != 0; i++) {
       text.write(word[i]);
     }
+  }
+
+  /** Adds the lines that end every help. */
+  static Reply help(List<Reply> lines, KeySpace keys) {
+    List<Reply> all = new ArrayList<>(lines);
+    all.add(Reply.simple("HELP"));
+    all.add(Reply.simple(
+        StreamRules.of(keys) == StreamRules.REDIS_7_0 ? "    Prints this help." : "    Print this help."));
+    return Reply.array(all);
   }
 }

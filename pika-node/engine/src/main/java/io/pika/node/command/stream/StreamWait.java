@@ -4,7 +4,6 @@ import io.pika.core.bytes.Bytes;
 import io.pika.node.engine.task.BlockingCommand;
 import io.pika.node.store.api.Entry;
 import io.pika.node.store.api.KeySpace;
-import io.pika.proxy.protocol.RefusalException;
 import io.pika.proxy.protocol.Reply;
 import io.pika.proxy.protocol.Request;
 import java.nio.charset.StandardCharsets;
@@ -15,10 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** XREAD and XREADGROUP while they wait: what is behind the ids that the read began with. */
 record StreamWait(StreamRead read, long replyBytes) implements BlockingCommand {
-  private static final Reply.Err GONE = Reply.error("UNBLOCKED the stream key no longer exists");
-  private static final Reply.Err GROUP_GONE = Reply
-      .error("NOGROUP the consumer group this client was blocked on no longer exists");
-
   @Override
   public List<byte[]> keys() {
     return read.starts().stream().map(StreamRead.Start::key).toList();
@@ -34,23 +29,19 @@ record StreamWait(StreamRead read, long replyBytes) implements BlockingCommand {
     Set<Bytes> asked = among.stream().map(Bytes::of).collect(Collectors.toSet());
     List<StreamRead.Start> starts = read.starts().stream()
         .filter(start -> asked.contains(Bytes.of(start.key()))).toList();
-    if (!read.groupIsThere(keySpace, starts)) {
-      throw new RefusalException(GROUP_GONE);
-    }
+    read.requireGroup(keySpace, starts);
     return new StreamRead(starts, read.reader(), read.count(), read.blockMs()).serve(keySpace, replyBytes);
   }
 
   @Override
   public boolean isReady(KeySpace keySpace) {
-    if (!read.groupIsThere(keySpace, read.starts())) {
-      throw new RefusalException(GROUP_GONE);
-    }
+    read.requireGroup(keySpace, read.starts());
     return read.starts().stream().anyMatch(start -> read.isReady(keySpace, start));
   }
 
   @Override
   public @Nullable Reply gone() {
-    return read.reader() == null ? null : GONE;
+    return read.reader() == null ? null : StreamRead.STREAM_GONE.reply();
   }
 
   /** The ids are the last arguments. */

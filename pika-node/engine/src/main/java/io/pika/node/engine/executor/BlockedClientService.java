@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Serves and evicts {@link BlockedClients} outside the batches of commands. Callers hold no stripe lock. */
+/** Serves and evicts {@link BlockedClients} outside the batches of commands. Callers hold no stripe lock, unless a method says so. */
 final class BlockedClientService {
   private final SlotExecutor executor;
   private final Store store;
@@ -42,6 +42,14 @@ final class BlockedClientService {
     }
     executed.unfinished()
         .forEach((place, epoch) -> executor.workers().again(place.table(), () -> serve(place, epoch)));
+  }
+
+  /** A flush, an expiry or another batch that serves nobody itself has committed. The caller still holds the slot's lock. */
+  void afterOwnBatch(int table, int slot, long epoch) {
+    BlockedClients.Place place = new BlockedClients.Place(table, slot);
+    if (clients.needsServing(place, epoch)) {
+      executor.workers().again(table, () -> serve(place, epoch));
+    }
   }
 
   private void serve(BlockedClients.Place place, long epoch) {

@@ -122,6 +122,12 @@ final class BlockedClients {
       }
     }
 
+    /** Only a command that fails without its key has to be looked at. */
+    public void cleared() {
+      byTicket.values().stream().filter(waiter -> waiter.waiting.gone() != null)
+          .forEach(waiter -> waiter.waiting.keys().forEach(this::written));
+    }
+
     void add(Waiter waiter) {
       byTicket.put(waiter.park.ticket(), waiter);
       waiter.waiting.keys()
@@ -306,7 +312,9 @@ final class BlockedClients {
       try {
         Entry entry = keys.find(key);
         boolean fits = entry != null && entry.type() == waiter.waiting.type();
-        Reply reply = fits ? waiter.waiting.attempt(keys, List.of(key)) : waiter.waiting.gone();
+        Reply gone = fits ? null : waiter.waiting.gone();
+        Reply found = fits || gone != null ? waiter.waiting.attempt(keys, List.of(key)) : null;
+        Reply reply = found == null ? gone : found;
         RequestRun tagged = replyLog.begin(waiter.task, batch);
         if (reply != null && tagged != null) {
           tagged.store(reply);
@@ -355,6 +363,21 @@ final class BlockedClients {
       served.forEach(waiter -> leave(waiter));
       return served;
     }
+  }
+
+  /**
+   * After a batch without a {@link Turn}, such as a flush or an expiry, under the slot's lock. Returns whether the caller must start a batch that
+   * serves the clients whose keys it has changed.
+   */
+  boolean needsServing(Place place, long epoch) {
+    Places own = places.isEmpty() ? null : places.get(place);
+    if (own == null || own.ready.isEmpty()) {
+      return false;
+    }
+    own.keepReady();
+    boolean isOnItsWay = own.goesOnAt == epoch;
+    own.goesOnAt = epoch;
+    return !isOnItsWay;
   }
 
   /** A batch that was to go on with those who wait in a slot begins, or does not come. Under the slot's lock. */

@@ -384,10 +384,10 @@ final class Execution {
     }
     boolean kept = false;
     try {
-      Reply reply = runJob(task, batch, turn, keys);
+      Reply reply = runJob(task, batch, turn, keys, refusal);
       // Locks are taken and released even while writes are refused.
       if (refusal == null || (task.job() instanceof TransactionStep && !batch.savepoint().changed())) {
-        if (tagged != null) {
+        if (tagged != null && reply != BlockedClients.PARKED) {
           tagged.store(reply);
         }
         batch.end();
@@ -422,17 +422,23 @@ final class Execution {
     }
   }
 
-  private Reply runJob(SlotTask task, Batch batch, BlockedClients.Turn turn, KeySpace keys) {
+  private Reply runJob(SlotTask task, Batch batch, BlockedClients.Turn turn, KeySpace keys,
+      Reply.@Nullable Err refusal) {
     return switch (task.job()) {
       case KeyHandler handler -> handler.run(new Args(task.request(), 1), keys);
       case Transaction transaction -> transaction.run(batch, keys);
       case TransactionStep step -> locks.handle(task, step.message(), batch);
       case Watch watch -> watch.run(batch);
       case Block park -> {
+        Batch.Savepoint before = batch.savepoint();
         BlockingCommand waiting = park.parse(keys);
         Reply found = waiting.attempt(keys, waiting.keys());
         if (found != null) {
           yield found;
+        }
+        if (refusal != null || task.isReplay()) {
+          // A client may wait while writes are refused. XREADGROUP then leaves no trace of its consumer.
+          batch.takeBack(before);
         }
         yield task.isReplay() ? Reply.NULL_ARRAY : turn.park(task, park, waiting, batch);
       }

@@ -27,7 +27,7 @@ public interface BlockingCommand {
     return keys().stream().anyMatch(key -> keySpace.find(key) != null);
   }
 
-  /** What is answered when one of its keys is there no more, or is of another type; null: it waits on. */
+  /** What is answered when one of its keys is there no more, or is of another type, unless {@link #attempt} then fails; null: it waits on. */
   default @Nullable Reply gone() {
     return null;
   }
@@ -40,7 +40,7 @@ public interface BlockingCommand {
     return asked;
   }
 
-  /** Reads the arguments, all that follows the command's name. */
+  /** Reads the arguments, all that follows the command's name. It may write, as XREADGROUP does to register its consumer. */
   interface Parser {
     BlockingCommand parse(Args args, KeySpace keySpace);
   }

@@ -1,19 +1,24 @@
 package io.pika.node.type.stream;
 
+import io.pika.core.model.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
  * A consumer of an {@link OpenGroup}, which writes it.
  *
- * <pre>| seenMs u64 | pending u64 | firstPending | name |</pre>
+ * <pre>| seenMs u64 | has activeMs u1 | pending u63 | firstPending | activeMs i64, if any | name |</pre>
+ *
+ * <p>Without an active time, it equals the seen time. One is written only from feature level 3.
  */
 final class OpenConsumer {
   private static final int FIXED_BYTES = 2 * Long.BYTES + StreamId.BYTES;
+  private static final long HAS_ACTIVE = Long.MIN_VALUE;
 
   final long number;
   final byte[] name;
   private long seenMs;
+  private long activeMs = StreamConsumer.NEVER;
   private long pending;
   private final FirstPending first;
   private boolean changed;
@@ -32,13 +37,22 @@ final class OpenConsumer {
     return made;
   }
 
-  /** When it last read or claimed, Unix time in milliseconds. */
+  /** When it last tried to read or claim, Unix time in milliseconds. */
   long seenMs() {
     return seenMs;
   }
 
   void seen(long atMs) {
     seenMs = atMs;
+    changed = true;
+  }
+
+  long activeMs() {
+    return activeMs;
+  }
+
+  void active(long atMs) {
+    activeMs = atMs;
     changed = true;
   }
 
@@ -67,15 +81,26 @@ final class OpenConsumer {
     return changed;
   }
 
-  byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + name.length).putLong(seenMs).putLong(pending);
+  byte[] encode(int featureLevel) {
+    boolean hasActive = activeMs != seenMs && featureLevel >= FeatureLevel.SAFEGUARDS;
+    ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + (hasActive ? Long.BYTES : 0) + name.length)
+        .putLong(seenMs).putLong(hasActive ? pending | HAS_ACTIVE : pending);
     first.id().write(out);
+    if (hasActive) {
+      out.putLong(activeMs);
+    }
     return out.put(name).array();
   }
 
   static OpenConsumer decode(long number, byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
-    byte[] name = Arrays.copyOfRange(bytes, FIXED_BYTES, bytes.length);
-    return new OpenConsumer(number, name, in.getLong(), in.getLong(), StreamId.read(in));
+    long seenMs = in.getLong();
+    long pending = in.getLong();
+    StreamId first = StreamId.read(in);
+    long activeMs = (pending & HAS_ACTIVE) == 0 ? seenMs : in.getLong();
+    OpenConsumer decoded = new OpenConsumer(number, Arrays.copyOfRange(bytes, in.position(), bytes.length),
+        seenMs, pending & ~HAS_ACTIVE, first);
+    decoded.activeMs = activeMs;
+    return decoded;
   }
 }

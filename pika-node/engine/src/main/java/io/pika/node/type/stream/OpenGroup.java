@@ -6,6 +6,7 @@ import io.pika.node.type.BulkDelete;
 import io.pika.node.type.Refusals;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -30,6 +31,8 @@ public final class OpenGroup {
   private static final byte[] NO_VALUE = {};
   /** XAUTOCLAIM looks at so many times more entries than it takes. */
   private static final int ATTEMPTS = 10;
+  /** A consumer that polls an empty stream would otherwise log a record with every read. */
+  private static final long SEEN_RESOLUTION_MS = 100;
 
   private final OpenStream stream;
   private final byte[] name;
@@ -122,6 +125,10 @@ public final class OpenGroup {
     if (added == 0) {
       return 0L;
     }
+    if (stream.rules() == StreamRules.REDIS_7_4 && (stream.length() == 0
+        || (stream.firstId().isAfter(lastId) && stream.firstId().isAfter(stream.maxDeletedId())))) {
+      return stream.length();
+    }
     if (entriesRead != UNKNOWN && !stream.hasDeletedFrom(lastId)) {
       return added - entriesRead;
     }
@@ -155,6 +162,21 @@ public final class OpenGroup {
     return true;
   }
 
+  /** A consumer asks for new entries. If there are none, Redis 7.4 still makes it and counts it as seen. */
+  public void notePoll(byte[] consumer) {
+    if (stream.rules() == StreamRules.REDIS_7_0 || stream.hasAfter(lastId)) {
+      return;
+    }
+    OpenConsumer found = find(consumer);
+    if (found == null) {
+      seen(consumer);
+      save();
+    } else if (Math.abs(stream.nowMs() - found.seenMs()) >= SEEN_RESOLUTION_MS) {
+      found.seen(stream.nowMs());
+      write(found);
+    }
+  }
+
   /** Deletes a consumer with what is pending for it; returns how much that was. */
   public long deleteConsumer(byte[] consumer) {
     OpenConsumer found = find(consumer);
@@ -184,7 +206,8 @@ public final class OpenGroup {
     try (ElementWalk walk = elements().walk(range.from(), range.to())) {
       while (walk.next()) {
         OpenConsumer consumer = read(number(walk.value()));
-        each.accept(new StreamConsumer(consumer.name, consumer.pending(), consumer.seenMs()));
+        each.accept(new StreamConsumer(consumer.name, consumer.pending(), consumer.seenMs(),
+            consumer.activeMs()));
       }
     }
   }
@@ -203,7 +226,13 @@ public final class OpenGroup {
     }
     reader = make(consumer);
     reader.seen(seenMs);
+    reader.active(seenMs);
     return true;
+  }
+
+  /** Gives the last consumer the active time that was dumped. */
+  void restoreActive(long activeMs) {
+    Objects.requireNonNull(reader).active(activeMs);
   }
 
   /** Gives a pending entry to the last consumer; false: it is not pending, or somebody has it. */
@@ -268,8 +297,8 @@ public final class OpenGroup {
   }
 
   /**
-   * Delivers entries that nobody of the group has got yet. False if there are none: nothing has changed, the consumer is
-   * not even made.
+   * Delivers entries that nobody of the group has got yet. False if there are none: nothing has changed, but see
+   * {@link #notePoll}.
    *
    * @param count at most; 0: all
    * @param each false: this one is the last
@@ -304,7 +333,10 @@ public final class OpenGroup {
   }
 
   private void advance(StreamId id) {
-    if (entriesRead != UNKNOWN && !stream.hasDeletedFrom(id)) {
+    boolean skipsNothing = stream.rules() == StreamRules.REDIS_7_4
+        ? !stream.firstId().isAfter(lastId) && !stream.hasDeletedFrom(lastId)
+        : !stream.hasDeletedFrom(id);
+    if (entriesRead != UNKNOWN && skipsNothing) {
       entriesRead++;
     } else if (stream.entriesAdded() != 0) {
       Long read = stream.addedUntil(id);
@@ -383,6 +415,7 @@ public final class OpenGroup {
   /** Takes entries over for a consumer. What is pending and not in the stream any more is forgotten. */
   public void claim(byte[] consumer, List<StreamId> ids, StreamClaim claim, Consumer<StreamEntry> each) {
     lastId = claim.lastId().isAfter(lastId) ? claim.lastId() : lastId;
+    noteClaim(consumer);
     for (StreamId id : ids) {
       StreamEntry entry = stream.entry(id);
       Pending before = pending(id);
@@ -416,6 +449,7 @@ public final class OpenGroup {
    */
   public StreamId claimIdle(byte[] consumer, AutoClaim claim, Consumer<StreamEntry> each,
       Consumer<StreamId> forgotten) {
+    noteClaim(consumer);
     StreamId rest = StreamId.ZERO;
     StreamNames.Range range = pendingFrom(claim.from());
     try (ElementWalk walk = elements().walk(range.from(), range.to())) {
@@ -453,6 +487,13 @@ public final class OpenGroup {
     return true;
   }
 
+  /** Redis 7.0 makes a consumer only when it gets an entry. */
+  private void noteClaim(byte[] consumer) {
+    if (stream.rules() == StreamRules.REDIS_7_4) {
+      seen(consumer);
+    }
+  }
+
   private boolean isIdle(Pending before, long minIdleMs) {
     return minIdleMs == 0 || stream.nowMs() - before.deliveredMs() >= minIdleMs;
   }
@@ -468,6 +509,7 @@ public final class OpenGroup {
 
   /** Makes an entry pending, or another consumer's. */
   private void assign(StreamId id, Pending after, @Nullable Pending before) {
+    consumer(after.consumer()).active(stream.nowMs());
     if (before == null) {
       pending++;
       first.added(id);
@@ -518,6 +560,9 @@ public final class OpenGroup {
   private OpenConsumer seen(byte[] consumer) {
     if (reader == null) {
       OpenConsumer found = find(consumer);
+      if (found == null) {
+        stream.announce("xgroup-createconsumer");
+      }
       reader = found == null ? make(consumer) : found;
       reader.seen(stream.nowMs());
     }
@@ -570,8 +615,12 @@ public final class OpenGroup {
     for (OpenConsumer consumer : open.values()) {
       if (consumer.hasChanged()) {
         consumer.first().find(elements(), pendingOf(consumer, StreamId.ZERO), consumer.pending());
-        elements().put(StreamNames.consumer(number, consumer.number), consumer.encode());
+        write(consumer);
       }
     }
+  }
+
+  private void write(OpenConsumer consumer) {
+    elements().put(StreamNames.consumer(number, consumer.number), consumer.encode(stream.featureLevel()));
   }
 }

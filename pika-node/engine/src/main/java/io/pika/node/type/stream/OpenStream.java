@@ -242,6 +242,9 @@ public final class OpenStream {
 
   /** Sets what the next id has to be greater than. @param added null: stays @param maxDeleted null: stays */
   public void setLastId(StreamId id, @Nullable Long added, @Nullable StreamId maxDeleted) {
+    if (rules() == StreamRules.REDIS_7_4 && maxDeletedId.isAfter(id)) {
+      throw Refusals.STREAM_ID_BELOW_DELETED;
+    }
     if (length() > 0) {
       StreamEntry last = last();
       if (last != null && last.id().isAfter(id)) {
@@ -412,11 +415,15 @@ public final class OpenStream {
       return 0L;
     }
     int toLast = id.compareTo(lastId);
-    if (length() == 0 && toLast <= 0 || toLast == 0) {
+    if (length() == 0 && toLast <= 0) {
       return entriesAdded;
     }
-    if (toLast > 0) {
+    if (toLast > 0
+        || (rules() == StreamRules.REDIS_7_4 && !id.equals(StreamId.ZERO) && maxDeletedId.isAfter(id))) {
       return null;
+    }
+    if (toLast == 0) {
+      return entriesAdded;
     }
     int toFirst = id.compareTo(firstId);
     if (!hasDeletedNothing() || toFirst > 0) {
@@ -427,7 +434,17 @@ public final class OpenStream {
 
   /** Whether XDEL has taken something out from among the entries, at or behind an id. */
   boolean hasDeletedFrom(StreamId id) {
-    return length() > 0 && !hasDeletedNothing() && !id.isAfter(maxDeletedId);
+    boolean none = rules() == StreamRules.REDIS_7_4 ? maxDeletedId.equals(StreamId.ZERO) : hasDeletedNothing();
+    return length() > 0 && !none && !id.isAfter(maxDeletedId);
+  }
+
+  /** Whether an entry follows this id. */
+  public boolean hasAfter(StreamId id) {
+    if (!lastId.isAfter(id)) {
+      return false;
+    }
+    StreamEntry last = last();
+    return last != null && last.id().isAfter(id);
   }
 
   private boolean hasDeletedNothing() {
@@ -440,6 +457,18 @@ public final class OpenStream {
 
   long nowMs() {
     return nowMs;
+  }
+
+  StreamRules rules() {
+    return StreamRules.of(collection.keys());
+  }
+
+  int featureLevel() {
+    return collection.keys().featureLevel();
+  }
+
+  void announce(String event) {
+    collection.announce('t', event);
   }
 
   /** A number for a new group. The head is written. */

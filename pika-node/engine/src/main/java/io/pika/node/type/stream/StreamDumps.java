@@ -108,6 +108,11 @@ public final class StreamDumps {
     }
 
     @Override
+    public void active(long atMs) {
+      open().restoreActive(atMs);
+    }
+
+    @Override
     public boolean owned(Id id) {
       return open().restoreOwned(id(id));
     }

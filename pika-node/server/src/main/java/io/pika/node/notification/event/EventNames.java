@@ -5,6 +5,7 @@ import io.pika.proxy.protocol.Command;
 import io.pika.proxy.protocol.Request;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -66,6 +67,8 @@ final class EventNames {
         Command.ZREMRANGEBYLEX, Command.ZPOPMIN, Command.ZPOPMAX, Command.ZUNIONSTORE, Command.ZINTERSTORE,
         Command.ZDIFFSTORE, Command.ZRANGESTORE, Command.GEOSEARCHSTORE);
     like(names, Command.ZADD, Command.GEOADD);
+    names.put(Command.GEORADIUS, new Name(ZSET, "georadiusstore"));
+    like(names, Command.GEORADIUS, Command.GEORADIUSBYMEMBER);
     names.put(Command.ZINCRBY, INCREMENT);
     own(names, STREAM, Command.XADD, Command.XDEL, Command.XTRIM, Command.XSETID);
     return names;
@@ -108,6 +111,7 @@ final class EventNames {
       case LMPOP -> pop(request, 1);
       case BLMPOP -> pop(request, 2);
       case LMOVE, BLMOVE -> move(request, isFirstKey(request, key));
+      case XGROUP -> new Name(STREAM, "xgroup-" + request.text(1).toLowerCase(Locale.ROOT));
       default -> NAMES.get(command);
     };
   }
