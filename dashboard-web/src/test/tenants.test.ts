@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LimitName, Usage } from '../main/console/api/tenants';
-import { hourlySeries, limitText, parseLimit, totalsBy } from '../main/console/derive/tenants';
+import { EVICTION_POLICIES, hourlySeries, isSharedDatabase, limitText, parseLimit, storageQuota, totalsBy } from '../main/console/derive/tenants';
 
 describe('a limit', () => {
   it.each<[LimitName, string, number]>([
@@ -14,6 +14,22 @@ describe('a limit', () => {
   it.each<[LimitName, string]>([
     ['tables', '-1'], ['tables', '1.000'], ['tables', '1kb'], ['tables', '9007199254740993'], ['storedBytes', 'gb'], ['spendLimitCents', '0.001'], ['spendLimitCents', '1,50'],
   ])('%s rejects %j', (name, text) => expect(parseLimit(name, text)).toBeUndefined());
+});
+
+it('the lower of the two storage quotas applies, and 0 is none', () => {
+  expect([storageQuota({ storedBytes: 9 }, { storedBytes: 5 }), storageQuota({ storedBytes: 0 }, { storedBytes: 5 })]).toEqual([5, 5]);
+  expect(storageQuota({ storedBytes: 0 }, undefined)).toBeUndefined();
+});
+
+it('the eviction policies are those of the manager', () => {
+  const [source = ''] = Object.values(import.meta.glob<string>('../../../pika-core/src/main/java/io/pika/core/model/EvictionPolicy.java', { query: '?raw', import: 'default', eager: true }));
+  const constants = /enum EvictionPolicy \{([^;]*);/.exec(source)?.[1]?.match(/\w+/g) ?? [];
+  expect(EVICTION_POLICIES.toSorted()).toEqual(constants.map((name) => name.toLowerCase().replace('_', '-')).toSorted());
+});
+
+it('only databases 0 to 15 are shared', () => {
+  expect([0, 15, 16].map((database) => isSharedDatabase({ database }, { databases: 'shared' }))).toEqual([true, true, false]);
+  expect([isSharedDatabase({ database: 3 }, { databases: 'separate' }), isSharedDatabase({ database: 3 }, null)]).toEqual([false, false]);
 });
 
 const ZERO = { requestUnits: 0, computeSeconds: 0, storedByteHours: 0, egressBytes: 0, cost: 0 };

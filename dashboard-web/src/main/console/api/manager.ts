@@ -2,9 +2,9 @@
 import type { Bounds, ComputeClass, RaftGroup, ReadConsistency, Regions, Rollout, RolloutScope, Scaling } from './elastic';
 import type { KeyRange } from './ranges';
 import { path, request, type Query } from './request';
-import type { Backup, BackupPolicy, BackupStatus, Branch, NewBranch, Recovery, Restore, Timeline } from './restore';
+import type { Backup, BackupPolicy, BackupStatus, Branch, InPlaceRestore, Kept, NewBranch, Recovery, Restore, Timeline } from './restore';
 import type { ServerlessStatus, Upgrade, WalRecovery } from './serverless';
-import type { Encryption, Keyring, Limits, MonthUsage, Tenant, Usage, UsageQuery } from './tenants';
+import type { Databases, Encryption, EvictionPolicy, Keyring, Limits, MonthUsage, NewTenant, Tenant, Usage, UsageQuery } from './tenants';
 import type {
   Account, Activation, Alert, AuditEntry, BigKey, Cluster, Failover, History, HotKey, Job, JobStatus, MoveOrder, NewTable, Node, Occurrence, Placement, Plan, Role, Seen, Session,
   SlotRange, SlowCommand, Table, Token, User,
@@ -65,6 +65,7 @@ export const tables = {
   setReplication: (table: string, replicas: number, acks: string, seen?: Seen) =>
     put<Job>(`/tables${path(table)}/replication`, { replicas, acks }, seen),
   setLimits: (table: string, limits: Limits) => put<Table>(`/tables${path(table)}/limits`, limits),
+  setEviction: (table: string, eviction: EvictionPolicy, seen?: Seen) => put<Table>(`/tables${path(table)}/eviction`, { eviction }, seen),
   ranges: (table: string) => get<{ ranges: KeyRange[] }>(`/tables${path(table)}/ranges`).then((answer) => answer.ranges),
   splitRange: (table: string, at: string) => post<Job>(`/tables${path(table)}/ranges/split`, { at }),
   mergeRanges: (table: string, at: string) => post<Job>(`/tables${path(table)}/ranges/merge`, { at }),
@@ -113,6 +114,9 @@ export const branches = {
   timeline: (table: string) => get<Timeline>(`/tables${path(table)}/timeline`),
   family: (table: string) => get<{ tables: Branch[] }>(`/tables${path(table)}/branches`).then((answer) => answer.tables),
   create: (table: string, branch: NewBranch) => post<Job>(`/tables${path(table)}/branches`, branch),
+  restore: (table: string, restore: InPlaceRestore) => post<Job>(`/tables${path(table)}/restore`, restore),
+  reset: (table: string, kept: Kept) => post<Job>(`/tables${path(table)}/reset`, kept),
+  setTtl: (table: string, ttl: string, seen?: Seen) => put<Table>(`/tables${path(table)}/ttl`, { ttl }, seen),
   setRetention: (table: string, retention: string, seen?: Seen) => put<Table>(`/tables${path(table)}/retention`, { retention }, seen),
 };
 
@@ -134,9 +138,9 @@ export const recovery = {
 export const tenants = {
   page: (query: { after?: string; prefix?: string; limit?: number }) => get<{ tenants: Tenant[]; next?: string }>('/tenants', query),
   one: (tenant: string) => get<Tenant>(`/tenants${path(tenant)}`),
-  create: (name: string, password?: string) => post<Tenant>('/tenants', { name, password }),
-  createWithGeneratedPassword: (name: string) => post<Tenant>('/tenants', { name, generatePassword: true }),
-  change: (tenant: string, changes: { limits?: Limits; allowList?: string[]; compute?: ComputeClass }, seen?: Seen) => put<Tenant>(`/tenants${path(tenant)}`, changes, seen),
+  create: (tenant: NewTenant) => post<Tenant>('/tenants', tenant),
+  change: (tenant: string, changes: { limits?: Limits; allowList?: string[]; compute?: ComputeClass; databases?: Databases }, seen?: Seen) =>
+    put<Tenant>(`/tenants${path(tenant)}`, changes, seen),
   setPassword: (tenant: string, password: string) => put<Tenant>(`/tenants${path(tenant)}/password`, { password }),
   generatePassword: (tenant: string) => put<Tenant>(`/tenants${path(tenant)}/password`, { generatePassword: true }),
   removePassword: (tenant: string) => remove<Tenant>(`/tenants${path(tenant)}/password`),

@@ -5,10 +5,15 @@ export interface Lineage {
   source: string;
   sourceDropped?: boolean;
   at?: string;
+  expiresAt?: string;
+  /** The table holds the state that a restore in place has replaced. */
+  replaced?: boolean;
 }
 
 export interface Timeline {
   earliest: string;
+  /** A restore in place also reaches into the history of replaced states. */
+  earliestRestore?: string;
   latest: string;
   points: { at: string; writtenBytes: number }[];
   branches: { id: number; name: string; at?: string }[];
@@ -26,11 +31,21 @@ export interface NewBranch {
   name: string;
   at?: string;
   password?: string;
+  ttl?: string;
 }
 
-export interface Restore extends NewBranch {
-  serverless: boolean;
+/** The name and TTL of the branch that keeps the replaced state. */
+export interface Kept {
+  keepAs?: string;
+  ttl?: string;
 }
+
+export interface InPlaceRestore extends Kept {
+  at?: string;
+  from?: string;
+}
+
+export type Restore = { at?: string } & ({ name: string; serverless: boolean; password?: string } | ({ replace: string } & Kept));
 
 export interface Backup {
   id: string;

@@ -6,6 +6,18 @@ export type LimitName = 'requestUnitsPerSecond' | 'burstRequestUnits' | 'connect
 /** 0 means no limit. In a request, a missing field stays unchanged. */
 export type Limits = Partial<Record<LimitName, number>>;
 
+export type EvictionPolicy = 'noeviction' | `allkeys-${'lru' | 'lfu' | 'random'}` | `volatile-${'lru' | 'lfu' | 'random' | 'ttl'}`;
+
+/** Whether databases 0 to 15 have the same channels, scripts, functions, settings and users. */
+export type Databases = 'shared' | 'separate';
+
+export interface NewTenant {
+  name: string;
+  password?: string;
+  generatePassword?: boolean;
+  databases?: Databases;
+}
+
 export interface Tenant {
   id: number;
   etag: string;
@@ -14,6 +26,8 @@ export interface Tenant {
   password: boolean;
   /** Only in the reply to the request that generated it. */
   generatedPassword?: string;
+  generatedToken?: string;
+  databases?: Databases;
   limits: Limits;
   allowList: string[];
   compute?: ComputeClass;

@@ -1,7 +1,7 @@
 /** What the manager answers, as its OpenAPI document has it. What newer managers add is optional here. */
 import type { Lineage } from './restore';
 import type { NodeRole, ServerlessTable } from './serverless';
-import type { Limits } from './tenants';
+import type { EvictionPolicy, Limits } from './tenants';
 
 export type Role = 'viewer' | 'operator' | 'admin';
 export type Severity = 'info' | 'warning' | 'error';
@@ -81,6 +81,7 @@ export interface SlotRange {
 }
 
 export interface Table {
+  /** Changes in a restore in place or a swap, while the name and `database` stay. */
   id: number;
   /** What {@link Seen} takes. */
   etag?: string;
@@ -103,8 +104,10 @@ export interface Table {
   serverless?: ServerlessTable;
   lineage?: Lineage;
   tenant?: string;
+  /** The index for SELECT. */
   database?: number;
   limits?: Limits;
+  eviction?: EvictionPolicy;
 }
 
 /** The response to a suspend or wake. */
@@ -167,6 +170,8 @@ export interface Job {
   bytes?: { done: number; total: number; perSecond: number };
   work?: { done: number; total: number; unit: string };
   etaSeconds?: number;
+  /** `replaces`: the local name of the table that is restored in place. `table` then names its replaced state. */
+  result?: { replaces?: string };
 }
 
 export interface Move {

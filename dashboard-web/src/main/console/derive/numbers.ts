@@ -71,8 +71,3 @@ export function ago(atMs: number, nowMs: number, language: string): string {
   if (size < 86_400) return relative.format(Math.round(seconds / 3600), 'hour');
   return relative.format(Math.round(seconds / 86_400), 'day');
 }
-
-export function clock(atMs: number, language: string): string {
-  return new Intl.DateTimeFormat(language, { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
-    .format(atMs);
-}

@@ -1,5 +1,7 @@
-/** Pure functions about the restore window. */
+/** Pure functions about the restore window and restores in place. */
 import type { Timeline } from '../api/restore';
+import type { Job, Table } from '../api/types';
+import { nameBeside } from './tenants';
 
 export const DEFAULT_RETENTION = '24h';
 
@@ -18,8 +20,39 @@ export function writeHistogram(timeline: Timeline, count: number): number[] {
   return bins;
 }
 
-/** Unix milliseconds of an ISO 8601 time with a zone. Other forms are left to the manager, which reads them differently from a browser. */
-export function exactTime(text: string): number | undefined {
-  const ms = /^\d{4}-\d\d-\d\dT.*(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : NaN;
-  return Number.isNaN(ms) ? undefined : ms;
+/** The timeline with the window of a restore in place. */
+export function restoreWindow(timeline: Timeline): Timeline {
+  return { ...timeline, earliest: timeline.earliestRestore ?? timeline.earliest };
+}
+
+/** The name of the table that a job restores in place; undefined for other jobs. */
+export function restoredTable({ table, result }: Job): string | undefined {
+  return result?.replaces === undefined ? undefined : nameBeside(table ?? '', result.replaces);
+}
+
+/** The ready serverless tables in the tenant of the named one, each once. */
+export function siblingsOf(name: string, tables: Table[]): Table[] {
+  const siblings = tables.filter((table) => table.serverless && table.state === 'ready' && nameBeside(table.name, '') === nameBeside(name, ''));
+  return [...new Map(siblings.map((table) => [table.name, table])).values()];
+}
+
+/**
+ * The name of the table that a replaced state was replaced in, if that is among `tables`. Each further restore turns the state's parent
+ * into a replaced state too, so this follows the chain to its end.
+ */
+export function replacedIn(state: Table, tables: Table[]): string | undefined {
+  const seen = new Set<string>();
+  let table: Table | undefined = state;
+  while (table?.lineage?.replaced) {
+    if (seen.has(table.name)) return undefined;
+    seen.add(table.name);
+    const source: string = table.lineage.source;
+    table = tables.find(({ name }) => name === source);
+  }
+  return table === state ? undefined : table?.name;
+}
+
+/** The replaced states of a table, newest first. */
+export function replacedStates(name: string, tables: Table[]): Table[] {
+  return tables.filter((table) => replacedIn(table, tables) === name).toSorted((a, b) => Date.parse(b.lineage?.at ?? '') - Date.parse(a.lineage?.at ?? ''));
 }

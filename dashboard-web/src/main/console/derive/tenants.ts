@@ -1,10 +1,14 @@
 /** Pure functions about qualified names, limits and hourly usage. */
-import type { Amounts, LimitName, Measure, Usage } from '../api/tenants';
+import type { Amounts, EvictionPolicy, LimitName, Limits, Measure, Tenant, Usage } from '../api/tenants';
 import type { Series } from './series';
 
 export const DEFAULT_TENANT = 'default';
 export const MEASURES: Measure[] = ['requestUnits', 'computeSeconds', 'storedByteHours', 'egressBytes', 'cost'];
+export const EVICTION_POLICIES: EvictionPolicy[] = [
+  'noeviction', 'allkeys-lru', 'allkeys-lfu', 'allkeys-random', 'volatile-lru', 'volatile-lfu', 'volatile-random', 'volatile-ttl',
+];
 
+const NUMBERED_DATABASES = 16;
 const HOUR_SECONDS = 3600;
 const SIZE_UNITS = ['b', 'kb', 'mb', 'gb', 'tb'];
 
@@ -12,9 +16,24 @@ export function localName(name: string): string {
   return name.slice(name.indexOf('/') + 1);
 }
 
+/** A local name with the tenant prefix of another name, if that has one. */
+export function nameBeside(other: string, local: string): string {
+  return other.slice(0, other.indexOf('/') + 1) + local;
+}
+
 /** Undefined for a table of the default tenant. */
 export function tenantOf({ tenant }: { tenant?: string }): string | undefined {
   return tenant === DEFAULT_TENANT ? undefined : tenant;
+}
+
+export function isSharedDatabase({ database }: { database?: number }, owner?: Pick<Tenant, 'databases'> | null): boolean {
+  return owner?.databases === 'shared' && database !== undefined && database < NUMBERED_DATABASES;
+}
+
+/** The lowest storage quota among these limits; undefined if none has one. */
+export function storageQuota(...limits: (Limits | undefined)[]): number | undefined {
+  const quotas = limits.map((each) => each?.storedBytes ?? 0).filter((bytes) => bytes > 0);
+  return quotas.length === 0 ? undefined : Math.min(...quotas);
 }
 
 /** The exact text of a limit for a form; empty for none. */

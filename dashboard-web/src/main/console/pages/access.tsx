@@ -137,7 +137,7 @@ function Audit() {
       <Answer asked={asked} empty={(page) => page.entries.length === 0 && t('audit.none')}>
         {(page) => (
           <Rows<AuditEntry> label={t('audit')} items={[...page.entries, ...older]} keyOf={(entry) => entry.id} columns={[
-            { title: t('when'), width: '9.5rem', cell: (entry) => say.clock(entry.at) },
+            { title: t('when'), width: '9.5rem', cell: (entry) => <span class="when">{say.clock(entry.at)}</span> },
             { title: t('by'), width: '7rem', cell: (entry) => <span title={entry.from}>{entry.by}</span> },
             { title: t('action'), cell: (entry) => entry.action },
             { title: t('subject'), cell: (entry) => entry.subject },

@@ -47,7 +47,7 @@ function StoredTables() {
         <Rows label={t('recovery')} items={tables} keyOf={(table) => table.prefix} columns={[
           { title: t('table'), cell: ({ name, prefix }) => <span title={prefix}>{name}</span> },
           { title: t('state'), cell: ({ status }) => <Badge tone={TONES[status]}>{t(`stored.${status}`)}</Badge> },
-          { title: t('recovery.reaches'), cell: ({ reaches }) => (reaches ? say.clock(reaches) : '–') },
+          { title: t('recovery.reaches'), cell: ({ reaches }) => (reaches ? <span class="when">{say.clock(reaches)}</span> : '–') },
           { title: t('keyCount'), right: true, wide: true, cell: ({ keys }) => say.short(keys) },
           { title: t('size'), right: true, wide: true, cell: ({ bytes }) => say.bytes(bytes) },
           { title: t('action'), right: true, cell: action },

@@ -2,6 +2,8 @@
 import { useState } from 'preact/hooks';
 import { jobs as api } from '../api/manager';
 import type { Job, JobStatus } from '../api/types';
+import { restoredTable } from '../derive/restore';
+import { withLocalTimes } from '../derive/times';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
@@ -53,14 +55,17 @@ export function JobPage({ id }: { id: number }) {
   const asked = useAsked(() => api.one(id), [id], live ? 0 : 2000);
   const job = live ?? asked.value;
   if (!job) return <Page title={t('job.number', { id: String(id) })}><Answer asked={asked}>{() => null}</Answer></Page>;
-  const subject = job.table ? <Link to={to.table(job.table)}>{job.table}</Link> : job.nodeId === undefined ? '–' : <Link to={to.node(job.nodeId)}>{t('node.name', { id: job.nodeId })}</Link>;
+  const restored = restoredTable(job);
+  const table = restored ?? job.table;
+  const subject = table ? <Link to={to.table(table)}>{table}</Link> : job.nodeId === undefined ? '–' : <Link to={to.node(job.nodeId)}>{t('node.name', { id: job.nodeId })}</Link>;
   return (
     <Page title={jobTitle(job)} beside={<Badge tone={JOB_TONES[job.status]}>{t(`jobs.${job.status}`)}</Badge>} actions={<Controls job={job} />}>
       {isUnderWay(job) && <Progress job={job} />}
-      {job.error && <p class="notice error" role="alert">{job.error}</p>}
-      {job.waiting && <p class="notice">{job.waiting}</p>}
+      {job.error && <p class="notice error" role="alert">{withLocalTimes(job.error)}</p>}
+      {job.waiting && <p class="notice">{withLocalTimes(job.waiting)}</p>}
       <dl class="facts">
         <div><dt>{t('job.about.what')}</dt><dd>{subject}</dd></div>
+        {restored && job.table && job.status === 'done' && <div><dt>{t('inPlace.keptAs')}</dt><dd><Link to={to.table(job.table)}>{job.table}</Link></dd></div>}
         <div><dt>{t('by')}</dt><dd>{job.by || '–'}</dd></div>
         <div><dt>{t('started')}</dt><dd>{say.clock(job.createdAt)}</dd></div>
         <div><dt>{t('took')}</dt><dd>{job.finishedAt ? took(job.createdAt, job.finishedAt) : '–'}</dd></div>

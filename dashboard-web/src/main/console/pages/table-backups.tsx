@@ -63,10 +63,10 @@ function Schedule({ table, policy, onSaved }: { table: Table; policy: BackupStat
   );
 }
 
-function Export({ table: { id, name, password } }: { table: Table }) {
+function Export({ table: { database, name, password } }: { table: Table }) {
   const alive = useStore(picture).nodes.filter((node) => node.state === 'alive');
   const node = alive.find((each) => hasRole(each, 'gateway')) ?? alive.find((each) => hasRole(each, 'data'));
-  const login = password || name.includes('/') ? `--user ${name} --askpass` : `-n ${id}`;
+  const login = password || name.includes('/') ? `--user ${name} --askpass` : `-n ${database}`;
   return (
     <Card title={t('export')} class="stack">
       <p class="prose">{t('export.text')}</p>

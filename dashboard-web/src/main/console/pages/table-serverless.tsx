@@ -3,6 +3,7 @@ import { useRef, useState } from 'preact/hooks';
 import { serverless as api } from '../api/manager';
 import type { ServerlessTable } from '../api/serverless';
 import type { Activation, Table } from '../api/types';
+import { restoredTable } from '../derive/restore';
 import { isSuspendAfter } from '../derive/serverless';
 import { tenantOf } from '../derive/tenants';
 import { picture } from '../live/live';
@@ -23,7 +24,7 @@ interface Props {
 }
 
 export function ServerlessOverview({ table, serverless }: Props) {
-  const running = useStore(picture).jobs.filter((job) => job.tableId === table.id && isUnderWay(job));
+  const running = useStore(picture).jobs.filter((job) => (job.tableId === table.id || restoredTable(job) === table.name) && isUnderWay(job));
   return (
     <>
       <ErrorNotice subject={t('serverless.wakeError')} error={serverless.error} />

@@ -11,6 +11,7 @@ import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { CrossSlot } from '../ui/cross-slot';
 import { Confirm } from '../ui/dialog';
+import { EvictionCard } from '../ui/eviction';
 import { LimitsCard, TABLE_LIMITS } from '../ui/limits';
 import { useOrder } from '../ui/orders';
 import { Button, Card, For, Quiet, Text, Trouble } from '../ui/parts';
@@ -31,6 +32,7 @@ export function TableSettings({ table }: { table: Table }) {
           : <ClusterWide><Replication key={`${table.replicas}/${table.acks}`} table={table} /><Slots table={table} /></ClusterWide>}
         <Serving table={table} />
         {table.limits && <LimitsCard title={t('limits')} hint={t('limits.tableHint')} names={TABLE_LIMITS} limits={table.limits} save={(limits) => api.setLimits(table.name, limits)} />}
+        {table.eviction && <EvictionCard key={table.eviction} table={table} saved={table.eviction} />}
         <Rename table={table} />
         <Drop table={table} />
       </For>

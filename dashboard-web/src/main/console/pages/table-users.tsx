@@ -1,8 +1,10 @@
 /** Users of a table, with the rules that say what they may do. */
 import { useState } from 'preact/hooks';
 import { tables as api } from '../api/manager';
-import type { User } from '../api/types';
+import type { Table, User } from '../api/types';
+import { isSharedDatabase } from '../derive/tenants';
 import { useAsked } from '../live/asked';
+import { useOwner } from '../live/owner';
 import { Confirm, Dialog } from '../ui/dialog';
 import { useOrder } from '../ui/orders';
 import { Answer, Badge, Button, Card, Field, For, Text, Trouble } from '../ui/parts';
@@ -11,13 +13,15 @@ import { t } from '../words/words';
 
 const NEW: User = { name: '', enabled: true, anyPassword: false, passwords: 0, rules: ['~*', '&*', '+@all'] };
 
-export function TableUsers({ table }: { table: string }) {
-  const asked = useAsked(() => api.users(table), [table]);
+export function TableUsers({ table }: { table: Table }) {
+  const owner = useOwner(table);
+  const asked = useAsked(() => api.users(table.name), [table.name]);
   const [edited, setEdited] = useState<User | null>(null);
   const [deleted, setDeleted] = useState<User | null>(null);
   return (
     <Card title={t('users')} aside={<For role="operator"><Button icon="plus" onClick={() => setEdited(NEW)}>{t('user.new')}</Button></For>}>
       <p class="hint">{t('users.hint')}</p>
+      {owner && isSharedDatabase(table, owner) && <p class="hint">{t('users.shared', { tenant: owner.name })}</p>}
       <Answer asked={asked} empty={(users) => users.length === 0 && t('users.none')}>
         {(users) => (
           <Rows<User> label={t('users')} items={users} keyOf={(user) => user.name} columns={[
@@ -30,8 +34,8 @@ export function TableUsers({ table }: { table: string }) {
           ]} />
         )}
       </Answer>
-      {edited && <EditUser table={table} user={edited} onClose={() => { setEdited(null); asked.again(); }} />}
-      {deleted && <Confirm title={t('user.delete', { name: deleted.name })} text={t('user.deleteText')} action={t('delete')} order={() => api.deleteUser(table, deleted.name, deleted.etag)}
+      {edited && <EditUser table={table.name} user={edited} onClose={() => { setEdited(null); asked.again(); }} />}
+      {deleted && <Confirm title={t('user.delete', { name: deleted.name })} text={t('user.deleteText')} action={t('delete')} order={() => api.deleteUser(table.name, deleted.name, deleted.etag)}
         onClose={() => { setDeleted(null); asked.again(); }} />}
     </Card>
   );

@@ -13,10 +13,10 @@ import { GrafanaLink } from '../ui/grafana';
 import { Histories } from '../ui/history';
 import { isUnderWay, JobLine } from '../ui/job-line';
 import { BigKeys, HotKeysOf } from '../ui/key-lists';
+import { LineageNote } from '../ui/lineage';
 import { Answer, Button, Card, For, may, Page, Select, Text } from '../ui/parts';
 import { Planned } from '../ui/plan';
 import { RaftGroups } from '../ui/raft';
-import { LineageNote } from '../ui/restore';
 import { Link, to } from '../ui/route';
 import { ClusterWide, useOwnTenant } from '../ui/scope';
 import { SlotList, Slots } from '../ui/slots';
@@ -26,6 +26,7 @@ import { say, t, type Key } from '../words/words';
 import { TableBackups } from './table-backups';
 import { TableBranches } from './table-branches';
 import { TableRanges } from './table-ranges';
+import { TableRestore } from './table-restore';
 import { TableScaling } from './table-scaling';
 import { ServerlessOverview } from './table-serverless';
 import { TableSettings } from './table-settings';
@@ -35,7 +36,7 @@ import { acksText, TableBadge } from './tables';
 
 const VIEWS: { view: string; title: Key }[] = [
   { view: 'slots', title: 'slots' }, { view: 'load', title: 'load' }, { view: 'scaling', title: 'scaling' },
-  { view: 'branches', title: 'branches' }, { view: 'backups', title: 'backups' },
+  { view: 'restore', title: 'restore' }, { view: 'branches', title: 'branches' }, { view: 'backups', title: 'backups' },
   { view: 'usage', title: 'usage' }, { view: 'users', title: 'users' }, { view: 'settings', title: 'settings' },
 ];
 
@@ -44,15 +45,16 @@ const LOOK_MS = 4000;
 export function TablePage({ name, view }: { name: string; view: string }) {
   const known = useStore(picture).tables.find((table) => table.name === name);
   const asked = useAsked(() => api.one(name), [name], LOOK_MS);
-  const table = asked.value && { ...asked.value, ...known };
+  // After a swap, one of the two may still describe the name's previous table. Only the lineage can be absent from the other.
+  const table = asked.value && { ...asked.value, ...known, lineage: (known ?? asked.value).lineage };
   const own = useOwnTenant();
   const tenant = table && !own && tenantOf(table);
   return (
     <Page title={name} beside={table && <TableBadge table={table} />} actions={<GrafanaLink table={name} />}>
       {tenant && <p class="hint">{t('tenant')} <Link to={to.tenant(tenant)}>{tenant}</Link> · {t('database')} {table.database}</p>}
-      {table?.lineage && <LineageNote lineage={table.lineage} />}
+      {table?.lineage && <LineageNote table={table} lineage={table.lineage} />}
       <nav class="tabs" aria-label={t('table.views')}>
-        {VIEWS.filter((each) => !['branches', 'scaling'].includes(each.view) || table?.serverless).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t((own || table?.serverless) && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
+        {VIEWS.filter((each) => !['restore', 'branches', 'scaling'].includes(each.view) || table?.serverless).map((each) => <Link key={each.view} to={to.table(name, each.view)} aria-current={each.view === view ? 'page' : undefined}>{t((own || table?.serverless) && each.view === 'slots' ? 'overview' : each.title)}</Link>)}
       </nav>
       {!table ? <Answer asked={asked}>{() => null}</Answer> : viewOf(table, view, own)}
     </Page>
@@ -63,10 +65,11 @@ function viewOf(table: Table, view: string, own?: string) {
   if (view === 'scaling' && table.serverless) return <TableScaling table={table} serverless={table.serverless} />;
   switch (view) {
     case 'load': return <><Histories about={{ table: table.name }} kinds={['operations', 'latency']} /><ClusterWide><Card title={t('hotKeys')}><HotKeysOf table={table.name} /></Card><Card title={t('bigKeys')}><BigKeys table={table.name} /></Card></ClusterWide></>;
+    case 'restore': return <TableRestore table={table} />;
     case 'branches': return <TableBranches table={table} />;
     case 'backups': return <TableBackups table={table} />;
     case 'usage': return <UsagePanel table={table.name} />;
-    case 'users': return <TableUsers table={table.name} />;
+    case 'users': return <TableUsers table={table} />;
     case 'settings': return <TableSettings table={table} />;
     default: return own ? <OwnTableOverview table={table} tenant={own} /> : table.serverless ? <ServerlessOverview table={table} serverless={table.serverless} /> : <SlotsView table={table} />;
   }

@@ -33,7 +33,7 @@ export function TablesPage() {
 export function TableRows({ tables }: { tables: Table[] }) {
   return (
     <Rows label={t('tables')} items={tables} keyOf={(table) => table.id} open={(table) => to.table(table.name)} columns={[
-      { title: t('name'), width: 'minmax(0, 2fr)', by: (table) => table.name, cell: (table) => <><Link to={to.table(table.name)}>{table.name}</Link> <TableBadge table={table} /></> },
+      { title: t('name'), width: 'minmax(0, 2fr)', by: (table) => table.name, cell: (table) => <><Link to={to.table(table.name)}>{table.name}</Link> <TableBadge table={table} /> {table.lineage?.replaced && <Badge>{t('inPlace.state')}</Badge>}</> },
       { title: t('type'), width: '6rem', wide: true, by: (table) => (table.serverless ? 1 : 0), cell: (table) => (table.serverless ? t('serverless') : t('table.classic')) },
       { title: t('slots'), width: '5rem', right: true, by: (table) => table.slots, cell: (table) => say.whole(table.slots) },
       { title: t('replicas'), width: '6rem', right: true, wide: true, by: (table) => table.replicas, cell: (table) => (table.serverless ? '–' : table.replicas) },

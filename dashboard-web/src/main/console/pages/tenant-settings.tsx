@@ -1,8 +1,9 @@
-/** A tenant's limits, budget, password, allow list and keys. */
+/** A tenant's limits, budget, databases, password, allow list and keys. */
 import { useState } from 'preact/hooks';
 import { tenants as api } from '../api/manager';
 import type { Limits, Tenant } from '../api/tenants';
 import { ComputeClassCard } from '../ui/compute-class';
+import { DatabasesCard } from '../ui/databases';
 import { Confirm, Dialog } from '../ui/dialog';
 import { KeyringCard } from '../ui/encryption';
 import { LimitsCard, TABLE_LIMITS } from '../ui/limits';
@@ -26,6 +27,7 @@ export function TenantSettings({ tenant, onChanged }: Props) {
       <LimitsCard title={t('limits')} hint={t('limits.tenantHint')} names={[...TABLE_LIMITS, 'tables']} limits={tenant.limits} save={save} />
       <LimitsCard title={t('budget')} hint={t('budget.hint')} names={['monthlyRequestUnits', 'spendLimitCents']} limits={tenant.limits} save={save} />
       {tenant.compute && <ComputeClassCard value={tenant.compute} promotion={tenant.promotion} save={(compute) => api.change(tenant.name, { compute }).finally(onChanged)} />}
+      {tenant.databases && <DatabasesCard tenant={tenant} mode={tenant.databases} onChanged={onChanged} />}
       <For role="operator">
         <Password tenant={tenant} onChanged={onChanged} />
         <AllowList key={tenant.allowList.join()} tenant={tenant} onChanged={onChanged} />
@@ -66,11 +68,11 @@ function Password({ tenant, onChanged }: Props) {
 }
 
 function GeneratePassword({ name, onClose }: { name: string; onClose: () => void }) {
-  const [generated, setGenerated] = useState<string | undefined>();
-  const [generate, order] = useOrder(() => api.generatePassword(name), ({ generatedPassword }) => setGenerated(generatedPassword));
+  const [generated, setGenerated] = useState<Tenant>();
+  const [generate, order] = useOrder(() => api.generatePassword(name), setGenerated);
   return (
     <Dialog title={t('password.generate')} onClose={onClose}>
-      {generated ? <NewSecret text={t('password.once')} secret={generated} onClose={onClose} /> : (
+      {generated?.generatedPassword ? <NewSecret text={t('password.once')} secret={generated.generatedPassword} loginToken={generated.generatedToken} onClose={onClose} /> : (
         <>
           <p class="prose">{t('tenant.passwordHint')}</p>
           <Trouble error={order.error} />

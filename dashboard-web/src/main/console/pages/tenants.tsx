@@ -1,9 +1,12 @@
 /** All tenants. There can be very many, so the manager filters and pages the list. */
 import { useState } from 'preact/hooks';
 import { tenants as api } from '../api/manager';
-import type { LimitName, Tenant } from '../api/tenants';
+import type { Databases, LimitName, Tenant } from '../api/tenants';
 import { DEFAULT_TENANT, limitText } from '../derive/tenants';
 import { useAsked } from '../live/asked';
+import { picture } from '../live/live';
+import { useStore } from '../live/store';
+import { DatabasesField } from '../ui/databases';
 import { Dialog } from '../ui/dialog';
 import { useOrder } from '../ui/orders';
 import { Answer, Badge, Button, For, Page, Switch, Text, Trouble } from '../ui/parts';
@@ -14,6 +17,8 @@ import { say, t } from '../words/words';
 
 const PAGE_SIZE = 50;
 const REFRESH_MS = 5000;
+/** From this feature level on, the manager gives a new tenant shared databases by default. */
+const SHARED_DATABASES_LEVEL = 3;
 const LISTED_LIMITS: LimitName[] = ['requestUnitsPerSecond', 'storedBytes', 'spendLimitCents'];
 
 export function TenantsPage() {
@@ -57,12 +62,18 @@ function NewTenant({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
   const [source, setSource] = useState<'generated' | 'chosen'>('generated');
-  const [generated, setGenerated] = useState<string | undefined>();
+  const [generated, setGenerated] = useState<Tenant>();
+  const [databases, setDatabases] = useState<Databases>();
+  const level = useStore(picture).cluster?.featureLevel ?? SHARED_DATABASES_LEVEL;
   const open = () => go(to.tenant(name));
-  const [create, order] = useOrder(() => (source === 'generated' ? api.createWithGeneratedPassword(name) : api.create(name, password || undefined)),
-    ({ generatedPassword }) => (generatedPassword ? setGenerated(generatedPassword) : open()));
-  if (generated) {
-    return <Dialog title={t('tenant.new')} onClose={open}><NewSecret text={t('password.once')} secret={generated} onClose={open} /></Dialog>;
+  const [create, order] = useOrder(() => api.create({ name, databases, ...(source === 'generated' ? { generatePassword: true } : { password: password || undefined }) }),
+    (tenant) => (tenant.generatedPassword ? setGenerated(tenant) : open()));
+  if (generated?.generatedPassword) {
+    return (
+      <Dialog title={t('tenant.new')} onClose={open}>
+        <NewSecret text={t('password.once')} secret={generated.generatedPassword} loginToken={generated.generatedToken} onClose={open} />
+      </Dialog>
+    );
   }
   return (
     <Dialog title={t('tenant.new')} onClose={onClose}>
@@ -71,6 +82,7 @@ function NewTenant({ onClose }: { onClose: () => void }) {
         <Switch label={t('login.way')} value={source} onChange={setSource}
           choices={[{ value: 'generated', text: t('password.generate') }, { value: 'chosen', text: t('password.choose') }]} />
         {source === 'chosen' && <Text label={t('password')} value={password} onInput={setPassword} type="password" autocomplete="new-password" maxLength={512} hint={t('tenant.passwordHint')} />}
+        <DatabasesField value={databases ?? (level >= SHARED_DATABASES_LEVEL ? 'shared' : 'separate')} onChange={setDatabases} />
         <Trouble error={order.error} />
         <footer><Button onClick={onClose}>{t('cancel')}</Button><Button kind="main" type="submit" busy={order.busy} disabled={!name}>{t('tenant.create')}</Button></footer>
       </form>

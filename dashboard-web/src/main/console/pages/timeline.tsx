@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import { cluster } from '../api/manager';
 import type { Occurrence, Severity } from '../api/types';
 import { byDay } from '../derive/days';
+import { timeOfDay } from '../derive/times';
 import { useAsked } from '../live/asked';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
@@ -46,7 +47,6 @@ const ICONS: Record<Severity, 'info' | 'warning' | 'error'> = { info: 'info', wa
 
 function Days({ occurrences }: { occurrences: Occurrence[] }) {
   const day = new Intl.DateTimeFormat(tag(), { weekday: 'long', month: 'long', day: 'numeric' });
-  const time = new Intl.DateTimeFormat(tag(), { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' });
   return (
     <div class="timeline">
       {byDay(occurrences).map((each) => (
@@ -55,7 +55,7 @@ function Days({ occurrences }: { occurrences: Occurrence[] }) {
           <ol>
             {each.items.map((one) => (
               <li key={one.id} class={one.severity}>
-                <time dateTime={one.at}>{time.format(Date.parse(one.at))}</time>
+                <time dateTime={one.at}>{timeOfDay(Date.parse(one.at))}</time>
                 <Icon name={ICONS[one.severity]} />
                 <span title={one.text}>{occurrenceText(one)}</span>
                 <span class="about">

@@ -2,15 +2,15 @@
 import { useState } from 'preact/hooks';
 import { backups as api } from '../api/manager';
 import type { Backup } from '../api/restore';
+import { restoredTable } from '../derive/restore';
 import { useAsked } from '../live/asked';
 import { say, t } from '../words/words';
-import { Confirm, Dialog } from './dialog';
+import { RestoreDialog } from './backup-restore';
+import { Confirm } from './dialog';
 import { useOrder } from './orders';
-import { Answer, Button, Card, For, Select, Text, Trouble } from './parts';
-import { NewNameField, NewPasswordField, RelatedJobs } from './restore';
-import { go, to } from './route';
+import { Answer, Button, Card, For, Trouble } from './parts';
+import { RelatedJobs } from './restore';
 import { Rows } from './rows';
-import { useOwnTenant } from './scope';
 
 /** Listing costs object store requests, so it is slow; a job that ends refreshes it at once. */
 const REFRESH_MS = 30_000;
@@ -36,11 +36,11 @@ export function BackupList({ table }: { table?: string }) {
   return (
     <Card title={table ? t('backups') : t('backup.all')} aside={button} class="stack">
       <Trouble error={creation.error ?? verification.error} />
-      <RelatedJobs matches={(job) => job.kind.endsWith('-backup') && isShown(job.table ?? job.tables)} onEnded={asked.again} />
+      <RelatedJobs matches={(job) => job.kind.endsWith('-backup') && isShown(restoredTable(job) ?? job.table ?? job.tables)} onEnded={asked.again} />
       {asked.value?.problems.map((problem) => <p key={problem} class="notice error" role="alert">{problem}</p>)}
       <Answer asked={asked} empty={({ backups }) => backups.length === 0 && (table ? t('backup.none') : t('backup.noneAtAll'))}>{({ backups }) => (
         <Rows label={t('backups')} items={backups} keyOf={(backup) => backup.id} columns={[
-          { title: t('table'), cell: (backup) => <span class="two-lines">{backup.table}<small>{say.clock(backup.finishedAt)}</small></span> },
+          { title: t('table'), width: 'minmax(0, 1.3fr)', cell: (backup) => <span class="two-lines">{backup.table}<small class="when">{say.clock(backup.finishedAt)}</small></span> },
           { title: 'ID', width: 'minmax(0, 1.6fr)', wide: true, cell: (backup) => <code>{backup.id}</code> },
           { title: t('type'), width: '5.5rem', wide: true, cell: (backup) => t(`trigger.${backup.trigger}`) },
           { title: t('keyCount'), width: '4rem', right: true, wide: true, cell: (backup) => say.short(backup.keys) },
@@ -52,31 +52,5 @@ export function BackupList({ table }: { table?: string }) {
       {deleting && <Confirm title={t('kind.delete-backup')} text={t('backup.deleteText', { id: deleting.id, table: deleting.table })} action={t('delete')}
         order={() => api.remove(deleting.id)} onClose={() => setDeleting(undefined)} />}
     </Card>
-  );
-}
-
-function RestoreDialog({ backup, onClose }: { backup: Backup; onClose: () => void }) {
-  const [name, setName] = useState(`${backup.table}-restored`);
-  const own = useOwnTenant();
-  const [kind, setKind] = useState(own || backup.serverless ? 'serverless' : 'classic');
-  const [at, setAt] = useState('');
-  const [password, setPassword] = useState('');
-  const [restore, order] = useOrder(
-    () => api.restore(backup.id, { name, serverless: kind === 'serverless', at: at || undefined, password: password || undefined }),
-    (job) => go(to.job(job.id)),
-  );
-  return (
-    <Dialog title={t('kind.restore-backup')} onClose={onClose}>
-      <form onSubmit={(event) => { event.preventDefault(); void restore(); }}>
-        <p class="prose">{t('backup.restoreText', { table: backup.table, time: say.clock(backup.finishedAt) })}</p>
-        <NewNameField value={name} onInput={setName} />
-        {!own && <Select label={t('type')} value={kind} onChange={setKind} choices={[{ value: 'classic', text: t('table.classic') }, { value: 'serverless', text: t('serverless') }]} />}
-        {backup.archivedUntil && <Text label={t('restore.at')} value={at} onInput={setAt} maxLength={64}
-          hint={t('backup.atHint', { from: backup.finishedAt, to: backup.archivedUntil })} />}
-        <NewPasswordField value={password} onInput={setPassword} />
-        <Trouble error={order.error} />
-        <footer><Button onClick={onClose}>{t('cancel')}</Button><Button kind="main" type="submit" busy={order.busy}>{t('backup.restore')}</Button></footer>
-      </form>
-    </Dialog>
   );
 }

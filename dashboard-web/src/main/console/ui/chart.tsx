@@ -3,6 +3,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import type { Series } from '../derive/series';
+import { timeOfDay, zoneName } from '../derive/times';
 import { useStore } from '../live/store';
 import { say, t, tag } from '../words/words';
 import { colour, dark } from './theme';
@@ -74,7 +75,7 @@ function optionsOf({ lines, format, binary, barSeconds }: Pick<Props, 'lines' | 
       { ...axis, size: 62, ...(binary ? { incrs: POWERS_OF_TWO } : {}), values: (_, ticks) => ticks.map((tick) => format(tick)) },
     ],
     series: [
-      { label: t('when'), value: (_, at) => (at === null ? '' : barSeconds ? say.clock(at * 1000) : time(at, 0)) },
+      { label: t('when'), value: (_, at) => (at === null ? zoneName() : barSeconds ? say.clock(at * 1000) : timeOfDay(at * 1000)) },
       ...lines.map((line) => ({
         label: line.title, stroke: colour(line.colour), width: 1.75, points: { show: false }, spanGaps: false,
         ...(line.filled ? { fill: colour(`${line.colour}-soft`) } : {}),

@@ -37,7 +37,7 @@ export function KeyringCard({ tenant }: { tenant: string }) {
       <Answer asked={asked} empty={({ keys }) => keys.length === 0 && (enabled === false ? t('encryption.off') : t('keyring.none'))}>{({ keys }) => (
         <Rows label={t('keyring')} items={keys.toReversed()} keyOf={(key) => key.id} atOnce={6} columns={[
           { title: 'ID', cell: ({ id, current }) => <><code>{id}</code> {current && <Badge tone="good">{t('keyring.current')}</Badge>}</> },
-          { title: t('about.since'), right: true, cell: ({ createdAt }) => say.clock(createdAt) },
+          { title: t('about.since'), right: true, cell: ({ createdAt }) => <span class="when">{say.clock(createdAt)}</span> },
         ]} />
       )}</Answer>
       {enabled && <Rotate action={t('keyring.rotate')} text={t('keyring.rotateText')} order={() => api.addKey(tenant)} onClose={asked.again} />}

@@ -4,6 +4,7 @@ import { useEffect, useId, useRef } from 'preact/hooks';
 import type { ApiError } from '../api/request';
 import type { Role, Severity } from '../api/types';
 import type { Tone } from '../derive/health';
+import { withLocalTimes } from '../derive/times';
 import type { Asked } from '../live/asked';
 import { useStore } from '../live/store';
 import { told } from '../words/told';
@@ -154,11 +155,14 @@ export function Switch<T extends string>({ label, value, choices, onChange }: {
  */
 export function Trouble({ error, onLook }: { error?: ApiError; onLook?: () => void }) {
   if (!error) return null;
+  const message = withLocalTimes(error.message);
   const text = told(`error.${error.code}`, error.message);
+  // The manager's hint says that a time without an offset is UTC, which is true only for its own API.
+  const hint = error.code === 'outside_window' ? t('restore.outsideHint') : withLocalTimes(error.hint);
   return (
     <div class="trouble" role="alert">
       <Icon name="error" />
-      <div><b>{text}</b>{text !== error.message && <p>{error.message}</p>}{error.hint && <p>{error.hint}</p>}
+      <div><b>{text}</b>{text !== message && <p>{message}</p>}{hint && <p>{hint}</p>}
         {error.code === 'changed_meanwhile' && onLook && <Button onClick={onLook}>{t('changed.look')}</Button>}</div>
     </div>
   );

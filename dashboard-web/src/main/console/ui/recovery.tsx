@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { serverless as api } from '../api/manager';
 import type { WalRecovery } from '../api/serverless';
 import { useAsked } from '../live/asked';
-import { t } from '../words/words';
+import { say, t } from '../words/words';
 import { Confirm, Dialog } from './dialog';
 import { note } from './orders';
 import { Answer, Button, For } from './parts';
@@ -40,7 +40,7 @@ function Loss({ plan: { missingAfter, tables } }: { plan: WalRecovery }): JSX.El
       <p>{t('wal.recoverText')}</p>
       {tables.length > 0 && (
         <p class="notice warning">
-          {typeof missingAfter === 'string' ? t('wal.lossAfter', { time: missingAfter }) : t('wal.loss')} {tables.join(', ')}
+          {typeof missingAfter === 'string' ? t('wal.lossAfter', { time: say.clock(missingAfter) }) : t('wal.loss')} {tables.join(', ')}
         </p>
       )}
     </>

@@ -1,7 +1,7 @@
 /** Parts shared by the pages for branches, backups and recovery. */
 import { useEffect } from 'preact/hooks';
-import type { Lineage } from '../api/restore';
 import type { Job } from '../api/types';
+import { withLocalTimes } from '../derive/times';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { jobTitle } from '../words/jobs';
@@ -27,13 +27,8 @@ export function NewPasswordField({ value, onInput }: FieldProps) {
   return <Text label={t('password')} value={value} onInput={onInput} type="password" autocomplete="new-password" maxLength={512} hint={t('restore.passwordHint')} />;
 }
 
-export function LineageNote({ lineage: { kind, source, sourceDropped, at } }: { lineage: Lineage }) {
-  return (
-    <p class="hint">
-      {t(`lineage.${kind}`)} {kind === 'branch' && !sourceDropped ? <Link to={to.table(source, 'branches')}>{source}</Link> : <b>{source}</b>}
-      {at && ` · ${t('restore.asOf', { time: say.clock(at) })}`}
-    </p>
-  );
+export function TtlField({ label, value, onInput }: FieldProps & { label: string }) {
+  return <Text label={label} value={value} onInput={onInput} placeholder={t('never')} maxLength={20} hint={t('ttl.hint')} />;
 }
 
 /** The matching jobs that are running, and the outcome of the newest one. `onEnded` must be a stable function. */
@@ -48,10 +43,10 @@ export function RelatedJobs({ matches, onEnded }: { matches: (job: Job) => boole
   }, [ended, onEnded]);
   return (
     <>
-      {running.map((job) => <div key={job.id}><JobLine job={job} />{job.waiting && <p class="hint">{job.waiting}</p>}</div>)}
+      {running.map((job) => <div key={job.id}><JobLine job={job} />{job.waiting && <p class="hint">{withLocalTimes(job.waiting)}</p>}</div>)}
       {outcome && (
         <p class={outcome.status === 'failed' ? 'notice error' : 'notice'}>
-          <Link to={to.job(outcome.id)}>{jobTitle(outcome)}</Link> · {t(`jobs.${outcome.status}`)} · {outcome.error || say.clock(outcome.finishedAt ?? outcome.createdAt)}
+          <Link to={to.job(outcome.id)}>{jobTitle(outcome)}</Link> · {t(`jobs.${outcome.status}`)} · {withLocalTimes(outcome.error) || say.clock(outcome.finishedAt ?? outcome.createdAt)}
         </p>
       )}
     </>

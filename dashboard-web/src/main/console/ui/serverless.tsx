@@ -2,6 +2,7 @@
 import type { NodeRole, Phase, ServerlessTable, UploadLag } from '../api/serverless';
 import type { Tone } from '../derive/health';
 import { isSuspendAfter } from '../derive/serverless';
+import { withLocalTimes } from '../derive/times';
 import { picture } from '../live/live';
 import { useStore } from '../live/store';
 import { say, t } from '../words/words';
@@ -33,7 +34,7 @@ export function SuspendAfterField({ value, onInput }: { value: string; onInput: 
 
 /** Errors get a line of their own, because table cells cut long text. */
 export function ErrorNotice({ subject, error }: { subject: string; error: string }) {
-  return error ? <p class="notice error" role="alert"><b>{subject}:</b> {error}</p> : null;
+  return error ? <p class="notice error" role="alert"><b>{subject}:</b> {withLocalTimes(error)}</p> : null;
 }
 
 export function lagText({ uploadLagBytes, uploadLagMs }: UploadLag): string {

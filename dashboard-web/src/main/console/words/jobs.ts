@@ -1,9 +1,12 @@
 /** Jobs, steps and occurrences in words: from the dictionary, or as the manager says them where it is newer. */
 import type { Alert, Job, JobStep, Occurrence } from '../api/types';
+import { restoredTable } from '../derive/restore';
 import { told } from './told';
 import { t, tOr } from './words';
 
 export function jobTitle(job: Job): string {
+  const restored = restoredTable(job);
+  if (restored) return t('job.about', { kind: job.kind === 'restore-backup' ? t('inPlace.backupJob') : t('inPlace'), about: restored });
   const about = job.table ?? job.tables ?? (job.nodeId === undefined ? undefined : t('node.name', { id: job.nodeId }));
   const kind = tOr(`kind.${job.kind}`, job.kind.replaceAll('-', ' '));
   return about ? t('job.about', { kind, about }) : kind;

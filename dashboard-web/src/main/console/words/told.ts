@@ -2,6 +2,7 @@
  * What the manager says in English, by its codes: errors, steps of jobs, alerts, occurrences. English readers get its own words, which
  * know more; others get these, and its own words where there are none.
  */
+import { withLocalTimes } from '../derive/times';
 import { fill, language, tag, type Language, type Values } from './words';
 
 const TOLD: Partial<Record<Language, Record<string, string>>> = {
@@ -14,6 +15,12 @@ const TOLD: Partial<Record<Language, Record<string, string>>> = {
     'error.changed_meanwhile': '您查看之后已有人修改；请先查看当前状态，再重试',
     'error.invalid_time': '无法识别该时间',
     'error.outside_window': '该时间不在还原窗口内',
+    'error.no_parent': '该表不是现有表的分支',
+    'error.not_a_branch': '该表不是分支',
+    'error.table_in_use': '该表正被其他任务使用',
+    'error.databases_differ': '各数据库中同名的用户、函数或配置不一致',
+    'error.databases_changed': '数据库在此期间有变更，请重试',
+    'error.upgrade_not_finalized': '需要先完成升级',
     'error.storage_unavailable': '存储服务器不可用',
     'error.no_object_store': '尚未配置对象存储',
     'error.tenant_exists': '已有同名的租户',
@@ -109,5 +116,5 @@ const TOLD: Partial<Record<Language, Record<string, string>>> = {
 
 export function told(key: string, own: string, values: Values = {}): string {
   const template = TOLD[language.value]?.[key];
-  return template === undefined ? own : fill(template, values, tag());
+  return withLocalTimes(template === undefined ? own : fill(template, values, tag()));
 }

@@ -1,5 +1,6 @@
 /** What the console says, in the language that was chosen. A change of language draws everything anew, so this needs no hook. */
 import * as numbers from '../derive/numbers';
+import { clock } from '../derive/times';
 import { Store } from '../live/store';
 import { elasticEn } from './elastic-en';
 import { elasticZh } from './elastic-zh';
@@ -59,5 +60,5 @@ export const say = {
   micros: (value?: number) => numbers.micros(value, tag()),
   duration: (seconds: number) => numbers.duration(seconds, tag()),
   ago: (at: string | number, nowMs = Date.now()) => numbers.ago(typeof at === 'string' ? Date.parse(at) : at, nowMs, tag()),
-  clock: (at: string | number) => numbers.clock(typeof at === 'string' ? Date.parse(at) : at, tag()),
+  clock: (at: string | number) => clock(typeof at === 'string' ? Date.parse(at) : at),
 };

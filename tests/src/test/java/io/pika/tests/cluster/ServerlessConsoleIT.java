@@ -17,6 +17,9 @@ import io.pika.testkit.process.TestCluster;
 import io.pika.testkit.wire.RespConnection;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,14 +27,14 @@ import org.junit.jupiter.api.Test;
 /** The life of a serverless table in a real browser. */
 final class ServerlessConsoleIT {
   private static final String PASSWORD = "shop-secret";
+  private static final String ACCOUNT_PASSWORD = "a-long-account-secret";
 
   @Test
   void aTableIsCreatedWokenAndSuspended() throws IOException {
     try (Chromium chromium = Chromium.start();
         ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.layout()).startAll()) {
-      Page page = chromium.visitor(new Browser.NewContextOptions().setViewportSize(1280, 860)
-          .setPermissions(List.of("clipboard-read", "clipboard-write"))
-          .setBaseURL("http://127.0.0.1:" + cluster.processes().manager().setting("port")));
+      Page page = chromium
+          .visitor(browserOptions(cluster).setPermissions(List.of("clipboard-read", "clipboard-write")));
       page.request().post("/api/v1/session",
           RequestOptions.create().setData(Map.of("token", cluster.processes().adminToken())));
       create(page, cluster);
@@ -50,6 +53,77 @@ final class ServerlessConsoleIT {
       recoverWalGroup(page, cluster);
       chromium.assertNoComplaints();
     }
+  }
+
+  @Test
+  void aTenantInLosAngelesRestoresAFlushedDatabaseInPlace() throws IOException {
+    try (Chromium chromium = Chromium.start();
+        ServerlessCluster cluster = ServerlessCluster.prepare(ServerlessCluster.smallLayout()).startAll();
+        RespConnection client = cluster.gateway().connect()) {
+      cluster.api().post("/tenants", Map.of("name", "acme", "password", PASSWORD)).good();
+      cluster.api().put("/accounts/acme%2Fdev", Map.of("role", "operator", "password", ACCOUNT_PASSWORD))
+          .good();
+      Page page = chromium.visitor(browserOptions(cluster).setTimezoneId("America/Los_Angeles"));
+      logIn(page, "acme/dev");
+      client.timeout(ServerlessCluster.TIMEOUT);
+      assertThat(client.call("AUTH", "acme", PASSWORD).text()).isEqualTo("OK");
+      assertThat(client.call("SELECT", "3").text()).isEqualTo("OK");
+      assertThat(client.call("SET", "greeting", "hello").text()).isEqualTo("OK");
+      Instant written = Instant.now();
+      rows(page, "Tables").getByText("db3").click();
+      page.locator(".tabs").getByText("Restore").click();
+      String beforeFlush = windowEndAfter(page, written);
+      assertThat(beforeFlush).matches(".* -0[78]:00");
+      assertThat(client.call("FLUSHDB").text()).isEqualTo("OK");
+
+      // Both with its offset and as a plain local time, it means the moment that the form shows.
+      for (String typed : List.of(beforeFlush, beforeFlush.substring(0, beforeFlush.lastIndexOf(' ')))) {
+        page.getByLabel("Point in time").fill(typed);
+        assertThat(page.getByText("This is " + beforeFlush + " in America/Los_Angeles")).isVisible();
+      }
+      button(page, "Restore in place").click();
+      page.locator("dialog [type=submit]").click();
+      assertThat(page.locator(".notice")).containsText("Restore in place: db3 · Done");
+      assertThat(client.call("GET", "greeting").text()).isEqualTo("hello");
+
+      button(page, "Undo restore").click();
+      page.locator("dialog [type=submit]").click();
+      assertThat(rows(page, "Replaced states").getByRole(AriaRole.LINK)).hasCount(2);
+      assertThat(page.locator(".notice")).containsText("Done");
+      assertThat(client.call("GET", "greeting").isNull()).isTrue();
+
+      setEviction(page, cluster);
+      chromium.assertNoComplaints();
+    }
+  }
+
+  private static Browser.NewContextOptions browserOptions(ServerlessCluster cluster) {
+    return new Browser.NewContextOptions().setViewportSize(1280, 860)
+        .setBaseURL("http://127.0.0.1:" + cluster.processes().manager().setting("port"));
+  }
+
+  private static void logIn(Page page, String account) {
+    page.navigate("/");
+    page.locator("input[name=account]").fill(account);
+    page.locator("input[name=secret]").fill(ACCOUNT_PASSWORD);
+    button(page, "Log in").click();
+    assertThat(page.locator(".person")).containsText("dev");
+  }
+
+  /** The end of the restore window as the form shows it, once a refresh has moved it past a moment. */
+  private static String windowEndAfter(Page page, Instant moment) {
+    Locator end = page.locator(".restore-window small").last();
+    DateTimeFormatter shown = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss xxx");
+    page.waitForCondition(() -> OffsetDateTime.parse(end.innerText(), shown).toInstant().isAfter(moment));
+    return end.innerText();
+  }
+
+  private static void setEviction(Page page, ServerlessCluster cluster) {
+    page.locator(".tabs").getByText("Settings").click();
+    page.getByLabel("Eviction policy").selectOption("allkeys-lru");
+    button(page, "Set policy").click();
+    assertThat(page.getByText("Eviction policy saved")).isVisible();
+    assertThat(cluster.processes().table("acme/db3").get("eviction").asString()).isEqualTo("allkeys-lru");
   }
 
   private static void create(Page page, ServerlessCluster cluster) {
